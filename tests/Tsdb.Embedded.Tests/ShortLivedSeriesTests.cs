@@ -14,6 +14,7 @@ public sealed class ShortLivedSeriesTests
 {
     private const int Pods = 240;
     private const int Minutes = 10 * 24 * 60;
+    private const string Buckets = """label_replace(m_total + 1, "le", "5", "", "") or label_replace(m_total + 3, "le", "+Inf", "", "") * 2""";
 
     private static readonly DateTimeOffset Start = new(2025, 3, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset End = Start.AddMinutes(Minutes);
@@ -87,6 +88,11 @@ public sealed class ShortLivedSeriesTests
     [TestCase("sum by (pod) (m_total) / on (pod) m_total offset 40m")]
     [TestCase("m_total - on (node) group_left max by (node) (m_total + 1)")]
     [TestCase("m_total > 30 or -m_total or m_total offset 1d * 2")]
+    [TestCase("m_total - on (node) group_left quantile by (node) (0.4, m_total)")]
+    [TestCase("m_total - on () group_left quantile(0.99, m_total)")]
+    [TestCase($"histogram_quantile(0.3, {Buckets})")]
+    [TestCase($"histogram_fraction(1, 7, {Buckets})")]
+    [TestCase("max_over_time((m_total + 1 > 9 or -m_total)[1h:20m])")]
     public void QueryRange_AnyStep_EqualsTheInstantQuery(string query)
     {
         using QueryResult range = _blocks.QueryRange(query, Start, End, Step);
@@ -101,6 +107,9 @@ public sealed class ShortLivedSeriesTests
 
     [TestCase("m_total / m_total")]
     [TestCase("sum by (pod) (m_total)")]
+    [TestCase("quantile by (node) (0.5, m_total)")]
+    [TestCase($"histogram_quantile(0.3, {Buckets})")]
+    [TestCase("""max_over_time(label_replace(m_total, "node", "", "", "")[1h:20m])""")]
     public void QueryRange_ShortLivedSeries_HoldsOnlyTheirLifetimes(string query)
     {
         using QueryResult result = _blocks.QueryRange(query, Start, End, Step);

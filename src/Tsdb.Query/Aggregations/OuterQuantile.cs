@@ -14,7 +14,7 @@ internal static class OuterQuantile
     /// <param name="first">The first step, a multiple of the vector width.</param>
     /// <param name="quantiles">The quantile of each step.</param>
     /// <param name="results">Receives the result of each step.</param>
-    public static bool TryCompute(ReadOnlySpan<SeriesColumn> series, int first, ReadOnlySpan<double> quantiles, Span<double> results)
+    public static bool TryCompute(ReadOnlySpan<KeptColumn> series, int first, ReadOnlySpan<double> quantiles, Span<double> results)
     {
         double q = quantiles[first];
         if (Quantiles.IsOutOfRange(q) || new Vector<double>(quantiles[first..]) != new Vector<double>(q))
@@ -34,14 +34,19 @@ internal static class OuterQuantile
         return true;
     }
 
-    private static bool TryFindLargest(ReadOnlySpan<SeriesColumn> series, int first, Span<Vector<double>> largest)
+    private static bool TryFindLargest(ReadOnlySpan<KeptColumn> series, int first, Span<Vector<double>> largest)
     {
         largest.Fill(new Vector<double>(double.NegativeInfinity));
         ulong steps = ((1UL << Vector<double>.Count) - 1) << first;
-        foreach (SeriesColumn column in series)
+        foreach (ref readonly KeptColumn column in series)
         {
-            var value = new Vector<double>(column.Values[first..]);
-            if ((~column.Presence.Words[first / 64] & steps) != 0 || !Vector.EqualsAll(value, value))
+            if ((~column.Presence.Words[first / 64] & steps) != 0)
+            {
+                return false;
+            }
+
+            var value = new Vector<double>(column.ValuesOf(new StepRange(first, first + Vector<double>.Count)));
+            if (!Vector.EqualsAll(value, value))
             {
                 return false;
             }

@@ -12,20 +12,24 @@ internal sealed class QuantileAccumulator : GroupAccumulator
 {
     private const int StepsAtOnce = 8; // one cache line; must divide the 64 bits of a presence word
     private const ulong StepsMask = (1 << StepsAtOnce) - 1;
+    private const int BytesPerSeries = 64; // in the list, with its spare capacity
 
     private readonly ScalarValues _quantile;
-    private readonly List<SeriesColumn> _series = [];
+    private readonly HeldColumns _columns;
+    private readonly List<KeptColumn> _series = [];
 
     /// <summary>Creates the accumulator. The quantile is borrowed from the aggregation and is not modified.</summary>
     public QuantileAccumulator(ColumnPool pool, int steps, ScalarValues quantile)
-        : base(pool, steps) => _quantile = quantile;
+        : base(pool, steps)
+    {
+        _quantile = quantile;
+        _columns = new HeldColumns(pool);
+    }
 
     /// <inheritdoc/>
     public override void Add(SeriesColumn series)
     {
-        SeriesColumn copy = Pool.Rent(series.Steps);
-        copy.CopyFrom(series);
-        _series.Add(copy);
+        _series.Add(_columns.Add(series, BytesPerSeries));
         Column.Presence.UnionWith(series.Presence);
     }
 
@@ -62,7 +66,7 @@ internal sealed class QuantileAccumulator : GroupAccumulator
     /// <inheritdoc/>
     public override void Return()
     {
-        _series.ForEach(Pool.Return);
+        _columns.Dispose();
         base.Return();
     }
 
@@ -81,13 +85,18 @@ internal sealed class QuantileAccumulator : GroupAccumulator
     private void Gather(int first, Span<double> values, Span<int> counts)
     {
         counts.Clear();
-        foreach (SeriesColumn column in _series)
+        foreach (ref readonly KeptColumn column in CollectionsMarshal.AsSpan(_series))
         {
-            ReadOnlySpan<double> steps = column.Values[first..];
+            if (column.Extent.End <= first || column.Extent.First >= first + StepsAtOnce)
+            {
+                continue;
+            }
+
+            ReadOnlySpan<double> steps = column.ValuesOf(column.Extent);
             for (ulong bits = column.Presence.Words[first / 64] >> first & StepsMask; bits != 0; bits &= bits - 1)
             {
                 int i = BitOperations.TrailingZeroCount(bits);
-                values[(i * _series.Count) + counts[i]++] = steps[i];
+                values[(i * _series.Count) + counts[i]++] = steps[first + i - column.Extent.First];
             }
         }
     }

@@ -16,13 +16,35 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
     private int _used; // of the last array
     private volatile bool _isDisposed;
 
+    /// <summary>What it has charged to the budget.</summary>
+    public long HeldBytes { get; private set; }
+
+    /// <summary>True once the arrays may hold the values of another query.</summary>
+    public bool IsDisposed => _isDisposed;
+
     /// <summary>Copies a column.</summary>
     public KeptColumn Add(SeriesColumn column) => Add(column, column.Presence.Extent);
 
-    /// <summary>Replaces a kept column by one that has more values. It gets room for all steps, so that it moves at most once.</summary>
-    public KeptColumn Replace(KeptColumn kept, SeriesColumn column) => kept.Extent.Count == kept.Steps
-        ? KeptColumn.Write(column, kept.Extent, kept.Memory, kept.Start)
-        : Add(column, new StepRange(0, column.Steps));
+    /// <summary>Replaces a kept column by one that also has the values of another. It gets room for all steps, so that it moves at most once.</summary>
+    public KeptColumn Merge(KeptColumn kept, SeriesColumn added, ColumnPool pool)
+    {
+        SeriesColumn both = pool.Rent(added.Steps);
+        kept.CopyTo(both);
+        both.Overlay(added);
+        KeptColumn merged = kept.Extent.Count == kept.Steps
+            ? KeptColumn.Write(both, kept.Extent, kept.Memory, kept.Start)
+            : Add(both, new StepRange(0, both.Steps));
+        pool.Return(both);
+        return merged;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _arrays.ForEach(LargeArrays.Return);
+        _arrays.Clear();
+    }
 
     private KeptColumn Add(SeriesColumn column, StepRange extent)
     {
@@ -35,20 +57,6 @@ internal sealed class KeptColumns(QueryBudget budget) : IDisposable
         var copy = KeptColumn.Write(column, extent, _arrays[^1], _used);
         _used += length;
         return copy;
-    }
-
-    /// <summary>What it has charged to the budget.</summary>
-    public long HeldBytes { get; private set; }
-
-    /// <summary>True once the arrays may hold the values of another query.</summary>
-    public bool IsDisposed => _isDisposed;
-
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        _isDisposed = true;
-        _arrays.ForEach(LargeArrays.Return);
-        _arrays.Clear();
     }
 
     private void Grow(int atLeast)

@@ -7,6 +7,9 @@ internal readonly record struct StepRange(int First, int End)
 {
     public int Count => End - First;
 
+    /// <summary>Returns the shortest range that has these steps, and those of another range that is not empty.</summary>
+    public StepRange Union(StepRange other) => Count == 0 ? other : new(Math.Min(First, other.First), Math.Max(End, other.End));
+
     /// <summary>Returns the items of these steps, given one item per step of the grid.</summary>
     public Span<T> Of<T>(Span<T> all) => all[First..End];
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Query.Labels;
@@ -50,5 +51,5 @@ internal sealed class LabelTable<TValue>
     public ReadOnlySpan<byte> LabelsAt(int index) => _numbers[index];
 
     /// <summary>The value with an index.</summary>
-    public TValue ValueAt(int index) => _values[index];
+    public ref TValue ValueAt(int index) => ref CollectionsMarshal.AsSpan(_values)[index];
 }

@@ -125,12 +125,7 @@ internal sealed class ResultCollector
     {
         SeriesConflict.ThrowIfOverlapping(existing.Presence, added.Presence);
         _unchargedSamples += existing.Steps - existing.Extent.Count;
-        SeriesColumn both = _context.Columns.Rent(added.Steps);
-        existing.CopyTo(both);
-        both.Overlay(added);
-        KeptColumn merged = Columns.Replace(existing, both);
-        _context.Columns.Return(both);
-        return merged;
+        return Columns.Merge(existing, added, _context.Columns);
     }
 
     private void Count()

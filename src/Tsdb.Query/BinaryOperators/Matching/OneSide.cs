@@ -17,7 +17,7 @@ internal sealed class OneSide : IDisposable
     private readonly LabelTable<List<KeptSeries>> _partners;
     private readonly List<KeptSeries> _series = [];
     private readonly SeriesColumn _conflicts; // steps at which two series share a key: an error as soon as the other side has a value there
-    private readonly KeptColumns _columns;
+    private readonly HeldColumns _columns;
     private string _conflict = "";
     private bool _isLoaded;
 
@@ -28,7 +28,7 @@ internal sealed class OneSide : IDisposable
         _input = input;
         _rule = rule;
         _partners = new LabelTable<List<KeptSeries>>(context.Budget, BytesPerList);
-        _columns = new KeptColumns(context.Budget);
+        _columns = new HeldColumns(context.Columns);
         _conflicts = context.Columns.Rent(input.Grid.Count);
     }
 
@@ -61,8 +61,8 @@ internal sealed class OneSide : IDisposable
             }
 
             NoteConflicts(partners, scratch, key.Span);
-            _context.Budget.Take(scratch.Column.Presence.Extent.Count, BytesPerSeries + scratch.Labels.Span.Length + scratch.Column.HistogramBytes);
-            var series = new KeptSeries(scratch.Labels.Span.ToArray(), scratch.DropsName, _columns.Add(scratch.Column));
+            KeptColumn column = _columns.Add(scratch.Column, BytesPerSeries + scratch.Labels.Span.Length);
+            var series = new KeptSeries(scratch.Labels.Span.ToArray(), scratch.DropsName, column);
             partners.Add(series);
             _series.Add(series);
         }
@@ -88,9 +88,6 @@ internal sealed class OneSide : IDisposable
     public void Dispose()
     {
         _input.Dispose();
-        _context.Budget.Give(
-            _series.Sum(static series => (long)series.Column.Extent.Count),
-            _columns.HeldBytes + _series.Sum(static series => BytesPerSeries + series.Labels.Length + SeriesColumn.BytesOf(series.Column.Histograms)));
         _columns.Dispose();
         _context.Columns.Return(_conflicts);
     }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Evaluation;
@@ -12,13 +13,15 @@ namespace Tsdb.Query.Functions.Histograms;
 /// </summary>
 internal sealed class GatheredHistograms : IDisposable
 {
-    private const int BytesPerHistogram = 512; // includes capacity for a few dozen buckets
+    private const int BytesPerHistogram = 512;
+    private const int BytesPerBucket = 64; // without its values
 
     private static readonly LabelProjection HistogramLabels = LabelProjection.Without([LabelNames.BucketUpperBound]);
 
     private readonly VectorOperator _input;
     private readonly string _position;
     private readonly LabelTable<Histogram> _histograms;
+    private readonly HeldColumns _counts;
     private readonly LabelBuffer _key = new();
     private bool _isGathered;
     private Bucket[] _buckets = [];
@@ -33,6 +36,7 @@ internal sealed class GatheredHistograms : IDisposable
         _input = input;
         _position = position;
         _histograms = new LabelTable<Histogram>(context.Budget, BytesPerHistogram);
+        _counts = new HeldColumns(context.Columns);
     }
 
     /// <summary>Computes the results of a series' native histograms, one column per result.</summary>
@@ -76,6 +80,9 @@ internal sealed class GatheredHistograms : IDisposable
     /// <summary>The labels of a histogram, without <c>le</c>.</summary>
     public ReadOnlySpan<byte> LabelsAt(int index) => _histograms.LabelsAt(index);
 
+    /// <summary>The steps outside which a histogram has no classic buckets.</summary>
+    public StepRange StepsAt(int index) => _histograms.ValueAt(index).Steps;
+
     /// <summary>The buckets a classic histogram has at a step, in no order; valid until the next call.</summary>
     public Span<Bucket> BucketsAt(int index, int step)
     {
@@ -86,11 +93,11 @@ internal sealed class GatheredHistograms : IDisposable
         }
 
         int count = 0;
-        foreach (BucketColumn column in columns)
+        foreach (ref readonly BucketColumn column in CollectionsMarshal.AsSpan(columns))
         {
             if (column.Counts.Presence[step])
             {
-                _buckets[count++] = new Bucket(column.UpperBound, column.Counts.Values[step]);
+                _buckets[count++] = new Bucket(column.UpperBound, column.Counts.ValueAt(step));
             }
         }
 
@@ -128,9 +135,9 @@ internal sealed class GatheredHistograms : IDisposable
     public void Dispose()
     {
         _input.Dispose();
+        _counts.Dispose();
         for (int i = 0; i < _histograms.Count; i++)
         {
-            _histograms.ValueAt(i).Buckets.ForEach(bucket => Context.Columns.Return(bucket.Counts));
             Array.ForEach(_histograms.ValueAt(i).Native ?? [], Context.Columns.Return);
         }
     }
@@ -170,9 +177,10 @@ internal sealed class GatheredHistograms : IDisposable
             return;
         }
 
-        SeriesColumn counts = Context.Columns.Rent(Grid.Count);
-        counts.CopyFrom(series.Column);
-        HistogramOf(series).Buckets.Add(new BucketColumn(bound, counts));
+        Histogram histogram = HistogramOf(series);
+        KeptColumn counts = _counts.Add(series.Column, BytesPerBucket);
+        histogram.Buckets.Add(new BucketColumn(bound, counts));
+        histogram.Steps = histogram.Steps.Union(counts.Extent);
     }
 
     private Histogram HistogramOf(EvaluatedSeries series)
@@ -190,6 +198,8 @@ internal sealed class GatheredHistograms : IDisposable
     private sealed class Histogram
     {
         public List<BucketColumn> Buckets { get; } = [];
+
+        public StepRange Steps { get; set; } // of the buckets
 
         public SeriesColumn[]? Native { get; set; } // null while it has only buckets
     }

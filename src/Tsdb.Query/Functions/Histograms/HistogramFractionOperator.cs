@@ -35,7 +35,8 @@ internal sealed class HistogramFractionOperator : VectorOperator
         series.Labels.Set(_histograms.LabelsAt(_next));
         series.DropsName = true;
         series.Column.Clear();
-        for (int step = 0; step < Grid.Count; step++)
+        StepRange steps = _histograms.StepsAt(_next);
+        for (int step = steps.First; step < steps.End; step++)
         {
             Span<Bucket> buckets = _histograms.BucketsAt(_next, step);
             if (!buckets.IsEmpty)

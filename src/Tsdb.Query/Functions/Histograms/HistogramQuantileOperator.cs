@@ -110,7 +110,8 @@ internal sealed class HistogramQuantileOperator : VectorOperator
         series.Column.Clear();
         ReadOnlySpan<double> quantiles = part.Quantile.Values.Values;
         bool isForced = false;
-        for (int step = 0; step < Grid.Count; step++)
+        StepRange steps = _histograms.StepsAt(histogram);
+        for (int step = steps.First; step < steps.End; step++)
         {
             Span<Bucket> buckets = _histograms.BucketsAt(histogram, step);
             if (!buckets.IsEmpty && part.IsAt(step))
