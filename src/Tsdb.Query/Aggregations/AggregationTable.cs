@@ -1,3 +1,4 @@
+using Tsdb.Query.Evaluation;
 using Tsdb.Query.Operators;
 using Tsdb.Query.Syntax.Tree;
 
@@ -117,14 +118,16 @@ internal static class AggregationTable
     private static GroupingOperator Quantile(PlannedAggregate aggregate)
     {
         ScalarValues quantile = aggregate.Parameter();
+        var held = new HeldColumns(aggregate.Context.Columns);
         return new GroupingOperator(
             aggregate.Context,
             aggregate.FloatsAt(aggregate.InputPosition),
             aggregate.Grouping,
-            () => new QuantileAccumulator(aggregate.Context.Columns, aggregate.Steps, quantile),
+            () => new QuantileAccumulator(aggregate.Context.Columns, aggregate.Steps, quantile, held),
             quantile,
             () => aggregate.Context.Annotations.WarnAboutQuantiles(quantile.Values, aggregate.ParameterPosition))
         {
+            Held = held,
             Histograms = HistogramUse.Ignored,
             Lone = LoneSeries.Changed,
             InputPosition = aggregate.InputPosition,

@@ -44,6 +44,9 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
         _firsts = new KeptColumns(context.Budget);
     }
 
+    /// <summary>The input columns that the accumulators hold, if any. Disposed with the operator.</summary>
+    public HeldColumns? Held { private get; init; }
+
     /// <summary>How histograms are handled.</summary>
     public required HistogramUse Histograms { get; init; }
 
@@ -169,6 +172,7 @@ internal sealed class GroupingOperator : VectorOperator, IMergeableAggregate
 
         Context.Budget.Give(keptSamples, 0);
         _firsts.Dispose();
+        Held?.Dispose();
     }
 
     private static void AddZero(Span<double> values)

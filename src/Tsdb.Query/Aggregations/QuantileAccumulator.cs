@@ -18,12 +18,12 @@ internal sealed class QuantileAccumulator : GroupAccumulator
     private readonly HeldColumns _columns;
     private readonly List<KeptColumn> _series = [];
 
-    /// <summary>Creates the accumulator. The quantile is borrowed from the aggregation and is not modified.</summary>
-    public QuantileAccumulator(ColumnPool pool, int steps, ScalarValues quantile)
+    /// <summary>Creates the accumulator. The quantile and the columns are borrowed from the aggregation.</summary>
+    public QuantileAccumulator(ColumnPool pool, int steps, ScalarValues quantile, HeldColumns columns)
         : base(pool, steps)
     {
         _quantile = quantile;
-        _columns = new HeldColumns(pool);
+        _columns = columns;
     }
 
     /// <inheritdoc/>
@@ -61,13 +61,6 @@ internal sealed class QuantileAccumulator : GroupAccumulator
 
         LargeArrays.Return(values);
         Column.Presence.Words.CopyTo(result.Presence.Words);
-    }
-
-    /// <inheritdoc/>
-    public override void Return()
-    {
-        _columns.Dispose();
-        base.Return();
     }
 
     private bool TryComputeOuter(int first, Span<double> results)
