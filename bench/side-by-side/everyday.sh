@@ -1,4 +1,4 @@
-# Scenarios "month" and "trickle": servers with their default settings, and no manual compaction.
+# Scenarios "month" and "trickle": servers with their default settings, and no manual compaction. "trickle-flash" has the settings for flash cards.
 
 # By thread, because threads end. wake_ups_since takes an earlier output of wake_ups.
 wake_ups() { grep -H ^voluntary "/proc/$pid"/task/*/status; }
@@ -46,7 +46,8 @@ measure_month() {
 send_trickle() { loadgen send --file "$body_file" --to "$(influxdb_write_url)" --connections 20 --turn-bodies 1 --turn-seconds 0.05 --seconds "$1" >/dev/null; }
 
 measure_trickle() {
-    local before cpu_before body_file=$work/data/trickle query_limits=() vm_settings=() influxdb_settings=()
+    local before cpu_before body_file=$work/data/trickle query_limits=() vm_settings=() influxdb_settings=() extra_settings=()
+    [[ $scenario != trickle-flash ]] || extra_settings=(--write-durability interval --storage-wal-sync-interval 30s --storage-shard-count 1)
     data=$work/run/$server
     make_irregular trickle --lines-per-request 1 || return
     rm -rf "$data" "$data".*

@@ -8,7 +8,7 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" influxql last ticks home events rows month trickle fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
+scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -177,8 +177,8 @@ main() {
                     ticks:ours | ticks:influxdb | home:ours | home:influxdb | events:ours | events:influxdb) measure_irregular; continue ;;
                     rows:ours | rows:influxdb) measure_rows; continue ;;
                     month:ours | month:vm) measure_month; continue ;;
-                    trickle:ours | trickle:vm | trickle:influxdb) measure_trickle; continue ;;
-                    month:* | trickle:* | scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:* | rows:*) continue ;;
+                    trickle:ours | trickle:vm | trickle:influxdb | trickle-flash:ours) measure_trickle; continue ;;
+                    month:* | trickle* | scrape* | rules:* | fleet-ha:* | fleet-pair:* | ticks:* | home:* | events:* | rows:*) continue ;;
                 esac
                 if [[ $scenario =~ ^(fleet|refresh) ]]; then
                     [[ ! $server =~ ^(ours|vm)$ ]] || measure_fleet

@@ -15,7 +15,7 @@ ours_policy() { echo "always: each write is acknowledged after its WAL record is
 ours_formats() { echo "line-protocol remote-write otlp json-lines"; }
 
 ours_start() {
-    exec "$server_dir/Tsdb.Server" --data-dir "$data" --listen "$url" --write-durability always "${query_limits[@]}" "${extra_settings[@]}"
+    exec "$server_dir/Tsdb.Server" --data-dir "$data" --listen "$url" "${query_limits[@]}" "${extra_settings[@]}"
 }
 
 ours_write_url() {
