@@ -28,6 +28,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>For a request without an expression that may run inline: a hash of the parameters that determine its cost.</summary>
     public int? Shape { get; init; }
 
+    /// <summary>True if its evaluation may be abandoned and started again.</summary>
+    public bool IsRestartable => Range is not null || Shape is not null;
+
     /// <summary>True for a rule's query, which waits although the queue is full.</summary>
     public bool IsNeverRejected { get; init; }
 

@@ -30,8 +30,7 @@ internal sealed class QueryGate(
 
     private readonly QuerySlots _partSlots = new(options.MaxConcurrency, queueLength: 0, rejection: "");
     private readonly QueryThreads _threads = new(clock);
-    private readonly QuickQueries _quick = new(QuickQueries.MaxDuration);
-    private readonly QuickQueries _short = new(CpuAccount.LongAfter);
+    private readonly QuickQueries _quick = new();
 
     /// <summary>Waits for a concurrency slot, evaluates a query and sends its response.</summary>
     /// <param name="description">Describes the query in logs.</param>
@@ -86,7 +85,7 @@ internal sealed class QueryGate(
     {
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(isNeverRejected: true, query.Stop);
-        using QuerySlots.Slot slot = await AcquireAsync(_slots, query, isNeverRejected: true);
+        using QuerySlots.Slot slot = await AcquireAsync(_slots, query, isNeverRejected: true, isUrgent: false);
         long started = time.GetTimestamp();
         try
         {
@@ -111,9 +110,7 @@ internal sealed class QueryGate(
         part.Stop = part.AdminCancellation.Token;
         try
         {
-            using QuerySlots.Slot slot = await AcquireAsync(_partSlots, part, isNeverRejected: true);
-            Func<RunningQuery, T> timed = Timed(evaluate);
-            return _quick.Contains(description) && TryInline(part, timed, out T? result) ? result : await RunOnThreadAsync(part, timed);
+            return await RunInSlotAsync(_partSlots, part, isNeverRejected: true, RunAsync, onRequeued: null);
         }
         catch (OperationCanceledException) when (part.Stop.IsCancellationRequested && !callEnded.IsCancellationRequested)
         {
@@ -122,6 +119,12 @@ internal sealed class QueryGate(
         finally
         {
             active.Remove(part);
+        }
+
+        async Task<T> RunAsync()
+        {
+            Func<RunningQuery, T> timed = Timed(evaluate);
+            return _quick.Contains(description) && TryInline(part, timed, out T? result) ? result : await RunOnThreadAsync(part, timed);
         }
     }
 
@@ -156,39 +159,71 @@ internal sealed class QueryGate(
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Description.IsNeverRejected, query.Stop);
         query.Cpu.Priority = tenantSlots is { IsOverrun: true } ? QueryPriority.Background : query.Description.Priority;
-        using QuerySlots.Slot slot = await AcquireAsync(_slots, query, query.Description.IsNeverRejected);
-        try
+        bool isCounted = false;
+        return await RunInSlotAsync(_slots, query, query.Description.IsNeverRejected, RunAsync, recorder.Metrics.Requeued);
+
+        async Task<T> RunAsync()
         {
             query.QueueTime = time.GetElapsedTime(start);
-            recorder.Metrics.Started(query.QueueTime);
-            long started = time.GetTimestamp();
-            query.IsLong = () =>
-                query.Cpu.IsLong || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > CpuAccount.LongAfter);
-            query.CallHelper = work => _threads.RunHelper(work, query.Cpu);
-            Func<RunningQuery, T> timed = Timed(evaluate);
-
-            // In a sharded cluster a query blocks for responses, and the inline time limit cannot interrupt that.
-            if (query.Cpu.IsLong || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline(query, timed, out T? result))
+            try
             {
-                result = await RunOnThreadAsync(query, timed);
+                recorder.Metrics.Started(query.QueueTime);
+                long started = time.GetTimestamp();
+                query.IsLong = () =>
+                    query.Cpu.IsLong || (query.State == QueryState.Responding && time.GetElapsedTime(started) - query.EvaluationTime > CpuAccount.LongAfter);
+                query.CallHelper = work => _threads.RunHelper(work, query.Cpu);
+                Func<RunningQuery, T> timed = Timed(evaluate);
+
+                // In a sharded cluster a query blocks for responses, and the inline time limit cannot interrupt that.
+                if (query.Cpu.IsLong || cluster is { IsSharded: true } || !_quick.Contains(query.Description) || !TryInline(query, timed, out T? result))
+                {
+                    result = await RunOnThreadAsync(query, timed);
+                }
+
+                query.EvaluationTime = time.GetElapsedTime(started);
+                recorder.Metrics.Evaluated();
+                query.State = QueryState.Responding;
+                return result;
             }
-
-            query.EvaluationTime = time.GetElapsedTime(started);
-            recorder.Metrics.Evaluated();
-            query.State = QueryState.Responding;
-            return result;
-        }
-        finally
-        {
-            query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(start) - query.QueueTime));
+            finally
+            {
+                query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: isCounted ? 0 : 1, time.GetElapsedTime(start) - query.QueueTime));
+                isCounted = true;
+            }
         }
     }
 
-    private async ValueTask<QuerySlots.Slot> AcquireAsync(QuerySlots slots, RunningQuery query, bool isNeverRejected)
+    // Only running a query shows whether it is short. So one that can be restarted passes the queue of long queries, and joins it if it turns out to be long.
+    private static async Task<T> RunInSlotAsync<T>(QuerySlots slots, RunningQuery query, bool isNeverRejected, Func<Task<T>> run, Action? onRequeued)
     {
-        bool isUrgent = !query.Cpu.IsLong && (query.Cpu.Priority == QueryPriority.Rule || _short.Contains(query.Description));
-        return query.Cpu.Slot = await slots.AcquireAsync(query.Description.Tenant?.Id ?? TenantId.Default, isNeverRejected, isUrgent, query.Stop);
+        bool isRule = query.Cpu.Priority == QueryPriority.Rule;
+        using (QuerySlots.Slot slot = await AcquireAsync(slots, query, isNeverRejected, isUrgent: isRule || query.Description.IsRestartable))
+        {
+            query.IsOnTrial = slot.IsAheadOfQueue && !isRule;
+            try
+            {
+                return await run();
+            }
+            catch (QueryTimeoutException) when (query.IsOnTrial && query.Cpu.IsLong)
+            {
+                query.ResetMemory();
+                query.State = QueryState.Waiting;
+                onRequeued?.Invoke();
+            }
+            finally
+            {
+                query.IsOnTrial = false;
+            }
+        }
+
+        using (await AcquireAsync(slots, query, isNeverRejected: true, isUrgent: false))
+        {
+            return await run();
+        }
     }
+
+    private static async ValueTask<QuerySlots.Slot> AcquireAsync(QuerySlots slots, RunningQuery query, bool isNeverRejected, bool isUrgent) =>
+        query.Cpu.Slot = await slots.AcquireAsync(query.Description.Tenant?.Id ?? TenantId.Default, isNeverRejected, isUrgent && !query.Cpu.IsLong, query.Stop);
 
     private Task<T> RunOnThreadAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate) => _threads.RunAsync(
         () =>
@@ -204,7 +239,6 @@ internal sealed class QueryGate(
         long begun = time.GetTimestamp();
         T value = evaluate(running);
         _quick.Record(running.Description, time.GetElapsedTime(begun));
-        _short.Record(running.Description, running.Cpu.Used);
         return value;
     };
 

@@ -45,6 +45,13 @@ internal sealed class QueryMetrics : IDisposable
         _waitSeconds.Record(waited.TotalSeconds);
     }
 
+    /// <summary>Counts a running query that returned to the queue.</summary>
+    public void Requeued()
+    {
+        _running.Add(-1);
+        _waiting.Add(1);
+    }
+
     /// <summary>Counts a query that has been evaluated.</summary>
     public void Evaluated()
     {

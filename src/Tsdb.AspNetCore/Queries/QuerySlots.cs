@@ -37,7 +37,7 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
     /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
     /// <param name="tenant">The tenant of the query.</param>
     /// <param name="isNeverRejected">True to wait in order without counting towards the queue length.</param>
-    /// <param name="isUrgent">True for a rule, or a query that was short last time.</param>
+    /// <param name="isUrgent">True for a rule, or a query that may be short.</param>
     /// <param name="stop">Ends the wait.</param>
     /// <exception cref="UnavailableException">The tenant's queue is full.</exception>
     public ValueTask<Slot> AcquireAsync(TenantId tenant, bool isNeverRejected, bool isUrgent, CancellationToken stop)
@@ -100,9 +100,10 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
 
     private Slot Start(Claimant claimant)
     {
+        var slot = new Slot(this, claimant) { IsAheadOfQueue = !MayStart(claimant, isUrgent: false) };
         claimant.Running++;
         _short++;
-        return new Slot(this, claimant);
+        return slot;
     }
 
     private TaskCompletionSource<Slot> Dequeue(LinkedListNode<Waiter> queued)
@@ -138,6 +139,9 @@ internal sealed class QuerySlots(int count, int queueLength, string rejection)
     internal sealed class Slot(QuerySlots slots, Claimant claimant) : IDisposable
     {
         private SlotKind _kind = SlotKind.Short;
+
+        /// <summary>True if it was granted only because the query is urgent.</summary>
+        public bool IsAheadOfQueue { get; init; }
 
         /// <summary>Trades the slot for one of the long queries, if one is free, so that the query does not block dashboards.</summary>
         public void MarkLong()

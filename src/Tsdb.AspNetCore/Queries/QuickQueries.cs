@@ -1,11 +1,12 @@
 namespace Tsdb.AspNetCore.Queries;
 
-/// <summary>Remembers a few thousand queries that took little time. Dashboards repeat the same queries. Safe for concurrent use.</summary>
-/// <remarks>A direct-mapped table: a collision only evicts a query, which is then treated like a new one.</remarks>
-/// <param name="maxDuration">The duration below which a query is remembered.</param>
-internal sealed class QuickQueries(TimeSpan maxDuration)
+/// <summary>
+/// Remembers a few thousand queries that take less time than a handoff to another thread and back. Dashboards repeat the same queries. Safe for concurrent use.
+/// </summary>
+/// <remarks>A direct-mapped table: a collision only evicts a query, which then runs on a dedicated thread.</remarks>
+internal sealed class QuickQueries
 {
-    /// <summary>The duration below which a query runs inline, because a handoff to another thread and back would take longer.</summary>
+    /// <summary>The duration below which a query is considered quick.</summary>
     public static readonly TimeSpan MaxDuration = TimeSpan.FromMilliseconds(2);
 
     /// <summary>
@@ -29,7 +30,7 @@ internal sealed class QuickQueries(TimeSpan maxDuration)
     {
         int hash = HashOf(query);
         ref int slot = ref _quick[SlotOf(hash)];
-        if (duration < maxDuration && (query.Range is not null || query.Shape is not null))
+        if (duration < MaxDuration && query.IsRestartable)
         {
             Volatile.Write(ref slot, hash);
         }

@@ -62,6 +62,9 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>The time limit of inline evaluation; null for none.</summary>
     public TimeSpan? InlineTimeout { get; set; }
 
+    /// <summary>True while it runs ahead of the queue, which it may only until it is long.</summary>
+    public bool IsOnTrial { get; set; }
+
     /// <summary>The error of an InfluxQL statement, which fails within a successful response.</summary>
     public string? StatementError { get; set; }
 
@@ -91,14 +94,24 @@ internal sealed class RunningQuery : IDisposable
         GiveWay = CreateGiveWay(),
     };
 
-    /// <summary>Returns the callback for long loops. It waits for the query's turn, or throws once <see cref="InlineTimeout"/> has passed.</summary>
-    public Action<CancellationToken> CreateGiveWay() => InlineTimeout is { } timeout ? ThrowAfter(timeout) : QueryThread.GiveWay;
+    /// <summary>Returns the callback for long loops. It waits for the query's turn, or throws when an inline run or a trial is over.</summary>
+    public Action<CancellationToken> CreateGiveWay() =>
+        InlineTimeout is { } timeout ? ThrowAfter(timeout) : IsOnTrial ? GiveWayOnTrial : QueryThread.GiveWay;
 
     /// <summary>Releases what was charged to <see cref="Memory"/>, before the evaluation starts again.</summary>
     public void ResetMemory() => Interlocked.Exchange(ref _memory, null)?.Dispose();
 
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();
+
+    private void GiveWayOnTrial(CancellationToken stop)
+    {
+        QueryThread.GiveWay(stop);
+        if (IsOnTrial && Cpu.IsLong)
+        {
+            throw new QueryTimeoutException(CpuAccount.LongAfter);
+        }
+    }
 
     // Polls the clock: such a short timer would wake 2 threads per query, which costs 10% of a small one.
     private static Action<CancellationToken> ThrowAfter(TimeSpan timeout)

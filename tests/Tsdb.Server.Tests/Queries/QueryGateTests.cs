@@ -126,13 +126,12 @@ public sealed class QueryGateTests
     }
 
     [Test]
-    public async Task Run_LongQueriesHoldAllSlots_RulesAndKnownShortQueriesPassTheQueue()
+    public async Task Run_LongQueriesHoldAllSlots_RulesAndShortQueriesPassTheQueue()
     {
         using QueryGate gate = Gate(1, 4);
         using var release = new ManualResetEventSlim();
         var panel = new QueryDescription("panel") { Range = (0, 60_000, 1000) };
         var rule = new QueryDescription("rule") { Priority = QueryPriority.Rule };
-        await RunShortAsync(panel);
         Task[] heavy = [await StartLongAsync(gate, release), await StartLongAsync(gate, release), RunAsync(gate, _ => 1, null, default)];
 
         await Task.WhenAll(RunShortAsync(rule), RunShortAsync(panel), RunShortAsync(rule)).WaitAsync(Eventually.MaxWait);
@@ -142,6 +141,33 @@ public sealed class QueryGateTests
         await Task.WhenAll(heavy);
 
         Task RunShortAsync(QueryDescription query) => gate.RunAsync(query, _ => 1, (_, _) => Task.CompletedTask, null, default);
+    }
+
+    [Test]
+    public async Task Run_PassesTheQueueButIsLong_RestartsInItsTurn()
+    {
+        using QueryGate gate = Gate(1, 4);
+        using var release = new ManualResetEventSlim();
+        Task[] heavy = [await StartLongAsync(gate, release), await StartLongAsync(gate, release)];
+        (int starts, int result) = (0, 0);
+
+        Task third = gate.RunAsync(new QueryDescription("q") { Shape = 1 }, Evaluate, (value, _) => Task.FromResult(result = value), null, default);
+
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(starts == 1 && _harness.Active.List().Any(query => query.State == QueryState.Waiting)),
+            Eventually.MaxWait,
+            () => $"{starts} starts");
+        release.Set();
+        await Task.WhenAll([.. heavy, third]);
+        Assert.That(result, Is.EqualTo(2));
+
+        int Evaluate(RunningQuery query)
+        {
+            Interlocked.Increment(ref starts);
+            _harness.Clock.Work(CpuAccount.LongAfter);
+            query.CreateGiveWay()(query.Stop);
+            return starts;
+        }
     }
 
     [Test]

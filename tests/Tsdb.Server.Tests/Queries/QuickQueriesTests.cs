@@ -9,7 +9,7 @@ public sealed class QuickQueriesTests
     [Test]
     public void Contains_LastRunWasFast_TrueForShiftedRange()
     {
-        var queries = new QuickQueries(QuickQueries.MaxDuration);
+        var queries = new QuickQueries();
         Assert.That(queries.Contains(Query("up", 0, 60_000, 1000)), Is.False);
 
         queries.Record(Query("up", 0, 60_000, 1000), Quick);
@@ -22,7 +22,7 @@ public sealed class QuickQueriesTests
     [TestCase("up", 60_000L, 1L, TestName = "Contains_ShorterSteps_False")]
     public void Contains_AnotherQuery_False(string text, long endMs, long stepMs)
     {
-        var queries = new QuickQueries(QuickQueries.MaxDuration);
+        var queries = new QuickQueries();
         queries.Record(Query("up", 0, 60_000, 1000), Quick);
 
         Assert.That(queries.Contains(Query(text, 0, endMs, stepMs)), Is.False);
@@ -31,7 +31,7 @@ public sealed class QuickQueriesTests
     [Test]
     public void Contains_LastRunWasSlow_False()
     {
-        var queries = new QuickQueries(QuickQueries.MaxDuration);
+        var queries = new QuickQueries();
         queries.Record(Query("up", 0, 60_000, 1000), Quick);
         queries.Record(Query("up", 0, 60_000, 1000), QuickQueries.MaxDuration);
 
@@ -41,7 +41,7 @@ public sealed class QuickQueriesTests
     [Test]
     public void Contains_NonPromQlRequest_False()
     {
-        var queries = new QuickQueries(QuickQueries.MaxDuration);
+        var queries = new QuickQueries();
         queries.Record(new QueryDescription("/api/v1/series"), Quick);
 
         Assert.That(queries.Contains(new QueryDescription("/api/v1/series")), Is.False);
@@ -50,7 +50,7 @@ public sealed class QuickQueriesTests
     [Test]
     public void Contains_LookupOfTheSameShape_True()
     {
-        var queries = new QuickQueries(QuickQueries.MaxDuration);
+        var queries = new QuickQueries();
         queries.Record(new QueryDescription("/api/v1/labels?start=1&end=2") { Shape = 7 }, Quick);
 
         Assert.That(queries.Contains(new QueryDescription("/api/v1/labels?start=2&end=3") { Shape = 7 }), Is.True);
