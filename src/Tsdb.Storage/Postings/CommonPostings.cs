@@ -24,6 +24,12 @@ internal ref struct CommonPostings(IPairReader reader, uint pair, ReadOnlySpan<u
             return false;
         }
 
+        if (bitmap is not null && piece.Length < _scratch.Length)
+        {
+            bitmap.CopyCommon(piece, common); // the end of the list, which leaves nothing to skip
+            return true;
+        }
+
         int first = PostingSets.FindFrom(_rest, 0, piece[0]);
         int end = PostingSets.FindFrom(_rest, first, piece[^1] + 1);
         if (bitmap is not null && end - first > piece.Length)
