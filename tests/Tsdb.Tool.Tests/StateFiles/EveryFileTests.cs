@@ -85,7 +85,7 @@ public sealed partial class EveryFileTests
             string? failure = !isHarmless && verified?.Contains(subject, StringComparison.Ordinal) != true ? $"verify is silent: {verified}" : null;
             if (TestSize.IsLong || startedInShortForm.Contains((name, damage)))
             {
-                failure ??= await FindServerFailureAsync(node, isHarmless || reported == "by verify" ? null : subject);
+                failure ??= await FindServerFailureAsync(node, isHarmless || reported == "by verify" ? null : subject, Matches("blocks/*", name));
             }
 
             failures.AddRange(failure is null ? [] : [$"{name} {damage}: {failure}"]);
@@ -100,7 +100,7 @@ public sealed partial class EveryFileTests
         && node.Files.Any(other => Matches("wal/*.checkpoint", other) && string.CompareOrdinal(other, name) > 0);
 
     // The subject is what a report must name; null if the damage must not affect the server at all.
-    private static async Task<string?> FindServerFailureAsync(FullNode node, string? subject)
+    private static async Task<string?> FindServerFailureAsync(FullNode node, string? subject, bool isInBlock)
     {
         ServerProcess started;
         try
@@ -113,12 +113,29 @@ public sealed partial class EveryFileTests
         }
 
         await using ServerProcess server = started;
+        if (subject is null)
+        {
+            await Eventually.HoldsAsync(IsReadyAsync, Eventually.MaxWait, () => server.Output); // a member has a warning until it is elected
+        }
+
         using HttpResponseMessage anonymous = await server.Client.GetAsync("/api/v1/labels");
         string[] answers = await node.AskAsync(server);
+        if (subject is not null && isInBlock)
+        {
+            // Only the scrub reads the padding between sections.
+            await Eventually.HoldsAsync(() => Task.FromResult(Reports(server.Output)), Eventually.MaxWait, () => $"the server is silent about {subject}");
+        }
+
         await FullNode.StopAsync(server);
         return anonymous.StatusCode != HttpStatusCode.Unauthorized ? $"an anonymous request gets {anonymous.StatusCode}"
             : subject is not null && !Reports(server.Output) ? "the server is silent"
             : answers.Where((answer, i) => answer != node.Answers[i] && (subject is null || !Flagged().IsMatch(answer))).FirstOrDefault();
+
+        async Task<bool> IsReadyAsync()
+        {
+            using HttpResponseMessage ready = await server.Client.GetAsync("/-/ready");
+            return ready.IsSuccessStatusCode;
+        }
 
         bool Reports(string output) =>
             output.Split('\n').Any(line => line.Contains(subject, StringComparison.Ordinal) && !line.Contains(" info: ", StringComparison.Ordinal));

@@ -31,6 +31,7 @@ internal sealed class FullNode(params string[] clusterFlags) : IDisposable
     private string[] Flags =>
     [
         "--storage-shard-count", "1", "--storage-retention", "10y", "--storage-tier-url", Bucket, "--rules-api", "--prometheus-config", _root["prometheus.yml"],
+        "--storage-scrub-interval", "2s",
     ];
 
     /// <summary>Runs the server twice. A single server is killed in the end, so that its last writes are only in the WAL.</summary>
