@@ -52,14 +52,20 @@ public sealed class BadSectorTests
 
         var random = new Random(TestSize.Seed);
         var lost = new SortedDictionary<string, (int Disks, int Samples)>(StringComparer.Ordinal);
-        (string Path, byte[] Page)[] pages = ReadPages();
+        (string Path, byte[] Page, byte[] File)[] pages = ReadPages();
         for (int i = 0; i < Disks; i++)
         {
-            (string path, byte[] page) = i == 0 ? pages.Single(page => page.Path == "LOCK") : pages[random.Next(pages.Length)];
+            (string path, byte[] page, _) = i == 0 ? pages.Single(page => page.Path == "LOCK") : pages[random.Next(pages.Length)];
             using var disk = new ChecksummedDisk(_directory["bad.img"], _directory["disk"]);
             Assert.That(disk.TryCopy(_directory["written.img"]));
             disk.CorruptPage(page);
             Assert.That(disk.TryMount());
+
+            // The page was found by its content, which a file shares with its redundant copy.
+            foreach ((string twin, _, byte[] content) in pages.Where(other => other.Path != path && other.Page.AsSpan().SequenceEqual(page)))
+            {
+                await File.WriteAllBytesAsync(Path.Combine(Data, twin), content);
+            }
 
             string backup = _directory[$"restored{i}"];
             if (await TryBackUpAsync(path, backup))
@@ -173,18 +179,19 @@ public sealed class BadSectorTests
     }
 
     // Skips all-zero pages, which cannot be identified by their content.
-    private (string Path, byte[] Page)[] ReadPages()
+    private (string Path, byte[] Page, byte[] File)[] ReadPages()
     {
-        var pages = new List<(string, byte[])>();
+        var pages = new List<(string, byte[], byte[])>();
         using var disk = new ChecksummedDisk(_directory["written.img"], _directory["disk"]);
         Assert.That(disk.TryMount());
         foreach (string path in Directory.GetFiles(Data, "*", SearchOption.AllDirectories))
         {
-            foreach (byte[] bytes in File.ReadAllBytes(path).Chunk(ChecksummedDisk.PageBytes).Where(page => page.AsSpan().ContainsAnyExcept((byte)0)))
+            byte[] content = File.ReadAllBytes(path);
+            foreach (byte[] bytes in content.Chunk(ChecksummedDisk.PageBytes).Where(page => page.AsSpan().ContainsAnyExcept((byte)0)))
             {
                 byte[] page = new byte[ChecksummedDisk.PageBytes];
                 bytes.CopyTo(page, 0);
-                pages.Add((Path.GetRelativePath(Data, path), page));
+                pages.Add((Path.GetRelativePath(Data, path), page, content));
             }
         }
 
