@@ -23,20 +23,21 @@ public sealed class SoakTests
     private static readonly int RetentionDays = TestSize.Of(quick: 2, full: 30);
     private static readonly string[] Figures = ["heap and memtable MiB", "resident MiB", "open and mapped files", "disk MiB", "restart ms"];
 
-    private readonly FakeTimeProvider _time = new(new DateTimeOffset(2025, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    private readonly SoakClock _time = new();
     private readonly Random _random = new(TestSize.Seed);
 
     [Test]
     public async Task AYearWithChurn_EndsWithTheResourcesOfItsSecondMonth()
     {
         using var directory = new TemporaryDirectory();
-        await using TimeSeriesDatabase database = await OpenAsync(directory.Path);
+        await using TimeSeriesDatabase database = await OpenAsync(directory.Path, _time);
         var days = new List<double[]>();
         for (int day = 0; day < TestSize.Of(quick: 4, full: 360); day++)
         {
             for (int flush = 0; flush < FlushesPerDay; flush++)
             {
                 await RunTwoHoursAsync(database, (day * FlushesPerDay) + flush);
+                await _time.RunCompactionRoundAsync();
             }
 
             DateTimeOffset end = _time.Start.AddDays(day + 1);
@@ -59,9 +60,9 @@ public sealed class SoakTests
         }
     }
 
-    private Task<TimeSeriesDatabase> OpenAsync(string directory) => TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions
+    private static Task<TimeSeriesDatabase> OpenAsync(string path, TimeProvider time) => TimeSeriesDatabase.OpenAsync(path, new TimeSeriesDatabaseOptions
     {
-        TimeProvider = _time,
+        TimeProvider = time,
         Storage = new StorageOptions { ShardCount = 1, Retention = TimeSpan.FromDays(RetentionDays), MemtableAge = TimeSpan.FromHours(1) },
     });
 
@@ -98,7 +99,7 @@ public sealed class SoakTests
         const double MiB = 1 << 20;
         string snapshot = await database.SnapshotAsync();
         long started = Stopwatch.GetTimestamp();
-        await (await OpenAsync(snapshot)).DisposeAsync();
+        await (await OpenAsync(snapshot, new FakeTimeProvider(_time.GetUtcNow()))).DisposeAsync();
         TimeSpan restart = Stopwatch.GetElapsedTime(started);
         Directory.Delete(snapshot, recursive: true);
         return
@@ -109,5 +110,34 @@ public sealed class SoakTests
             new DirectoryInfo(directory).GetFiles("*", SearchOption.AllDirectories).Where(file => file.Exists).Sum(file => file.Length) / MiB,
             restart.TotalMilliseconds,
         ];
+    }
+
+    // Simulated hours pass in milliseconds. Without waiting for compaction, the figures would show how far it falls behind on a busy machine.
+    private sealed class SoakClock() : FakeTimeProvider(new DateTimeOffset(2025, 1, 1, 0, 0, 0, TimeSpan.Zero))
+    {
+        private static readonly TimeSpan CompactionInterval = TimeSpan.FromSeconds(10);
+
+        private volatile TaskCompletionSource _roundEnded = new();
+
+        public async Task RunCompactionRoundAsync()
+        {
+            for (int round = 0; round < 2; round++) // the first may have begun before the flush
+            {
+                TaskCompletionSource ended = _roundEnded = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                Advance(CompactionInterval);
+                await ended.Task.WaitAsync(Eventually.MaxWait);
+            }
+        }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            ITimer timer = base.CreateTimer(callback, state, dueTime, period);
+            if (dueTime == CompactionInterval && period == Timeout.InfiniteTimeSpan)
+            {
+                _roundEnded.TrySetResult();
+            }
+
+            return timer;
+        }
     }
 }
