@@ -45,6 +45,9 @@ internal sealed class ClusterFaultInjector(ClusterHarness cluster, PrivateNetwor
         await HoldAsync();
         Cut(isCut: false);
 
+        // TCP retransmits late, so peers may declare the node down only now. That must not overlap the next fault.
+        await Task.Delay(HasBriefFaults ? TimeSpan.FromSeconds(4) : TimeSpan.Zero);
+
         void Cut(bool isCut)
         {
             foreach (int other in All.Where(other => other != server))
