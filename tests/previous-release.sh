@@ -16,6 +16,9 @@ suites=(
         .PackageTests.InstallLines .TwoLineTests .ClusterManualTests'
 )
 
+# Tests of internal types that no longer exist. They are in no suite, but would keep their assembly from loading.
+obsolete=(Tsdb.Server.Tests/Queries Tsdb.Server.Tests/Tenants/SharedSlotTests.cs)
+
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 old=${1:-$work/old}
@@ -29,6 +32,7 @@ if [ ! -e "$old" ] || [ -e "$old/unfinished" ]; then
     mkdir -p "$old"
     touch "$old/unfinished"
     git archive "$previous_release" | tar -x -C "$old"
+    (cd "$old/tests" && rm -r "${obsolete[@]}")
     for project in "${projects[@]}"; do
         dotnet build "$old/tests/Tsdb.$project.Tests" --configuration Release --verbosity quiet -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
     done
