@@ -216,7 +216,7 @@ internal sealed class QueryGate(
             }
         }
 
-        using (await AcquireAsync(slots, query, isNeverRejected: true, isUrgent: false))
+        using (await AcquireAsync(slots, query, isNeverRejected, isUrgent: false))
         {
             return await run();
         }

@@ -146,7 +146,7 @@ public sealed class QueryGateTests
     [Test]
     public async Task Run_PassesTheQueueButIsLong_RestartsInItsTurn()
     {
-        using QueryGate gate = Gate(1, 4);
+        using QueryGate gate = Gate(1, 1);
         using var release = new ManualResetEventSlim();
         Task[] heavy = [await StartLongAsync(gate, release), await StartLongAsync(gate, release)];
         (int starts, int result) = (0, 0);
@@ -157,9 +157,13 @@ public sealed class QueryGateTests
             () => Task.FromResult(starts == 1 && _harness.Active.List().Any(query => query.State == QueryState.Waiting)),
             Eventually.MaxWait,
             () => $"{starts} starts");
+        await Assert.ThatAsync(
+            () => gate.RunAsync(new QueryDescription("q") { Shape = 2 }, Evaluate, (_, _) => Task.CompletedTask, null, default),
+            Throws.TypeOf<UnavailableException>(),
+            "the queue is full");
         release.Set();
         await Task.WhenAll([.. heavy, third]);
-        Assert.That(result, Is.EqualTo(2));
+        Assert.That(result, Is.EqualTo(3));
 
         int Evaluate(RunningQuery query)
         {
