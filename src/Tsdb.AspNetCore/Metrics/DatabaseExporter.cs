@@ -39,7 +39,7 @@ internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILog
         }
         catch (Exception error) // the SDK would report it only to its event source
         {
-            if (_failures.IsDue())
+            if (database.IsOpen && _failures.IsDue()) // it may have been closed during this export
             {
                 LogFailed(logger, error);
             }
