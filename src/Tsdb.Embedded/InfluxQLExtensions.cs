@@ -3,6 +3,7 @@ using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 

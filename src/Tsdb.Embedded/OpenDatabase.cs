@@ -86,7 +86,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public LineProtocolWriter LineProtocol { get; }
 
     public InfluxEngine InfluxQL => field ??=
-        new(new InfluxStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
+        new(new TableStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
 
     public RemoteWriter RemoteWrite { get; }
 

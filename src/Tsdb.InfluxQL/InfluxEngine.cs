@@ -1,10 +1,8 @@
-using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
@@ -12,6 +10,9 @@ using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL;
 
@@ -21,7 +22,7 @@ namespace Tsdb.InfluxQL;
 /// <param name="options">Its own options.</param>
 /// <param name="time">The clock.</param>
 /// <param name="definitions">Serializes the changes of policies and continuous queries, which read an entry before they replace it.</param>
-internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits, InfluxQLOptions options, TimeProvider time, Lock definitions)
+internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits, InfluxQLOptions options, TimeProvider time, Lock definitions)
 {
     private const string NotExecuted = "not executed";
     private const int ResultCellBytes = 64; // with room for a string
@@ -140,12 +141,12 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         return new Deletions(context).SelectorsInPolicy(deletion, range, database, policy);
     }
 
-    private static InfluxSeries ShowQueries(IRunningQueries? running) => Tables.Of(
+    private static InfluxSeries ShowQueries(IRunningQueries? running) => Listings.Of(
         null,
         ["qid", "query", "database", "duration", "status"],
         from query in running?.List() ?? []
         let duration = DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond)
-        select (FieldValue[])[FieldValue.From(query.Id), .. Tables.Row(query.Text, query.Database, duration, "running")]);
+        select (FieldValue[])[FieldValue.From(query.Id), .. Listings.Row(query.Text, query.Database, duration, "running")]);
 
     private static InfluxStatementResult ResultOf(Statement statement, StatementContext context, IReadOnlyList<InfluxSeries> series, string? error) =>
         new() { Series = series, Error = error, Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos], Zone = (statement as SelectStatement)?.Zone };
@@ -170,7 +171,9 @@ internal sealed class InfluxEngine(IInfluxStore store, QueryEngineOptions limits
         string? database = parameters.Database is "" ? null : parameters.Database;
         return new StatementContext(store, database, parameters.RetentionPolicy, Timestamps.FromDateTimeOffset(time.GetUtcNow()), budget, stop)
         {
-            Options = options,
+            BatchRows = options.BatchRows,
+            MaxBuckets = options.MaxBuckets,
+            FillPreviousLookback = options.FillPreviousLookback,
             Progress = parameters.Progress,
             RequireAdmin = parameters.RequireAdmin,
         };

@@ -1,6 +1,7 @@
 using Tsdb.InfluxQL.Storage;
 using Tsdb.Model.Schema;
 using Tsdb.Query;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL;
 

@@ -2,6 +2,7 @@ using NodaTime;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Tests;
 
@@ -17,7 +18,7 @@ public sealed class WindowingTests
     {
         DateTimeZone zone = DateTimeZoneProviders.Tzdb[zoneName];
         IEnumerable<Windowing> windowings =
-            from length in new[] { 7, 30, 45, 60, 90, 120, 480, 1440, 10_080 }.Select(minutes => new DurationLiteral(minutes * MinuteNs)).Append(new(0, 1))
+            from length in new[] { 7, 30, 45, 60, 90, 120, 480, 1440, 10_080 }.Select(minutes => new WindowLength(minutes * MinuteNs)).Append(new(0, 1))
             from offset in new[] { 0, 150, -20 }
             select new Windowing(length, offset * MinuteNs, zone);
         IEnumerable<long> timesNs =

@@ -45,9 +45,10 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],
+        ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema"],
         ["Tsdb.InfluxQL"] =
         [
-            "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Schema", "Analysis", "Scanning", "Windows", "Rows",
+            "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Analysis", "Scanning", "Windows", "Rows",
             "Results", "Statements", TypeUse.Root,
         ],
         ["Tsdb.Embedded"] = [TypeUse.Root, "Configuration", "DependencyInjection"],

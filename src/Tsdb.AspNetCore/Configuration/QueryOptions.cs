@@ -71,6 +71,7 @@ internal sealed record QueryOptions(
         InfluxQL = new InfluxQLOptions
         {
             MaxBuckets = (int)reader.Get(InfluxSettings.MaxBuckets),
+            BatchRows = (int)reader.Get(InfluxSettings.BatchRows),
             FillPreviousLookback = reader.Get(InfluxSettings.FillPreviousLookback),
         },
     };

@@ -8,6 +8,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Syntax;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.AspNetCore.Errors;
 

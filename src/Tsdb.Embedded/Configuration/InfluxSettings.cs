@@ -14,6 +14,9 @@ internal static class InfluxSettings
         "Query:FillPreviousLookback", Defaults.FillPreviousLookback, TimeSpan.Zero, TimeSpan.FromDays(3650),
         "How far before the time range `fill(previous)` looks for a value. With 0 the first windows stay empty, as in InfluxDB.");
 
+    public static Setting<long> BatchRows { get; } = SettingTypes.Count(
+        "Query:BatchRows", "rows", Defaults.BatchRows, 1, Defaults.BatchRows, "Rows that InfluxQL processes at a time. Smaller values are for testing.");
+
     /// <summary>All InfluxQL settings, in <c>--help</c> order.</summary>
-    public static IReadOnlyList<Setting> All { get; } = [MaxBuckets, FillPreviousLookback];
+    public static IReadOnlyList<Setting> All { get; } = [MaxBuckets, FillPreviousLookback, BatchRows];
 }

@@ -1,8 +1,9 @@
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 

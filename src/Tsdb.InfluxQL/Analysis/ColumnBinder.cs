@@ -1,7 +1,8 @@
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 

@@ -3,6 +3,7 @@ using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 

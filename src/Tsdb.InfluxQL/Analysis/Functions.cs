@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 

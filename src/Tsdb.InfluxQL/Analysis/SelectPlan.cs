@@ -1,8 +1,8 @@
-using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Analysis;
 

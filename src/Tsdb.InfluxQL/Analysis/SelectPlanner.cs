@@ -1,11 +1,13 @@
 using NodaTime;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 
@@ -22,10 +24,10 @@ internal sealed class SelectPlanner(StatementContext context)
     {
         [] => null,
         [{ Name: "time", Arguments: [DurationLiteral { Nanoseconds: <= 0, Months: <= 0 }, ..] }] => null,
-        [{ Name: "time", Arguments: [DurationLiteral length] }] => new Windowing(length, 0, zone),
-        [{ Name: "time", Arguments: [DurationLiteral length, DurationLiteral { Months: 0 } offset] }] => new Windowing(length, offset.Nanoseconds, zone),
-        [{ Name: "time", Arguments: [DurationLiteral { Months: 0 } length, var at and (FunctionCall or Literal { Value.Type: FieldType.Text })] }] =>
-            new Windowing(length, new TimeExpressions(nowNs, zone).Evaluate(at), zone),
+        [{ Name: "time", Arguments: [DurationLiteral step] }] => new Windowing(step.Length, 0, zone),
+        [{ Name: "time", Arguments: [DurationLiteral step, DurationLiteral { Months: 0 } offset] }] => new Windowing(step.Length, offset.Nanoseconds, zone),
+        [{ Name: "time", Arguments: [DurationLiteral { Months: 0 } step, var at and (FunctionCall or Literal { Value.Type: FieldType.Text })] }] =>
+            new Windowing(step.Length, new TimeExpressions(nowNs, zone).Evaluate(at), zone),
         [{ Name: "time" }] => throw new StatementException("GROUP BY time takes a duration and an optional offset, such as time(1h) or time(1d, 6h)"),
         _ => throw new StatementException("GROUP BY takes tags and at most one time()"),
     };

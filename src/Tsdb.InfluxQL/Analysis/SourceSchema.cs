@@ -1,10 +1,11 @@
-using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 

@@ -1,11 +1,11 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Rows;
 
@@ -24,7 +24,7 @@ internal sealed class CallRows(SelectPlan plan, Grouping grouping, Func<TimeRang
     /// <summary>Returns the range in which <c>fill(previous)</c> looks for its first value; empty unless that is configured.</summary>
     public static TimeRange Lookback(SelectPlan plan, TimeRange range, StatementContext context)
     {
-        long lookbackNs = long.CreateSaturating((Int128)context.Options.FillPreviousLookback.Ticks * TimeSpan.NanosecondsPerTick);
+        long lookbackNs = long.CreateSaturating((Int128)context.FillPreviousLookback.Ticks * TimeSpan.NanosecondsPerTick);
         return plan is { Fill.Kind: FillKind.Previous, Windows: not null, IsDescending: false } && range.MinTimeNs != long.MinValue
             ? new TimeRange(Timestamps.AddSaturating(range.MinTimeNs, -lookbackNs), range.MinTimeNs - 1)
             : new TimeRange(long.MaxValue, long.MinValue);

@@ -1,6 +1,6 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Values;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Rows;
 

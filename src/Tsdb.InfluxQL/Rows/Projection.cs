@@ -1,9 +1,10 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Rows;
 

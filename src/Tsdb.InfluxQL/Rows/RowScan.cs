@@ -1,9 +1,9 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Rows;
 

@@ -1,10 +1,10 @@
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Rows;
 

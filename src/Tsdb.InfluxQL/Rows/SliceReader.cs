@@ -1,11 +1,11 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Rows;
 

@@ -1,5 +1,5 @@
-using Tsdb.InfluxQL.Storage;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,6 +1,6 @@
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,13 +1,14 @@
 using System.Text;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 

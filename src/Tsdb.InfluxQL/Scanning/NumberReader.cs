@@ -1,7 +1,7 @@
 using System.Buffers;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 

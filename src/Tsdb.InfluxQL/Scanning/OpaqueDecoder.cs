@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,9 +1,9 @@
 using System.Text;
-using Tsdb.InfluxQL.Schema;
+using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 

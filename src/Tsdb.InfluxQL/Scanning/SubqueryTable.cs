@@ -1,9 +1,9 @@
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 

@@ -1,12 +1,12 @@
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 
@@ -28,7 +28,7 @@ internal sealed class ContinuousQueries(StatementContext context)
         ILookup<string, ContinuousQueryEntry> entries =
             All(context.Store.Schema).ToLookup(query => Parse(query.Entry).Statement.Database, query => query.Entry);
         return _schema.Databases().Union(entries.Select(database => database.Key))
-            .Select(database => Tables.Of(database, ["name", "query"], entries[database].Select(entry => Tables.Row(entry.Name, entry.Text))));
+            .Select(database => Listings.Of(database, ["name", "query"], entries[database].Select(entry => Listings.Row(entry.Name, entry.Text))));
     }
 
     public void Create(CreateContinuousQueryStatement statement)

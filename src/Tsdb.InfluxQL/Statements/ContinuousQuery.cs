@@ -1,8 +1,8 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 
@@ -19,7 +19,7 @@ internal sealed class ContinuousQuery
         Statement = statement;
         _windows = SelectPlanner.WindowsOf(statement.Query, statement.Query.Zone, nowNs: 0)
             ?? throw new StatementException("a continuous query needs an aggregate and GROUP BY time");
-        _runs = statement.EveryNs is > 0 and long everyNs ? _windows with { Length = new DurationLiteral(everyNs) } : _windows;
+        _runs = statement.EveryNs is > 0 and long everyNs ? _windows with { Length = new WindowLength(everyNs) } : _windows;
         long lengthNs = _windows.Length.Nanoseconds;
         if (statement.ForNs is > 0 and long forNs && forNs < Math.Max(lengthNs, _runs.Length.Nanoseconds))
         {

@@ -1,6 +1,6 @@
-using Tsdb.InfluxQL.Schema;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 

@@ -1,6 +1,6 @@
-using Tsdb.InfluxQL.Schema;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
 
 namespace Tsdb.InfluxQL.Statements;
 

@@ -1,11 +1,12 @@
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
+using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Statements;

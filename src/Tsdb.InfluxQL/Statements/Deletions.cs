@@ -1,12 +1,12 @@
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 

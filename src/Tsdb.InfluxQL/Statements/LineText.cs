@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 

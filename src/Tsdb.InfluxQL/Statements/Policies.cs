@@ -1,10 +1,10 @@
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
 
@@ -17,18 +17,18 @@ internal sealed class Policies(StatementContext context)
     private readonly SchemaReader _schema = new(context);
     private readonly PolicyReader _policies = new(context);
 
-    public InfluxSeries ShowDatabases() => Tables.Of("databases", ["name"], _schema.Databases().Select(name => Tables.Row(name)));
+    public InfluxSeries ShowDatabases() => Listings.Of("databases", ["name"], _schema.Databases().Select(name => Listings.Row(name)));
 
     // Clients ask before the first write creates the database, so it need not exist.
     public InfluxSeries Show(string? database)
     {
         Scope scope = _schema.ScopesOf(database ?? context.Database ?? SchemaNames.DefaultDatabase)[^1];
-        return Tables.Of(
+        return Listings.Of(
             null,
             ["name", "duration", "shardGroupDuration", "replicaN", "default"],
             scope.Policies.Concat(_policies.Undeclared(scope)).DistinctBy(policy => policy.Name).Select(policy => (FieldValue[])
             [
-                .. Tables.Row(policy.Name, DurationText.Of(policy.DurationNs), DurationText.Of(policy.ShardDurationNs)),
+                .. Listings.Row(policy.Name, DurationText.Of(policy.DurationNs), DurationText.Of(policy.ShardDurationNs)),
                 FieldValue.From((long)policy.Replication),
                 FieldValue.From(policy.IsDefault),
             ]));

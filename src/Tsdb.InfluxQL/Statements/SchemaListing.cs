@@ -1,12 +1,12 @@
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Schema;
-using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.InfluxQL.Statements;
@@ -41,9 +41,9 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
         return tables.Where(table => table.RowCount > 0);
     }
 
-    private static InfluxSeries Count(string? name, string column, long count) => Tables.Of(name, [column], [[FieldValue.From(count)]]);
+    private static InfluxSeries Count(string? name, string column, long count) => Listings.Of(name, [column], [[FieldValue.From(count)]]);
 
-    private InfluxSeries Table(string? name, string[] columns, IEnumerable<string[]> rows) => Tables.Of(name, columns, show.Rows.Of(rows).Select(Tables.Row));
+    private InfluxSeries Table(string? name, string[] columns, IEnumerable<string[]> rows) => Listings.Of(name, columns, show.Rows.Of(rows).Select(Listings.Row));
 
     // A tag value counts once even if several keys have it, and a field even if it has several types.
     private string Counted(string[] row) => show.Subject == ShowSubject.TagValues ? row[1] : row[0];

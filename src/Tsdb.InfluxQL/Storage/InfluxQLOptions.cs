@@ -9,6 +9,9 @@ public sealed record InfluxQLOptions
     /// <summary>How far before the time range <c>fill(previous)</c> looks for its first value. Default 0, as in InfluxDB.</summary>
     public TimeSpan FillPreviousLookback { get; init; }
 
+    /// <summary>The most rows that are processed at a time, from 1 to 4,096, the default.</summary>
+    internal int BatchRows { get; init; } = 4096;
+
     /// <summary>Checks the ranges of the options.</summary>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public void Validate()

@@ -1,9 +1,9 @@
 using System.Globalization;
 using NodaTime;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Time;
 

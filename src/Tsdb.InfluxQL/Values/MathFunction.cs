@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Values;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Values;
 

@@ -1,5 +1,5 @@
-using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Windows;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Scanning;
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Windows;
 

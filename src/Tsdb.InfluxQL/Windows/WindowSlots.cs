@@ -1,5 +1,5 @@
-using Tsdb.InfluxQL.Storage;
 using Tsdb.Model.Errors;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -18,10 +18,10 @@ internal sealed class WindowSlots(StatementContext context)
 
     public static void CheckCount(long windows, StatementContext context)
     {
-        if (windows > context.Options.MaxBuckets)
+        if (windows > context.MaxBuckets)
         {
             throw new LimitExceededException(
-                $"GROUP BY time gives a series at least {windows} windows", context.Options.MaxBuckets, nameof(InfluxQLOptions.MaxBuckets));
+                $"GROUP BY time gives a series at least {windows} windows", context.MaxBuckets, nameof(InfluxQLOptions.MaxBuckets));
         }
     }
 

@@ -8,6 +8,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Databases;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
 

@@ -1,5 +1,6 @@
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Syntax.Tree;
 
@@ -51,7 +52,10 @@ internal sealed record Variable(string Name, VariableRole Role = VariableRole.An
 internal sealed record Literal(FieldValue Value) : Expression;
 
 /// <summary>A fixed length, or a number of calendar months.</summary>
-internal sealed record DurationLiteral(long Nanoseconds, int Months = 0) : Expression;
+internal sealed record DurationLiteral(long Nanoseconds, int Months = 0) : Expression
+{
+    public WindowLength Length => new(Nanoseconds, Months);
+}
 
 /// <summary>A regular expression, with an anchored pattern that matches the same strings.</summary>
 internal sealed record RegexLiteral(RegexPattern Pattern) : Expression

@@ -1,11 +1,11 @@
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.Tables.Schema;
 
 /// <summary>Finds retention policies, from the catalog and the index. Data counts even if only its rollups remain, or a grace period hides it.</summary>
 internal sealed class PolicyReader(StatementContext context)

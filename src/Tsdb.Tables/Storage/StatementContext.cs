@@ -7,7 +7,7 @@ using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Evaluation.Memory;
 
-namespace Tsdb.InfluxQL.Storage;
+namespace Tsdb.Tables.Storage;
 
 /// <summary>What one statement reads, and the limits that apply to it. Not thread-safe.</summary>
 /// <param name="Store">The data.</param>
@@ -16,11 +16,18 @@ namespace Tsdb.InfluxQL.Storage;
 /// <param name="NowNs">The value of <c>now()</c>.</param>
 /// <param name="Budget">The request's memory.</param>
 /// <param name="Stop">Signaled on cancellation and timeout.</param>
-internal sealed record StatementContext(IInfluxStore Store, string? Database, string? Policy, long NowNs, QueryBudget Budget, CancellationToken Stop)
+internal sealed record StatementContext(ITableStore Store, string? Database, string? Policy, long NowNs, QueryBudget Budget, CancellationToken Stop)
 {
     private const int ValueBytes = 16;
 
-    public required InfluxQLOptions Options { get; init; }
+    /// <summary>The most rows of a batch.</summary>
+    public required int BatchRows { get; init; }
+
+    /// <summary>The most time windows of a series.</summary>
+    public required int MaxBuckets { get; init; }
+
+    /// <summary>How far before the time range to look for the value that fills its first empty windows.</summary>
+    public TimeSpan FillPreviousLookback { get; init; }
 
     /// <summary>Collects the statement's warnings.</summary>
     public ReadingNotes Notes { get; init; } = new();

@@ -3,10 +3,10 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
-namespace Tsdb.InfluxQL.Storage;
+namespace Tsdb.Tables.Storage;
 
 /// <summary>The data of one tenant, as statements read and change it. Changes complete when they are durable. Safe for concurrent use.</summary>
-internal interface IInfluxStore
+internal interface ITableStore
 {
     /// <summary>The float series.</summary>
     ISeriesSource Series { get; }

@@ -3,9 +3,10 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.InfluxQL.Analysis;
 
 /// <summary>Translates conditions on tags to label matchers.</summary>
 internal static class TagConditions

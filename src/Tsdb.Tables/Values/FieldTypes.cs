@@ -1,6 +1,6 @@
 using Tsdb.Model.Schema;
 
-namespace Tsdb.InfluxQL.Values;
+namespace Tsdb.Tables.Values;
 
 /// <summary>The rules that give a variable one type.</summary>
 internal static class FieldTypes

@@ -1,18 +1,20 @@
 using NodaTime;
 using NodaTime.TimeZones;
-using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Time;
 
-namespace Tsdb.InfluxQL.Time;
+namespace Tsdb.Tables.Time;
 
 /// <summary>A span of time that includes its start and excludes its end.</summary>
 internal readonly record struct Window(long StartNs, long EndNs);
 
-/// <summary>Partitions time into the windows of <c>GROUP BY time</c>.</summary>
+/// <summary>A fixed length, or a number of calendar months.</summary>
+internal readonly record struct WindowLength(long Nanoseconds, int Months = 0);
+
+/// <summary>Partitions time into windows.</summary>
 /// <param name="Length">The length in local time.</param>
 /// <param name="OffsetNs">Shifts the windows.</param>
 /// <param name="Zone">The time zone; null for UTC.</param>
-internal sealed record Windowing(DurationLiteral Length, long OffsetNs, DateTimeZone? Zone)
+internal sealed record Windowing(WindowLength Length, long OffsetNs, DateTimeZone? Zone)
 {
     private static readonly Duration LargestClockChange = Duration.FromDays(1);
 

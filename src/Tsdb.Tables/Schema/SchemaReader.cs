@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query.Functions.Info;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.Tables.Schema;
 
 /// <summary>Finds databases, measurements and tags, from the catalog and the index.</summary>
 /// <remarks>A metric that no field owns is a measurement with the field <c>value</c>.</remarks>
@@ -24,7 +23,7 @@ internal sealed class SchemaReader(StatementContext context)
     /// <summary>True to also find the series of which only rollups remain.</summary>
     public bool IncludesRollups { private get; init; }
 
-    private IInfluxStore Store => context.Store;
+    private ITableStore Store => context.Store;
 
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
     public string DatabaseName(string? named) => named ?? context.Database
@@ -75,17 +74,12 @@ internal sealed class SchemaReader(StatementContext context)
             .Any(split => split.Measurement == measurement && !scope.Schema.FieldsOf(measurement).ContainsKey(split.Field)));
     }
 
-    /// <summary>Returns the measurements that a source names.</summary>
+    /// <summary>Returns the measurement of a name, if it exists.</summary>
     /// <param name="scope">Where to look.</param>
-    /// <param name="source">The source.</param>
+    /// <param name="name">The name.</param>
     /// <param name="fields">The fields to look for among the metrics outside of the catalog.</param>
-    public IEnumerable<Measurement> Find(Scope scope, MeasurementSource source, IEnumerable<string> fields)
+    public IEnumerable<Measurement> Find(Scope scope, string name, IEnumerable<string> fields)
     {
-        if (source.Name is not { } name)
-        {
-            return Listed(scope, TimeRange.All, source.Pattern!.IsMatch);
-        }
-
         if (scope.Schema.FieldsOf(name).IsEmpty) // a restored catalog lacks what other shard groups have stored since its backup
         {
             scope = WithUnlisted(scope, new LabelMatcher(MatchType.Matches, LabelNames.MetricName, $"{RegexText.Quote(name)}(_.+)?"));

@@ -2,7 +2,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.Tables.Schema;
 
 /// <summary>The number of a field's strings, or of its other values, and the time of the latest.</summary>
 internal readonly record struct ValueTally(long Count, long LatestNs)

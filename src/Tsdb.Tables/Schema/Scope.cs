@@ -3,7 +3,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.Tables.Schema;
 
 /// <summary>The series of one value of the database label, in one retention policy or in all.</summary>
 /// <param name="Database">The value of the database label; null if databases are not labels.</param>

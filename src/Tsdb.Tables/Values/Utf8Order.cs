@@ -1,4 +1,4 @@
-namespace Tsdb.InfluxQL.Values;
+namespace Tsdb.Tables.Values;
 
 /// <summary>Orders strings by their UTF-8 bytes, as InfluxDB does.</summary>
 internal sealed class Utf8Order : IComparer<string>

@@ -11,11 +11,13 @@ using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 
 /// <summary>Gives InfluxQL access to one tenant's data.</summary>
-internal sealed class InfluxStore(ITenantData data, TenantId tenant, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : IInfluxStore
+internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : ITableStore
 {
     public ISeriesSource Series { get; } = RecordingSource.Of(data.Series, tenant, options);
 

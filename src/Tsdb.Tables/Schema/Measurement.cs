@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Values;
 
-namespace Tsdb.InfluxQL.Schema;
+namespace Tsdb.Tables.Schema;
 
 /// <summary>Maps a measurement's fields and tags to series and labels.</summary>
 /// <param name="Name">The name.</param>

@@ -1,6 +1,6 @@
 using Tsdb.Model.Errors;
 
-namespace Tsdb.InfluxQL.Values;
+namespace Tsdb.Tables.Values;
 
 /// <summary>A statement is well-formed but cannot be executed. The message becomes the error of its result.</summary>
 internal sealed class StatementException(string message) : TsdbException(message);

@@ -3,7 +3,7 @@ using Tsdb.Model.Schema;
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Builds the tables of results that have no time.</summary>
-internal static class Tables
+internal static class Listings
 {
     public static InfluxSeries Of(string? name, string[] columns, IEnumerable<FieldValue[]> rows)
     {

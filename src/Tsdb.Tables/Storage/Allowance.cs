@@ -1,4 +1,4 @@
-namespace Tsdb.InfluxQL.Storage;
+namespace Tsdb.Tables.Storage;
 
 /// <summary>The memory that the points of one slice of a scan may take. Not thread-safe.</summary>
 internal sealed class Allowance(long maxBytes)
