@@ -30,4 +30,7 @@ public interface IColumnReader
     /// Decodes the start timestamps of the current run (0 = unknown). Only to be called when <see cref="ColumnRun.HasStartTimestamps"/> is set.
     /// </summary>
     void ReadStartTimestamps(Span<long> startTimestampsNs);
+
+    /// <summary>Decodes only the timestamps of the current run. Returns false, and does nothing, unless that is cheaper than <see cref="Read"/>.</summary>
+    internal bool TryReadTimestamps(Span<long> timestampsNs) => false;
 }

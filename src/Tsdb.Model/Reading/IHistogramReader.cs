@@ -28,4 +28,7 @@ public interface IHistogramReader
     /// <summary>Decodes the current histogram.</summary>
     /// <exception cref="Errors.CorruptionException">The stored bytes are not a valid histogram.</exception>
     NativeHistogram Read();
+
+    /// <summary>Reads the same samples in runs, in place of <see cref="MoveNext"/>; null if the source has no runs.</summary>
+    internal IOpaqueRunReader? Runs => null;
 }

@@ -42,4 +42,13 @@ public interface ISeriesCursor : IDisposable
     /// </summary>
     /// <param name="position">The 0-based series index. The count itself positions the cursor at the end.</param>
     void Seek(int position) => throw new NotSupportedException("This cursor does not support seeking.");
+
+    /// <summary>True if it and its forks read the series efficiently in any order, with <see cref="LabelsAt"/> and <see cref="MoveTo"/>.</summary>
+    internal bool HasRandomAccess => false;
+
+    /// <summary>Returns the <see cref="Labels"/> of the series at a position, without looking up its samples.</summary>
+    internal ReadOnlySpan<byte> LabelsAt(int position) => throw new NotSupportedException("This cursor has no random access.");
+
+    /// <summary>Makes the series at a position the current one, without preparing those that follow it.</summary>
+    internal void MoveTo(int position) => throw new NotSupportedException("This cursor has no random access.");
 }

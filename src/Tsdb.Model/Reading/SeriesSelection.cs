@@ -93,6 +93,9 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// <summary>True to also list the label values of series that a shortened retention hides during its grace period, so that a deletion finds them.</summary>
     internal bool IncludesRetained { get; init; }
 
+    /// <summary>Set if the cursor, its forks and other cursors with the same instance read the fields of rows side by side, on one thread.</summary>
+    internal RecentTimestamps? RecentTimestamps { get; init; }
+
     /// <summary>A hint that the reader can use <see cref="ColumnRun.Summary"/>.</summary>
     internal bool WantsSummaries { get; init; }
 }
