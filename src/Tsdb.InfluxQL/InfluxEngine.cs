@@ -44,7 +44,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             foreach (Statement statement in script.Statements)
             {
                 results.Add(results is [.., { Error: not null }]
-                    ? new InfluxStatementResult { Error = NotExecuted }
+                    ? new InfluxStatementResult { Exception = new StatementException(NotExecuted) }
                     : Execute(statement, Begin(request, parameters), parameters, deadline));
             }
 
@@ -66,7 +66,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         using var deadline = new Deadline(parameters.Timeout ?? Timeout.InfiniteTimeSpan, time, cancellationToken);
         StatementContext request = Open(parameters, deadline.Token);
         using QueryBudget budget = request.Budget;
-        string? error = null;
+        TsdbException? error = null;
         foreach ((int id, Statement statement) in script.Statements.Index())
         {
             StatementContext context = Begin(request, parameters);
@@ -74,7 +74,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             for (bool hasMore = true; hasMore;)
             {
                 (List<InfluxSeries> part, long sizeBytes) = ([], 0);
-                error = error is not null ? NotExecuted : deadline.Try(() =>
+                error = error is not null ? new StatementException(NotExecuted) : deadline.Try(() =>
                 {
                     for (; sizeBytes < PartBytes && (hasMore = pieces.MoveNext()); sizeBytes += pieces.Current.SizeBytes)
                     {
@@ -112,9 +112,9 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             StatementContext context = Open(parameters, deadline.Token);
             using QueryBudget budget = context.Budget;
             long written = 0;
-            string? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
+            TsdbException? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
             job.Warning = context.Notes.Warnings is [var first, ..] ? first : null;
-            return (written, error);
+            return (written, error?.Message);
         });
     }
 
@@ -148,8 +148,14 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         let duration = DurationText.Of((long)query.Duration.TotalMilliseconds * Timestamps.NsPerMillisecond)
         select (FieldValue[])[FieldValue.From(query.Id), .. Listings.Row(query.Text, query.Database, duration, "running")]);
 
-    private static InfluxStatementResult ResultOf(Statement statement, StatementContext context, IReadOnlyList<InfluxSeries> series, string? error) =>
-        new() { Series = series, Error = error, Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos], Zone = (statement as SelectStatement)?.Zone };
+    private static InfluxStatementResult ResultOf(Statement statement, StatementContext context, IReadOnlyList<InfluxSeries> series, TsdbException? error) =>
+        new()
+        {
+            Series = series,
+            Exception = error,
+            Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos],
+            Zone = (statement as SelectStatement)?.Zone,
+        };
 
     private TimeSpan TimeoutOf(InfluxQueryParameters parameters) => parameters.Timeout < limits.Timeout ? parameters.Timeout.Value : limits.Timeout;
 
@@ -183,7 +189,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     {
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
-        string? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running, isStreamed: false)]);
+        TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running, isStreamed: false)]);
 
         // Only the result stays in memory.
         long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
@@ -244,7 +250,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         public CancellationToken Token => _either.Token;
 
         /// <summary>Runs a statement, and returns its error, if any.</summary>
-        public string? Try(Action statement)
+        public TsdbException? Try(Action statement)
         {
             try
             {
@@ -253,11 +259,11 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             }
             catch (OperationCanceledException) when (_timer.IsCancellationRequested && !_caller.IsCancellationRequested)
             {
-                return new QueryTimeoutException(_timeout).Message;
+                return new QueryTimeoutException(_timeout);
             }
             catch (TsdbException error) when (error is StatementException or LimitExceededException)
             {
-                return error.Message;
+                return error;
             }
         }
 

@@ -24,6 +24,7 @@ internal static class ShardFailures
         },
         Message = error.Message,
         RetryAfterMs = (long)((error as UnavailableException)?.RetryAfter.TotalMilliseconds ?? 0),
+        Limit = error is LimitExceededException limit ? new ExceededLimit { What = limit.What, Value = limit.Limit, Setting = limit.Setting } : null,
     };
 
     /// <summary>Rejects a request that was routed by another map than this node's, and lets the node with the older one catch up.</summary>
@@ -55,6 +56,7 @@ internal static class ShardFailures
         {
             Kind.Retry or Kind.Stale => new GroupDownException(failure.Message, isTransient: failure.Kind == Kind.Retry),
             Kind.Unavailable => new UnavailableException($"Shard group {group}: {failure.Message}", TimeSpan.FromMilliseconds(failure.RetryAfterMs)),
+            Kind.Execution when failure.Limit is { } limit => new LimitExceededException(limit.What, limit.Value, limit.Setting),
             Kind.Execution => new QueryExecutionException(failure.Message),
             _ => new ClusterException($"Shard group {group}: {failure.Message}"),
         };

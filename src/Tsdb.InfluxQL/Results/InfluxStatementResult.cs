@@ -1,4 +1,5 @@
 using NodaTime;
+using Tsdb.Model.Errors;
 
 namespace Tsdb.InfluxQL;
 
@@ -13,10 +14,13 @@ public sealed class InfluxStatementResult
     public IReadOnlyList<InfluxSeries> Series { get; internal init; } = [];
 
     /// <summary>Why the statement failed; null if it succeeded.</summary>
-    public string? Error { get; internal init; }
+    public string? Error => Exception?.Message;
 
     /// <summary>Warnings, such as samples that were skipped because of corruption.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
+    /// <summary>The cause of <see cref="Error"/>: an invalid statement, an exceeded limit or the timeout.</summary>
+    internal TsdbException? Exception { get; init; }
 
     /// <summary>The zone of <c>tz()</c>; null for UTC.</summary>
     internal DateTimeZone? Zone { get; init; }

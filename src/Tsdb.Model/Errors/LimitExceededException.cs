@@ -10,6 +10,7 @@ public sealed class LimitExceededException : TsdbException
     public LimitExceededException(string what, long limit, string setting)
         : base($"{what}, more than the limit of {limit} (setting {setting}).")
     {
+        What = what;
         Limit = limit;
         Setting = setting;
     }
@@ -19,4 +20,7 @@ public sealed class LimitExceededException : TsdbException
 
     /// <summary>The setting that changes the limit.</summary>
     public string Setting { get; }
+
+    /// <summary>What was too large.</summary>
+    internal string What { get; }
 }

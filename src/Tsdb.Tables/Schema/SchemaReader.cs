@@ -49,7 +49,9 @@ internal sealed class SchemaReader(StatementContext context)
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>
     public Scope[] ExistingScopes(string database) =>
-        ScopesOf(database) is var scopes && Exists(scopes[0]) ? scopes : throw new StatementException($"database not found: {database}");
+        ScopesOf(database) is var scopes && Exists(scopes[0])
+            ? scopes
+            : throw new StatementException($"database not found: {database}") { IsDatabaseMissing = true };
 
     public bool Exists(Scope scope) =>
         scope.Database is null or "" || !scope.Schema.Measurements.IsEmpty || Store.Databases.Contains(scope.Database) || HasSeries(scope);

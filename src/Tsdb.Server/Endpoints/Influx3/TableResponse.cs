@@ -1,10 +1,9 @@
-using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.Embedded.Configuration;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Server.Endpoints.Influx3.Tables;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Server.Endpoints.Influx3;
 
@@ -21,9 +20,9 @@ internal static class TableResponse
         {
             await foreach (ResultPart part in parts.WithCancellation(stop))
             {
-                if (part.Result.Error is { } error)
+                if (part.Result.Exception is { } error)
                 {
-                    throw FailureOf(Failure.Translated(error));
+                    throw error is StatementException invalid ? Rejection(invalid) : error;
                 }
 
                 foreach (string warning in part.Result.Warnings.Where(warning => !warnings.Contains(warning)))
@@ -55,10 +54,7 @@ internal static class TableResponse
     private static RequestException TooLate(string warning) => new(
         StatusCodes.Status409Conflict, $"The result was cut off, because a warning arose after its start; /query returns it with the warning: {warning}");
 
-    // The error of a statement is only a text. That of a limit names its setting.
-    private static Exception FailureOf(string error) =>
-        error.StartsWith("database not found: ", StringComparison.Ordinal) ? new RequestException(StatusCodes.Status404NotFound, error)
-        : error.Contains($"(setting {QuerySettings.Timeout.Key})", StringComparison.Ordinal) ? new TimeoutException(error)
-        : error.Contains("(setting ", StringComparison.Ordinal) ? new RequestException(StatusCodes.Status422UnprocessableEntity, error)
-        : new RequestException(StatusCodes.Status400BadRequest, error);
+    // The statuses of InfluxDB 3; other routes respond with 422.
+    private static RequestException Rejection(StatementException error) =>
+        new(error.IsDatabaseMissing ? StatusCodes.Status404NotFound : StatusCodes.Status400BadRequest, error.Message);
 }

@@ -170,6 +170,7 @@ public sealed class Influx3QueryTests
     [TestCase("DROP MEASUREMENT m", 400, "3", "only reads")]
     [TestCase("CREATE DATABASE e", 400, "3", "only reads")]
     [TestCase("KILL QUERY 1", 400, "3", "only reads")]
+    [TestCase("SELECT f FROM \"(setting Query:Timeout)\".m", 400, "3", "retention policy not found")]
     [TestCase("SELECT f FROM absent..m", 404, "5", "database not found: absent")]
     [TestCase("SELECT max(f) FROM m WHERE time >= 0 AND time < 5s GROUP BY time(1ms)", 422, "8", "Query:MaxBuckets")]
     public async Task Query_Invalid_FailsWithItsStatus(string query, int status, string code, string message)

@@ -140,7 +140,7 @@ internal sealed class ResultResponse
 
     private StatementPart Whole(int id, InfluxStatementResult statement) => new(
         id,
-        statement.Error is { } error ? Failure.Translated(error) : null,
+        statement.Exception is { } error ? Failure.Of(error, clientLeft: false).Message : null,
         [.. StaleData.WarningsOf(_output.Context), .. statement.Warnings],
         statement.Series.Count,
         IsPartial: false);
