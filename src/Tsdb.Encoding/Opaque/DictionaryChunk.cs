@@ -1,8 +1,4 @@
-using System.Buffers;
 using Tsdb.Encoding.Bits;
-using Tsdb.Encoding.Compression;
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Integers;
 
 namespace Tsdb.Encoding.Opaque;
 
@@ -26,8 +22,6 @@ internal static class DictionaryChunk
     /// <summary>The form of <see cref="DigitEntries"/>.</summary>
     public const byte DigitsForm = 1;
 
-    private const int MaxSegmentBytes = OpaqueChunk.MaxBodyBytes; // of its values, decoded
-
     /// <summary>Reads a range of samples, but only to the end of the segment in which it starts.</summary>
     /// <param name="payload">The entire payload of the chunk.</param>
     /// <param name="timestampsNs">All timestamps of the chunk.</param>
@@ -37,97 +31,41 @@ internal static class DictionaryChunk
     /// <returns>False if the bytes are invalid; the samples are then undefined.</returns>
     public static bool TryRead(ReadOnlySpan<byte> payload, ReadOnlySpan<long> timestampsNs, int from, int to, OpaqueSamples samples)
     {
+        var segment = new DictionarySegment();
+        bool isRead = segment.TryRead(payload, timestampsNs.Length, from, to);
+        if (isRead)
+        {
+            samples.Gather(timestampsNs.Slice(from, segment.Values.Numbers.Length), segment.Values);
+        }
+
+        segment.Release();
+        return isRead;
+    }
+
+    /// <summary>Finds the segment that has a sample, without decoding it. Returns false if the bytes are invalid.</summary>
+    /// <param name="payload">The entire payload of the chunk.</param>
+    /// <param name="sampleCount">The number of samples in the chunk.</param>
+    /// <param name="index">The index of the sample.</param>
+    /// <param name="samples">The indexes of the segment's samples; the end is exclusive.</param>
+    /// <param name="segment">Its bytes, from the entry count on.</param>
+    public static bool TryFindSegment(ReadOnlySpan<byte> payload, int sampleCount, int index, out (int From, int To) samples, out ReadOnlySpan<byte> segment)
+    {
         int position = 0;
-        int first = 0;
-        while (Varint.TryReadCount(payload, ref position, Math.Min(MaxSegmentSamples, timestampsNs.Length - first), out int count) && count > 0
+        samples = default;
+        while (Varint.TryReadCount(payload, ref position, Math.Min(MaxSegmentSamples, sampleCount - samples.To), out int count) && count > 0
             && Varint.TryReadCount(payload, ref position, payload.Length, out int lengthBytes) && lengthBytes <= payload.Length - position)
         {
-            if (from < first + count)
+            samples = (samples.To, samples.To + count);
+            if (index < samples.To)
             {
-                return TryReadSegment(payload.Slice(position, lengthBytes), count, from - first, timestampsNs[from..Math.Min(to, first + count)], samples);
+                segment = payload.Slice(position, lengthBytes);
+                return true;
             }
 
-            first += count;
             position += lengthBytes;
         }
 
+        segment = [];
         return false;
-    }
-
-    private static bool TryReadSegment(ReadOnlySpan<byte> segment, int count, int from, ReadOnlySpan<long> timestampsNs, OpaqueSamples samples)
-    {
-        int position = 0;
-        Span<long> numbers = stackalloc long[count];
-        if (!Varint.TryReadCount(segment, ref position, count, out int entryCount) || entryCount == 0 || !TryReadColumn(segment, ref position, numbers))
-        {
-            return false;
-        }
-
-        Span<int> bounds = stackalloc int[entryCount + 1];
-        if (!TryReadBounds(segment, ref position, bounds) || position >= segment.Length || segment[position] > DigitsForm)
-        {
-            return false;
-        }
-
-        byte form = segment[position++];
-        numbers = numbers.Slice(from, timestampsNs.Length);
-        ReadOnlySpan<byte> stored = segment[position..];
-        if (form == TextForm && stored.Length == bounds[^1])
-        {
-            return samples.TryGather(timestampsNs, numbers, stored, bounds, MaxSegmentBytes);
-        }
-
-        byte[] scratch = ArrayPool<byte>.Shared.Rent(bounds[^1]);
-        try
-        {
-            Span<byte> entries = scratch.AsSpan(0, bounds[^1]);
-            return (form == TextForm ? Lz4Block.TryDecompress(stored, entries) : DigitEntries.TryRead(stored, entryCount, entries))
-                && samples.TryGather(timestampsNs, numbers, entries, bounds, MaxSegmentBytes);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(scratch);
-        }
-    }
-
-    // Entry i lies between the bounds i and i + 1.
-    private static bool TryReadBounds(ReadOnlySpan<byte> segment, ref int position, Span<int> bounds)
-    {
-        Span<long> lengths = stackalloc long[bounds.Length - 1];
-        if (!TryReadColumn(segment, ref position, lengths))
-        {
-            return false;
-        }
-
-        int end = bounds[0] = 0;
-        for (int i = 0; i < lengths.Length; i++)
-        {
-            if ((ulong)lengths[i] > (ulong)(MaxSegmentBytes - end))
-            {
-                return false;
-            }
-
-            bounds[i + 1] = end += (int)lengths[i];
-        }
-
-        return true;
-    }
-
-    private static bool TryReadColumn(ReadOnlySpan<byte> segment, ref int position, Span<long> integers)
-    {
-        if (position >= segment.Length)
-        {
-            return false;
-        }
-
-        var codec = (ChunkCodec)segment[position++];
-        if (!IntegerHeader.TryRead(segment, ref position, out IntegerHeader header, out byte flags) || flags != 0
-            || !IntegerColumnDecoder.TryRead(codec, segment, ref position, CodebookSet.Empty, header, 0, integers.Length, integers))
-        {
-            return false;
-        }
-
-        Residuals.Scale(integers, header.Divisor, header.Base);
-        return true;
     }
 }

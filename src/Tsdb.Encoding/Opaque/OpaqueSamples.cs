@@ -1,10 +1,12 @@
+using Tsdb.Model.Reading;
+
 namespace Tsdb.Encoding.Opaque;
 
 /// <summary>A buffer of samples with opaque byte values, such as native histograms, for writing and reading chunks. Reusable; not thread-safe.</summary>
 public sealed class OpaqueSamples
 {
     private long[] _timestampsNs = [];
-    private int[] _ends = [];
+    private int[] _bounds = [0];
     private byte[] _bytes = [];
 
     /// <summary>Samples held.</summary>
@@ -14,17 +16,20 @@ public sealed class OpaqueSamples
     public ReadOnlySpan<long> TimestampsNs => _timestampsNs.AsSpan(0, Count);
 
     /// <summary>Bytes of all values together.</summary>
-    public int LengthBytes => Count == 0 ? 0 : _ends[Count - 1];
+    public int LengthBytes => _bounds[Count];
 
     /// <summary>The values, one after the other.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, LengthBytes);
+
+    /// <summary>The start of each value in <see cref="Bytes"/>, and the end of the last.</summary>
+    internal ReadOnlySpan<int> Bounds => _bounds.AsSpan(0, Count + 1);
 
     /// <summary>The value of sample number <paramref name="index"/>, from 0.</summary>
     public ReadOnlySpan<byte> ValueAt(int index)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count);
-        int start = StartOf(index);
-        return _bytes.AsSpan(start, _ends[index] - start);
+        int start = _bounds[index];
+        return _bytes.AsSpan(start, _bounds[index + 1] - start);
     }
 
     /// <summary>Adds a sample; the value is copied.</summary>
@@ -33,7 +38,7 @@ public sealed class OpaqueSamples
         EnsureCapacity(Count + 1, checked(LengthBytes + value.Length));
         value.CopyTo(_bytes.AsSpan(LengthBytes));
         _timestampsNs[Count] = timestampNs;
-        _ends[Count] = LengthBytes + value.Length;
+        _bounds[Count + 1] = LengthBytes + value.Length;
         Count++;
     }
 
@@ -43,72 +48,62 @@ public sealed class OpaqueSamples
     /// <summary>Returns how many samples, from an index on, have at most so many bytes together: at least 1, and at most <paramref name="maxCount"/>.</summary>
     internal int CountWithin(int from, int maxCount, int maxBytes)
     {
-        int beyond = _ends.AsSpan(from, maxCount).IndexOfAnyExceptInRange(0, StartOf(from) + maxBytes);
+        int beyond = _bounds.AsSpan(from + 1, maxCount).IndexOfAnyExceptInRange(0, _bounds[from] + maxBytes);
         return beyond < 0 ? maxCount : Math.Max(beyond, 1);
     }
 
     /// <summary>Drops the first samples.</summary>
     internal void RemoveFirst(int count)
     {
-        int removedBytes = StartOf(count);
+        int removedBytes = _bounds[count];
         Bytes[removedBytes..].CopyTo(_bytes);
         TimestampsNs[count..].CopyTo(_timestampsNs);
         Count -= count;
-        for (int i = 0; i < Count; i++)
+        for (int i = 1; i <= Count; i++)
         {
-            _ends[i] = _ends[count + i] - removedBytes;
+            _bounds[i] = _bounds[count + i] - removedBytes;
         }
     }
 
-    /// <summary>Replaces the samples with entries of a dictionary. Returns false if an entry does not exist, or the values exceed the limit.</summary>
-    /// <param name="timestampsNs">Each sample's timestamp.</param>
-    /// <param name="numbers">Each sample's entry.</param>
-    /// <param name="entries">The entries, one after the other.</param>
-    /// <param name="bounds">The start of each entry, and the end of the last.</param>
-    /// <param name="maxBytes">The limit.</param>
-    internal bool TryGather(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<long> numbers, ReadOnlySpan<byte> entries, ReadOnlySpan<int> bounds, int maxBytes)
+    /// <summary>Adds consecutive samples of another buffer.</summary>
+    internal void AddRange(OpaqueSamples source, int from, int count)
+    {
+        ReadOnlySpan<int> bounds = source.Bounds.Slice(from, count + 1);
+        int shiftBytes = LengthBytes - bounds[0];
+        EnsureCapacity(Count + count, checked(bounds[^1] + shiftBytes));
+        source.Bytes[bounds[0]..bounds[^1]].CopyTo(_bytes.AsSpan(LengthBytes));
+        source.TimestampsNs.Slice(from, count).CopyTo(_timestampsNs.AsSpan(Count));
+        foreach (int end in bounds[1..])
+        {
+            _bounds[++Count] = end + shiftBytes;
+        }
+    }
+
+    /// <summary>Replaces the samples with entries of a dictionary.</summary>
+    internal void Gather(ReadOnlySpan<long> timestampsNs, OpaqueEntries values)
     {
         Count = 0;
-        long lengthBytes = 0;
-        foreach (long number in numbers)
-        {
-            if ((ulong)number >= (ulong)(bounds.Length - 1))
-            {
-                return false;
-            }
-
-            lengthBytes += bounds[(int)number + 1] - bounds[(int)number];
-        }
-
-        if (lengthBytes > maxBytes)
-        {
-            return false;
-        }
-
-        EnsureCapacity(numbers.Length, (int)lengthBytes);
+        EnsureCapacity(timestampsNs.Length, checked((int)values.SumLengths()));
         timestampsNs.CopyTo(_timestampsNs);
         Span<byte> bytes = _bytes;
-        Span<int> ends = _ends.AsSpan(0, numbers.Length);
+        Span<int> ends = _bounds.AsSpan(1, timestampsNs.Length);
         for (int i = 0, end = 0; i < ends.Length; i++)
         {
-            ReadOnlySpan<byte> entry = entries[bounds[(int)numbers[i]]..bounds[(int)numbers[i] + 1]];
+            ReadOnlySpan<byte> entry = values.EntryAt((int)values.Numbers[i]);
             entry.CopyTo(bytes[end..]);
             ends[i] = end += entry.Length;
         }
 
-        Count = numbers.Length;
-        return true;
+        Count = timestampsNs.Length;
     }
-
-    private int StartOf(int index) => index == 0 ? 0 : _ends[index - 1];
 
     private void EnsureCapacity(int count, int lengthBytes)
     {
-        if (count > _ends.Length)
+        if (count > _timestampsNs.Length)
         {
-            int capacity = Math.Max(count, Math.Max(16, _ends.Length * 2));
+            int capacity = Math.Max(count, Math.Max(16, _timestampsNs.Length * 2));
             Array.Resize(ref _timestampsNs, capacity);
-            Array.Resize(ref _ends, capacity);
+            Array.Resize(ref _bounds, capacity + 1);
         }
 
         if (lengthBytes > _bytes.Length)

@@ -29,4 +29,16 @@ internal readonly ref struct OpaqueEntries(ReadOnlySpan<long> numbers, ReadOnlyS
     public int EntryCount => Bounds.Length - 1;
 
     public ReadOnlySpan<byte> EntryAt(int number) => Bytes[Bounds[number]..Bounds[number + 1]];
+
+    /// <summary>Returns the size in bytes of the values of all samples.</summary>
+    public long SumLengths()
+    {
+        long lengthBytes = 0;
+        foreach (long number in Numbers)
+        {
+            lengthBytes += Bounds[(int)number + 1] - Bounds[(int)number];
+        }
+
+        return lengthBytes;
+    }
 }

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Tsdb.Model.Reading;
 
 /// <summary>The timestamp column that the readers of a row's fields have decoded last, so that only one of them decodes it. Not thread-safe.</summary>
@@ -14,7 +16,7 @@ internal sealed class RecentTimestamps
     {
         if (_timestampsNs.Length < timestampsNs.Length)
         {
-            _timestampsNs = GC.AllocateUninitializedArray<long>(timestampsNs.Length);
+            _timestampsNs = GC.AllocateUninitializedArray<long>((int)BitOperations.RoundUpToPowerOf2((uint)timestampsNs.Length));
         }
 
         timestampsNs.CopyTo(_timestampsNs);

@@ -83,6 +83,18 @@ internal readonly unsafe struct ChunkSlice
         return Sealed.TryDecodeValues(this, 0, Count, values[..Count]);
     }
 
+    /// <summary>Decodes all timestamps of a chunk that has <see cref="Sealed"/> columns, or copies them if they are the recent ones.</summary>
+    /// <exception cref="CorruptionException">The timestamps are corrupt.</exception>
+    public void DecodeTimestamps(Span<long> timestampsNs, RecentTimestamps? recent)
+    {
+        timestampsNs = timestampsNs[..Count];
+        if (recent?.TryCopy(TimestampColumnId, timestampsNs) != true)
+        {
+            Sealed!.DecodeTimestamps(TimestampColumn, timestampsNs);
+            recent?.Remember(TimestampColumnId, timestampsNs);
+        }
+    }
+
     /// <summary>Call after decoding: the result is valid only if none of the chunk's pages was lost meanwhile.</summary>
     /// <exception cref="CorruptionException">A page was lost.</exception>
     public void Confirm()

@@ -31,7 +31,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly bool _readsSamples;
     private readonly bool _isScan;
     private readonly bool _needsSample; // a chunk that overlaps the range is not enough
-    private readonly MergedColumnReader _columns = new();
+    private readonly MergedColumnReader _columns;
     private readonly LatestSampleReader? _latest; // null if all samples are read
     private readonly EndRanges? _endRanges; // null if the whole range is read
     private readonly bool _narrowsFloats;
@@ -71,7 +71,8 @@ internal sealed class SeriesCursor : ISeriesCursor
         _selection = selection;
         _range = selection.Range;
         _isScan = series.Heads.Length >= MinScannedSeries && Timestamps.AddSaturating(_range.MinTimeNs, MinScannedRangeNs) < _range.MaxTimeNs;
-        _opaque = new MergedOpaqueReader { Filter = selection.IsTyped ? selection.ValueFilter : null };
+        _columns = new MergedColumnReader(selection.RecentTimestamps);
+        _opaque = new MergedOpaqueReader(selection.RecentTimestamps) { Filter = selection.IsTyped ? selection.ValueFilter : null };
         _memory = selection.Memory;
         _notes = selection.Notes;
         _missing = _notes is null ? null : new MissingChunks(_notes);
@@ -117,17 +118,20 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Labels
-    {
-        get
-        {
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            return _allLabels.Read(_snapshot, _series[_series.Heads[_position]], names: null);
-        }
-    }
+    public ReadOnlySpan<byte> Labels => LabelsAt(_position);
+
+    /// <inheritdoc/>
+    public bool HasRandomAccess => _readsSamples && _tier is null; // tiered chunks are fetched in the order of the series
 
     // A few samples are not worth caching the decoded series.
     private bool ToDecode => _latest is null && _endRanges is null && !_isScan;
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> LabelsAt(int position)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        return _allLabels.Read(_snapshot, _series[_series.Heads[position]], names: null);
+    }
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
@@ -200,6 +204,15 @@ internal sealed class SeriesCursor : ISeriesCursor
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
         _prefetchedEnd = 0;
+    }
+
+    /// <inheritdoc/>
+    public void MoveTo(int position)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)position, (uint)_series.Heads.Length, nameof(position));
+        _position = position - 1;
+        _prefetchedEnd = position + 1;
+        MoveNext();
     }
 
     /// <inheritdoc/>

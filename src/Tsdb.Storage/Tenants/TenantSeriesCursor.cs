@@ -29,6 +29,12 @@ internal sealed class TenantSeriesCursor(ISeriesCursor stored, SeriesNamespace s
     public bool MayHaveHistograms => stored.MayHaveHistograms;
 
     /// <inheritdoc/>
+    public bool HasRandomAccess => stored.HasRandomAccess;
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> LabelsAt(int position) => SeriesNamespace.AsWritten(stored.LabelsAt(position), _labels);
+
+    /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsWith(byte[][] names)
     {
         if (names != _names)
@@ -48,6 +54,9 @@ internal sealed class TenantSeriesCursor(ISeriesCursor stored, SeriesNamespace s
 
     /// <inheritdoc/>
     public void Seek(int position) => stored.Seek(position);
+
+    /// <inheritdoc/>
+    public void MoveTo(int position) => stored.MoveTo(position);
 
     /// <inheritdoc/>
     public void Dispose() => stored.Dispose();

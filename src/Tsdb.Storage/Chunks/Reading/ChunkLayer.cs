@@ -10,7 +10,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>The chunks of one series with the same rank. They do not overlap, so they read as one ascending column. Reusable; not thread-safe.</summary>
-internal sealed class ChunkLayer : IDisposable
+internal sealed class ChunkLayer(RecentTimestamps? recent) : IDisposable
 {
     private readonly List<ChunkSlice> _chunks = [];
     private long[] _timestampsNs = [];
@@ -78,12 +78,25 @@ internal sealed class ChunkLayer : IDisposable
     /// <summary>Skips the next chunk, which the caller decodes itself.</summary>
     public void SkipChunk() => _chunk++;
 
-    /// <summary>Decodes only the timestamps of the next chunk, which must be sealed and unmasked. The caller already has the values.</summary>
+    /// <summary>Decodes only the timestamps of the next chunk, which must be sealed and unmasked.</summary>
     /// <returns>The index of the first pending sample in the chunk.</returns>
     public int OpenTimestamps()
     {
         Open(CollectionsMarshal.AsSpan(_chunks)[_chunk++]);
         return _position;
+    }
+
+    /// <summary>Decodes the values that <see cref="OpenTimestamps"/> has left out.</summary>
+    /// <exception cref="CorruptionException">The chunk is corrupt.</exception>
+    public void DecodePendingValues()
+    {
+        ref readonly ChunkSlice chunk = ref CollectionsMarshal.AsSpan(_chunks)[_chunk - 1];
+        if (Pending > 0 && !chunk.Sealed!.TryDecodeValues(chunk, _position, _end, _values.AsSpan(0, chunk.Count)))
+        {
+            throw Corruption(chunk);
+        }
+
+        chunk.Confirm();
     }
 
     /// <summary>Consumes pending samples.</summary>
@@ -205,16 +218,11 @@ internal sealed class ChunkLayer : IDisposable
             (_timestampsNs[0], _values[0]) = end.FromEnd ? (chunk.MaxTimeNs, summary.Last) : (chunk.MinTimeNs, summary.First);
             (_columns, TimestampColumnId, _position, _end) = (null, 0, 0, 1);
         }
-        else if (chunk.Sealed is { } columns)
+        else if (chunk.Sealed is not null)
         {
             Open(chunk);
             CutToEnds();
-            if (Pending > 0 && !columns.TryDecodeValues(chunk, _position, _end, _values.AsSpan(0, chunk.Count)))
-            {
-                throw Corruption(chunk);
-            }
-
-            chunk.Confirm();
+            DecodePendingValues();
         }
         else
         {
@@ -265,7 +273,7 @@ internal sealed class ChunkLayer : IDisposable
         {
             _columns = null;
             Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
-            chunk.Sealed!.DecodeTimestamps(chunk.TimestampColumn, timestampsNs);
+            chunk.DecodeTimestamps(timestampsNs, recent);
             (_columns, _column, _columnCut) = (chunk.Sealed, (chunk.TimestampColumn, chunk.Count, _range), Cut(timestampsNs));
         }
 

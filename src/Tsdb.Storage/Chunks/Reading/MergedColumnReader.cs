@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Chunks.Reading;
 /// Chunks of one rank form a <see cref="ChunkLayer"/>. Layers usually do not overlap; they are then concatenated and decoded directly into the caller's spans.
 /// Overlapping layers are merged in runs, which bounds memory to one chunk per layer plus one run. Reusable; not thread-safe.
 /// </remarks>
-internal sealed class MergedColumnReader : IColumnReader, IDisposable
+internal sealed class MergedColumnReader(RecentTimestamps? recent = null) : IColumnReader, IDisposable
 {
     private const int MaxSamplesPerRun = 2048;
 
@@ -26,6 +26,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
     private long[] _mergedNs = []; // holds the run when _isMerged
     private double[] _merged = [];
     private bool _isMerged;
+    private bool _lacksValues; // _source has decoded only the timestamps of the run
     private bool _taken = true;
     private bool _isDisposed; // the chunks may be freed or unmapped, and the buffers lent to another reader
 
@@ -89,7 +90,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
 
         if (_source is null)
         {
-            ChunkLayer.Decode(_whole, timestampsNs, values, hasTimestamps);
+            ChunkLayer.Decode(_whole, timestampsNs, values, hasTimestamps || TryReadTimestamps(timestampsNs));
             return;
         }
 
@@ -101,11 +102,37 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         if (_cached.Packed is { } packed)
         {
             packed.CopyTo(_cached.First, values[.._run.Count]);
+            return;
+        }
+
+        if (_lacksValues)
+        {
+            _source.DecodePendingValues();
+            _lacksValues = false;
+        }
+
+        _source.Values[.._run.Count].CopyTo(values);
+    }
+
+    /// <inheritdoc/>
+    public bool TryReadTimestamps(Span<long> timestampsNs)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (_isMerged || (_source is null && _whole.Sealed is null))
+        {
+            return false;
+        }
+
+        if (_source is null)
+        {
+            _whole.DecodeTimestamps(timestampsNs, recent);
         }
         else
         {
-            _source.Values[.._run.Count].CopyTo(values);
+            _source.TimestampsNs[.._run.Count].CopyTo(timestampsNs);
         }
+
+        return true;
     }
 
     /// <inheritdoc/>
@@ -137,7 +164,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
 
         if (_count == _layers.Count)
         {
-            _layers.Add(new ChunkLayer());
+            _layers.Add(new ChunkLayer(recent));
         }
 
         ChunkLayer layer = _layers[_count++];
@@ -179,7 +206,7 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
                 return OfferWhole(chunk, cached);
             }
 
-            if (cached.Packed is null)
+            if (chunk.Sealed is null)
             {
                 break;
             }
@@ -187,11 +214,11 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
             int before = layer.OpenTimestamps();
             if (layer.Pending > 0)
             {
-                return Offer(layer, cached with { First = cached.First + before });
+                return Offer(layer, cached with { First = cached.First + before }, lacksValues: true);
             }
         }
 
-        return layer.TryFill() && Offer(layer, default);
+        return layer.TryFill() && Offer(layer, default, lacksValues: false);
     }
 
     private bool MoveNextMerged()
@@ -232,11 +259,12 @@ internal sealed class MergedColumnReader : IColumnReader, IDisposable
         return true;
     }
 
-    private bool Offer(ChunkLayer layer, CachedValues cached)
+    private bool Offer(ChunkLayer layer, CachedValues cached, bool lacksValues)
     {
         ReadOnlySpan<long> timestampsNs = layer.TimestampsNs;
         _source = layer;
         _cached = cached;
+        _lacksValues = lacksValues;
         _taken = false;
         _run = new ColumnRun(SampleKind.Float, timestampsNs.Length, timestampsNs[0], timestampsNs[^1], layer.TimestampColumnId, HasStartTimestamps: false)
         {

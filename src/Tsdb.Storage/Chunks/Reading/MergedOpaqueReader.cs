@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Reading;
@@ -8,11 +9,12 @@ namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>Merges the opaque values of one series, from memtables and blocks, in time order; at equal timestamps the highest rank wins.</summary>
 /// <remarks>Memory is bounded by one chunk per rank. Reusable; not thread-safe.</remarks>
-internal sealed class MergedOpaqueReader : IHistogramReader
+internal sealed class MergedOpaqueReader(RecentTimestamps? recent = null) : IHistogramReader
 {
     private readonly List<OpaqueLayer> _layers = []; // ascending rank; those beyond _count are spare
     private int _count;
     private OpaqueLayer? _current;
+    private OpaqueRunReader? _runs;
     private bool _isClosed; // the chunks may be freed or unmapped
 
     /// <summary>If set, the reader may omit samples with other values.</summary>
@@ -26,6 +28,13 @@ internal sealed class MergedOpaqueReader : IHistogramReader
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Preceding => Current.Preceding;
+
+    /// <inheritdoc/>
+    public IOpaqueRunReader Runs => _runs ??= new OpaqueRunReader(this);
+
+    /// <summary>The layers of the series, in ascending rank.</summary>
+    public ReadOnlySpan<OpaqueLayer> Layers =>
+        _isClosed ? throw new ObjectDisposedException(nameof(IHistogramReader)) : CollectionsMarshal.AsSpan(_layers)[.._count];
 
     private OpaqueLayer Current => _current
         ?? throw (_isClosed ? new ObjectDisposedException(nameof(IHistogramReader)) : new InvalidOperationException("There is no current opaque value."));
@@ -105,13 +114,17 @@ internal sealed class MergedOpaqueReader : IHistogramReader
         : throw new CorruptionException("histogram chunk", 0, $"the {Encoded.Length} bytes at timestamp {TimestampNs} are not a valid histogram");
 
     /// <summary>Rejects further reads, once the owner of the chunks is disposed.</summary>
-    public void Close() => (_isClosed, _current) = (true, null);
+    public void Close()
+    {
+        (_isClosed, _current) = (true, null);
+        _runs?.Close();
+    }
 
     private OpaqueLayer NextLayer()
     {
         if (_count == _layers.Count)
         {
-            _layers.Add(new OpaqueLayer());
+            _layers.Add(new OpaqueLayer(recent));
         }
 
         return _layers[_count++];

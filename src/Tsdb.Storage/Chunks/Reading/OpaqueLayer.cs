@@ -1,3 +1,4 @@
+using System.Numerics;
 using Tsdb.Encoding;
 using Tsdb.Encoding.Chunks;
 using Tsdb.Encoding.Opaque;
@@ -9,7 +10,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Storage.Chunks.Reading;
 
 /// <summary>The chunks and leaves of opaque values of one series that do not overlap, of one or successive ranks. Reusable; used by one thread.</summary>
-internal sealed class OpaqueLayer
+internal sealed class OpaqueLayer(RecentTimestamps? recent)
 {
     private readonly List<ChunkSlice> _chunks = [];
     private readonly OpaqueSamples _samples = new();
@@ -75,12 +76,86 @@ internal sealed class OpaqueLayer
     }
 
     /// <summary>Decodes chunks until there is a current sample in the range; false when the layer has no more.</summary>
-    public bool TryFill()
+    public bool TryFill() => TryAdvance(stopsAtSegment: false, out _);
+
+    /// <summary>Like <see cref="TryFill"/>, but only finds the next timestamp, and leaves an unmasked segment undecoded.</summary>
+    public bool TryPeek(out long nextNs) => TryAdvance(stopsAtSegment: true, out nextNs);
+
+    /// <summary>Consumes all samples before a time, without decoding any.</summary>
+    public void SkipTo(long fromNs)
+    {
+        if (fromNs <= _range.MinTimeNs)
+        {
+            return;
+        }
+
+        _range = _range with { MinTimeNs = fromNs };
+        _position += ChunkLayer.LowerBound(_samples.TimestampsNs[_position..], fromNs);
+        if (_undecoded.From < _undecoded.To)
+        {
+            _undecoded.From += ChunkLayer.LowerBound(TimestampsOf(_undecoded), fromNs);
+        }
+
+        while (_undecoded.From >= _undecoded.To && _chunk < _chunks.Count && _chunks[_chunk].MaxTimeNs < fromNs)
+        {
+            _chunk++;
+        }
+    }
+
+    /// <summary>After <see cref="TryPeek"/>, finds the rest of the next segment, if that is undecoded and ends no later than a time.</summary>
+    /// <param name="maxTimeNs">The time.</param>
+    /// <param name="part">The indexes of its samples in the open chunk.</param>
+    public bool TryFindSegment(long maxTimeNs, out (int From, int To) part)
+    {
+        part = _undecoded;
+        if (_position < _samples.Count)
+        {
+            return false;
+        }
+
+        ChunkSlice chunk = _chunks[_chunk - 1];
+        Confirm(chunk, DictionaryChunk.TryFindSegment(chunk.Bytes, chunk.Count, part.From, out (int From, int To) segment, out _));
+        part.To = Math.Min(part.To, segment.To);
+        return _timestampsNs[part.To - 1] <= maxTimeNs;
+    }
+
+    /// <summary>Consumes what <see cref="TryFindSegment"/> has found. It can be read until the layer advances.</summary>
+    public void TakeSegment((int From, int To) part) => _undecoded.From = part.To;
+
+    /// <summary>Returns the timestamps of a part of the open sealed chunk.</summary>
+    public ReadOnlySpan<long> TimestampsOf((int From, int To) part) => _timestampsNs.AsSpan(part.From..part.To);
+
+    /// <summary>Decodes what <see cref="TryFindSegment"/> has found.</summary>
+    public void Decode((int From, int To) part, DictionarySegment into)
+    {
+        ChunkSlice chunk = _chunks[_chunk - 1];
+        Confirm(chunk, into.TryRead(chunk.Bytes, chunk.Count, part.From, part.To));
+    }
+
+    /// <summary>Moves the current sample to a buffer, and decoded ones that follow it, within limits of time, count and size.</summary>
+    public void TakeUpTo(long maxTimeNs, int maxCount, int maxBytes, OpaqueSamples into)
+    {
+        int count = _hidden is null ? CountUpTo(_samples.TimestampsNs[_position..], Math.Min(maxTimeNs, _range.MaxTimeNs)) : 1;
+        count = _samples.CountWithin(_position, Math.Min(count, maxCount), maxBytes);
+        into.AddRange(_samples, _position, count);
+        _position += count;
+    }
+
+    private static int CountUpTo(ReadOnlySpan<long> timestampsNs, long maxTimeNs) =>
+        maxTimeNs == long.MaxValue ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, maxTimeNs + 1);
+
+    private bool TryAdvance(bool stopsAtSegment, out long nextNs)
     {
         while (!HasVisible())
         {
             if (_undecoded.From < _undecoded.To)
             {
+                if (stopsAtSegment && _hidden is null)
+                {
+                    nextNs = _timestampsNs[_undecoded.From];
+                    return true;
+                }
+
                 DecodeSegment(_chunks[_chunk - 1]);
             }
             else if (_chunk < _chunks.Count)
@@ -89,11 +164,13 @@ internal sealed class OpaqueLayer
             }
             else
             {
+                nextNs = 0;
                 return false;
             }
         }
 
-        return TimestampNs <= _range.MaxTimeNs;
+        nextNs = TimestampNs;
+        return nextNs <= _range.MaxTimeNs;
     }
 
     private bool HasVisible()
@@ -109,7 +186,7 @@ internal sealed class OpaqueLayer
     private void Open(in ChunkSlice chunk)
     {
         _hidden = chunk.Hidden;
-        if (chunk is not { Codec: ChunkCodec.Dictionary, Sealed: { } columns })
+        if (chunk is not { Codec: ChunkCodec.Dictionary, Sealed: not null })
         {
             Confirm(chunk, chunk.Codec == ChunkCodec.Raw
                 ? TryCopyLeaf(chunk)
@@ -118,16 +195,20 @@ internal sealed class OpaqueLayer
             return;
         }
 
-        _timestampsNs = _timestampsNs.Length < chunk.Count ? GC.AllocateUninitializedArray<long>(chunk.Count) : _timestampsNs;
+        if (_timestampsNs.Length < chunk.Count)
+        {
+            _timestampsNs = GC.AllocateUninitializedArray<long>((int)BitOperations.RoundUpToPowerOf2((uint)chunk.Count));
+        }
+
         Span<long> timestampsNs = _timestampsNs.AsSpan(0, chunk.Count);
-        columns.DecodeTimestamps(chunk.TimestampColumn, timestampsNs);
+        chunk.DecodeTimestamps(timestampsNs, recent);
         _undecoded = Cut(timestampsNs);
     }
 
     private (int From, int To) Cut(ReadOnlySpan<long> timestampsNs)
     {
         int from = ChunkLayer.LowerBound(timestampsNs, _range.MinTimeNs);
-        int to = _range.MaxTimeNs == long.MaxValue ? timestampsNs.Length : ChunkLayer.LowerBound(timestampsNs, _range.MaxTimeNs + 1);
+        int to = CountUpTo(timestampsNs, _range.MaxTimeNs);
         return (KeptCount > 0 ? Math.Max(from, to - KeptCount) : from, to);
     }
 
