@@ -1,5 +1,5 @@
 using System.Numerics;
-using System.Runtime.Intrinsics;
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 
 namespace Tsdb.Encoding.Integers;
@@ -65,6 +65,7 @@ internal static class ResidualFrame
     }
 
     /// <summary>Fills the span and advances the position; returns false if the bytes are invalid.</summary>
+    [SkipLocalsInit]
     public static bool TryRead(ReadOnlySpan<byte> source, ref int position, Span<long> residuals)
     {
         if ((uint)position >= (uint)source.Length)
@@ -85,10 +86,11 @@ internal static class ResidualFrame
             return false;
         }
 
-        int patchPosition = position;
+        Span<int> indexes = stackalloc int[Length];
+        Span<ulong> above = stackalloc ulong[Length];
         for (int i = 0; i < patches; i++)
         {
-            if (!TryReadPatch(source, ref position, residuals.Length, out _, out _))
+            if (!TryReadPatch(source, ref position, residuals.Length, out indexes[i], out above[i]))
             {
                 return false;
             }
@@ -104,8 +106,8 @@ internal static class ResidualFrame
         position += packedBytes;
         for (int i = 0; i < patches; i++)
         {
-            _ = TryReadPatch(source, ref patchPosition, residuals.Length, out int index, out ulong above);
-            residuals[index] = ZigZag.Decode(ZigZag.Encode(residuals[index]) | (above << width));
+            ref long patched = ref residuals[indexes[i]];
+            patched = ZigZag.Decode(ZigZag.Encode(patched) | (above[i] << width));
         }
 
         return true;
@@ -126,18 +128,8 @@ internal static class ResidualFrame
             return;
         }
 
-        int i = 0;
-        if (LowBitFields.CanRead(width))
-        {
-            var fields = new LowBitFields(width);
-            for (; i <= residuals.Length - LowBitFields.Count; i += LowBitFields.Count)
-            {
-                ZigZag.Decode(fields.At(packed, i)).StoreUnsafe(ref residuals[i]);
-            }
-        }
-
         ulong mask = ulong.MaxValue >> (64 - width);
-        for (; i < residuals.Length; i++)
+        for (int i = LowBitFields.Read(packed, width, residuals); i < residuals.Length; i++)
         {
             residuals[i] = ZigZag.Decode(LowBitReader.Peek(packed, (long)i * width) & mask);
         }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 
 namespace Tsdb.Encoding.Integers;
 
@@ -54,22 +55,33 @@ internal static class Residuals
     /// <summary>Subtracts a constant from each integer.</summary>
     public static void Subtract(Span<long> integers, long subtracted)
     {
-        int i = 0;
-        for (; i <= integers.Length - Vector<long>.Count; i += Vector<long>.Count)
+        if (subtracted == 0)
         {
-            ref long at = ref integers[i];
-            (Vector.LoadUnsafe(ref at) - new Vector<long>(subtracted)).StoreUnsafe(ref at);
+            return;
         }
 
-        for (; i < integers.Length; i++)
+        Span<Vector<long>> lanes = MemoryMarshal.Cast<long, Vector<long>>(integers);
+        var each = new Vector<long>(subtracted);
+        foreach (ref Vector<long> lane in lanes)
         {
-            integers[i] -= subtracted;
+            lane -= each;
+        }
+
+        foreach (ref long integer in integers[(lanes.Length * Vector<long>.Count)..])
+        {
+            integer -= subtracted;
         }
     }
 
     /// <summary>Multiplies each integer by a factor and adds a constant.</summary>
     public static void Scale(Span<long> integers, long factor, long added)
     {
+        if (factor == 1)
+        {
+            Subtract(integers, -added); // AVX2 has no multiplication of 64-bit integers
+            return;
+        }
+
         int i = 0;
         for (; i <= integers.Length - Vector<long>.Count; i += Vector<long>.Count)
         {
@@ -140,11 +152,7 @@ internal static class Residuals
                 RunningSums.Add(start, center, column[1..]);
                 break;
             case Transform.Level:
-                for (int i = 1; i < column.Length; i++)
-                {
-                    column[i] += center;
-                }
-
+                Subtract(column[1..], -center);
                 break;
             case Transform.DeltaOfDelta:
                 for (int i = 1; i < column.Length; i++)

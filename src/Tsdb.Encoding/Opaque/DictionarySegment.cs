@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Compression;
 using Tsdb.Encoding.Entropy;
@@ -11,6 +12,7 @@ namespace Tsdb.Encoding.Opaque;
 internal sealed class DictionarySegment
 {
     private const int MaxBytes = OpaqueChunk.MaxBodyBytes; // of its values, decoded
+    private const int MaxShortBytes = MaxBytes / DictionaryChunk.MaxSegmentSamples; // such entries cannot exceed the limit, however often they repeat
 
     private long[] _numbers = [];
     private int[] _bounds = [];
@@ -34,10 +36,11 @@ internal sealed class DictionarySegment
         _wanted = (from - samples.From)..(Math.Min(to, samples.To) - samples.From);
         return Varint.TryReadCount(segment, ref position, count, out _entryCount) && _entryCount > 0
             && TryReadColumn(segment, ref position, Reserve(ref _numbers, count))
-            && TryReadBounds(segment, ref position, Reserve(ref _bounds, _entryCount + 1))
+            && TryReadBounds(segment, ref position, Reserve(ref _bounds, _entryCount + 1), out bool areShort)
             && position < segment.Length
             && TryReadEntries(segment[position], segment[(position + 1)..], Reserve(ref _entries, _bounds[_entryCount]))
-            && AreValid(Values);
+            && !Values.Numbers.ContainsAnyExceptInRange(0, _entryCount - 1)
+            && (areShort || Values.SumLengths() <= MaxBytes);
     }
 
     /// <summary>Returns the buffers to their pools.</summary>
@@ -65,10 +68,6 @@ internal sealed class DictionarySegment
         buffer = [];
     }
 
-    // No entry is longer than all entries, so that the lengths seldom need to be added up.
-    private static bool AreValid(OpaqueEntries values) => !values.Numbers.ContainsAnyExceptInRange(0, values.EntryCount - 1)
-        && ((long)values.Bytes.Length * values.Numbers.Length <= MaxBytes || values.SumLengths() <= MaxBytes);
-
     private bool TryReadEntries(byte form, ReadOnlySpan<byte> stored, Span<byte> entries) => form switch
     {
         DictionaryChunk.TextForm => stored.Length == entries.Length ? stored.TryCopyTo(entries) : Lz4Block.TryDecompress(stored, entries),
@@ -77,14 +76,17 @@ internal sealed class DictionarySegment
     };
 
     // Entry i lies between the bounds i and i + 1.
-    private static bool TryReadBounds(ReadOnlySpan<byte> segment, ref int position, Span<int> bounds)
+    [SkipLocalsInit]
+    private static bool TryReadBounds(ReadOnlySpan<byte> segment, ref int position, Span<int> bounds, out bool areShort)
     {
         Span<long> lengths = stackalloc long[bounds.Length - 1];
-        if (!TryReadColumn(segment, ref position, lengths))
-        {
-            return false;
-        }
+        bool isRead = TryReadColumn(segment, ref position, lengths);
+        areShort = isRead && !lengths.ContainsAnyExceptInRange(0, MaxShortBytes);
+        return isRead && TryAddUp(lengths, bounds);
+    }
 
+    private static bool TryAddUp(ReadOnlySpan<long> lengths, Span<int> bounds)
+    {
         int end = bounds[0] = 0;
         for (int i = 0; i < lengths.Length; i++)
         {

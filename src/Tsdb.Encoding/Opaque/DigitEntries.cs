@@ -61,16 +61,30 @@ internal static class DigitEntries
         {
             start += template[start..].IndexOf(Placeholder);
             int run = template[start..].IndexOfAnyExcept(Placeholder) is >= 0 and int end ? end : length - start;
-            for (int i = 0; i < count; i++)
-            {
-                digits.AsSpan((i * digitsPerValue) + done, run).CopyTo(values[((i * length) + start)..]);
-            }
-
+            Scatter(digits.AsSpan(done), digitsPerValue, values[start..], length, run);
             (done, start) = (done + run, start + run);
         }
 
         ArrayPool<byte>.Shared.Return(digits);
         return true;
+    }
+
+    // Copies a run of digits into each value. For so few bytes, a call costs more than the copy.
+    private static void Scatter(ReadOnlySpan<byte> digits, int digitsPerValue, Span<byte> values, int length, int run)
+    {
+        int done = 0;
+        for (; done <= run - Vector128<byte>.Count; done += Vector128<byte>.Count)
+        {
+            for (int from = done, to = done; to < values.Length; from += digitsPerValue, to += length)
+            {
+                Vector128.Create(digits.Slice(from, Vector128<byte>.Count)).CopyTo(values.Slice(to, Vector128<byte>.Count));
+            }
+        }
+
+        for (int from = done, to = done; done < run && to < values.Length; from += digitsPerValue, to += length)
+        {
+            digits.Slice(from, run - done).CopyTo(values[to..]);
+        }
     }
 
     private static bool TryWriteTemplate(OpaqueSamples values, Span<byte> template)

@@ -13,6 +13,7 @@ public sealed class DictionaryChunkTests
         ["paths"] = (random, _) => Text($"/api/items/{(int)(1 / (random.NextDouble() + 0.001))}"),
         ["hex"] = (random, _) => Text(random.GetHexString(16, lowercase: true)),
         ["odd hex"] = (random, _) => Text($"{random.GetHexString(7)}."),
+        ["long hex"] = (random, _) => Text($"{random.GetHexString(40)}-{random.GetHexString(16)}."),
         ["uuid"] = (random, _) => Text($"{new Guid(Bytes(random, 16))}"),
         ["17 symbols"] = (random, _) => Text(random.GetString("0123456789abcdefg", 12)),
         ["placeholders"] = (random, _) => [0x81, 0xFF, .. random.GetItems<byte>([0, 1, 0xFE, 0xFF], 9), 0xFF],
