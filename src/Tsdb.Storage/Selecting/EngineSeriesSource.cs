@@ -22,6 +22,7 @@ namespace Tsdb.Storage.Selecting;
 internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, SampleMasks masks, RetentionPolicy retention, RollupSet rollups) : ISeriesSource
 {
     private readonly RollupSource _rollups = new(shards, blocks, masks, retention, rollups);
+    private readonly ListingCache _listings = new();
     private volatile SeriesNumbers _numbers = new();
 
     /// <inheritdoc/>
@@ -64,7 +65,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         else
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
-            LabelLister.AddNames(snapshot, selection with { Range = range }, names, cancellationToken);
+            new LabelLister(snapshot, selection with { Range = range }, _listings, cancellationToken).AddNames(names);
         }
 
         return names.ToSortedStrings();
@@ -78,10 +79,10 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
             return Retained.LabelValues(labelName, selection, cancellationToken);
         }
 
-        byte[] name = Text.UTF8.GetBytes(labelName);
         var values = new Utf8StringSet(selection.Memory, selection.Limit);
         if (ListsRollups(selection))
         {
+            byte[] name = Text.UTF8.GetBytes(labelName);
             using SeriesCursor cursor = OpenForLabels(selection, cancellationToken);
             while (cursor.MoveNext())
             {
@@ -94,7 +95,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         else
         {
             using SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
-            LabelLister.AddValues(snapshot, selection with { Range = range }, name, values, cancellationToken);
+            new LabelLister(snapshot, selection with { Range = range }, _listings, cancellationToken).AddValues(labelName, values);
         }
 
         return values.ToSortedStrings();

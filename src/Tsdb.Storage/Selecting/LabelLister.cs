@@ -1,39 +1,70 @@
 using Tsdb.Model.Reading;
+using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Postings;
+using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>Lists the label names and values of a selection from the indexes of a snapshot's memtables and blocks. The caller owns the snapshot.</summary>
-internal static class LabelLister
+internal sealed class LabelLister(SourceSnapshot snapshot, SeriesSelection selection, ListingCache cache, CancellationToken cancellationToken)
 {
-    /// <summary>Adds the values of a label.</summary>
-    public static void AddValues(SourceSnapshot snapshot, SeriesSelection selection, byte[] name, Utf8StringSet found, CancellationToken cancellationToken) =>
-        ForEachSource(snapshot, selection, source => source.AddValues(name, found), cancellationToken);
+    /// <summary>Adds the values of a label to an empty set.</summary>
+    public void AddValues(string label, Utf8StringSet found)
+    {
+        byte[] name = Text.UTF8.GetBytes(label);
+        ForEachSource(label, found, source => source.AddValues(name, found));
+    }
 
-    /// <summary>Adds the stored names of the labels in the selection's namespace.</summary>
-    public static void AddNames(SourceSnapshot snapshot, SeriesSelection selection, Utf8StringSet found, CancellationToken cancellationToken)
+    /// <summary>Adds the stored names of the labels in the selection's namespace to an empty set.</summary>
+    public void AddNames(Utf8StringSet found)
     {
         var space = SeriesNamespace.Of(selection.Tenant, selection.IsTyped);
-        ForEachSource(snapshot, selection, source => source.AddNames(space, found), cancellationToken);
+        ForEachSource(label: null, found, source => source.AddNames(space, found));
     }
 
     // Blocks within the range go first: they need no check of the time, and what they list is not searched for in the other sources.
-    private static void ForEachSource(SourceSnapshot snapshot, SeriesSelection selection, Action<SourceLabels> list, CancellationToken cancellationToken)
+    private void ForEachSource(string? label, Utf8StringSet found, Action<SourceLabels> list)
     {
         using var presence = new SeriesPresence(snapshot, selection with { LabelsOnly = false }, cancellationToken);
-        foreach (bool isWithin in (ReadOnlySpan<bool>)[true, false])
+        (List<int> within, List<int> others) = (new(snapshot.Blocks.Count), []);
+        for (int source = 0; source < snapshot.FirstRollup; source++)
         {
-            for (int source = 0; source < snapshot.FirstRollup; source++)
+            if (source >= snapshot.Series.Length || snapshot.MayHoldSamples(source, selection.Range))
             {
-                if (snapshot.IsWithin(source, selection.Range) == isWithin
-                    && (source >= snapshot.Series.Length || snapshot.MayHoldSamples(source, selection.Range)))
-                {
-                    cancellationToken.ThrowIfCancellationRequested();
-                    var labels = new SourceLabels(snapshot, source, selection, presence, cancellationToken);
-                    list(labels);
-                    labels.Complete();
-                }
+                (snapshot.IsWithin(source, selection.Range) ? within : others).Add(source);
             }
+        }
+
+        // InfluxQL lists all of history by default. PromQL's clients send short ranges, and selectors that would fill the cache.
+        if (selection.AsWritten && within.Count > 1)
+        {
+            SearchUncached(label, within, found, Search);
+        }
+        else
+        {
+            within.ForEach(Search);
+        }
+
+        others.ForEach(Search);
+
+        void Search(int source)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var labels = new SourceLabels(snapshot, source, selection, presence, cancellationToken);
+            list(labels);
+            labels.Complete();
+        }
+    }
+
+    private void SearchUncached(string? label, List<int> sources, Utf8StringSet found, Action<int> search)
+    {
+        BlockId[] blocks = [.. sources.Select(source => snapshot.Blocks[source - snapshot.Series.Length].Meta.Id)];
+        var key = ListingCache.Key.Of(label, selection, blocks[0]);
+        int known = cache.Recall(key, blocks, found);
+        if (known < blocks.Length)
+        {
+            sources[known..].ForEach(search);
+            cache.Remember(key, blocks, found);
         }
     }
 }

@@ -26,6 +26,9 @@ internal sealed class Utf8StringSet
     /// <summary>The number of strings wanted.</summary>
     public int Limit { get; }
 
+    /// <summary>The strings in any order, possibly with some beyond the limit.</summary>
+    public IReadOnlyCollection<byte[]> Items => _items;
+
     /// <summary>Returns true if enough strings are known to sort before this one.</summary>
     public bool IsBeyondLimit(ReadOnlySpan<byte> text) => _last is not null && text.SequenceCompareTo(_last) > 0;
 
