@@ -1,8 +1,10 @@
 using Tsdb.InfluxQL.Statements;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
+using Tsdb.InfluxQL.Syntax.Lexing;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
+using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
@@ -25,7 +27,6 @@ namespace Tsdb.InfluxQL;
 internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits, InfluxQLOptions options, TimeProvider time, Lock definitions)
 {
     private const string NotExecuted = "not executed";
-    private const int ResultCellBytes = 64; // with room for a string
     private const int PartBytes = 1 << 20;
 
     /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
@@ -151,7 +152,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     private static InfluxStatementResult ResultOf(Statement statement, StatementContext context, IReadOnlyList<InfluxSeries> series, TsdbException? error) =>
         new()
         {
-            Series = series,
+            Series = series is [{ IsPlaceholder: true }] ? [] : series,
+            Shape = series is [var first, ..] ? first : null,
             Exception = error,
             Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos],
             Zone = (statement as SelectStatement)?.Zone,
@@ -191,9 +193,9 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         InfluxSeries[] tables = [];
         TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running, isStreamed: false)]);
 
-        // Only the result stays in memory.
+        // Only the result stays in memory. Its buffers may be half empty.
         long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
-        context.Release(samples + cells, bytes + (cells * ResultCellBytes));
+        context.Release(samples + cells, bytes + (2 * tables.Sum(table => table.SizeBytes)));
         return ResultOf(statement, context, tables, error);
     }
 

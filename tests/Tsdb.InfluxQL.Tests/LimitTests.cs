@@ -68,12 +68,12 @@ public sealed class LimitTests
     {
         var memory = new QueryMemory(1 << 30);
         await using TestDatabase test = await TestDatabase.OpenAsync(
-            string.Concat(Enumerable.Range(0, 40_000).Select(i => $"m f={i} {i}\n")),
+            string.Concat(Enumerable.Range(0, 80_000).Select(i => $"m f={i} {i}\n")),
             options => options with { Query = new() { MaxBytesPerQuery = 1 << 20, Memory = memory } });
 
         Assert.That(await test.RunAsync("SELECT f FROM m"), Does.EndWith("(setting MaxBytesPerQuery)."));
         Assert.That(await test.RunAsync("SELECT percentile(f, 50) FROM m"), Does.EndWith("(setting MaxBytesPerQuery)."));
-        Assert.That(await test.RunAsync("SELECT mean(f), max(f) FROM m; SELECT top(f, 1) FROM m"), Is.EqualTo("m: 0 19999.5 39999; m: 39999 39999"));
+        Assert.That(await test.RunAsync("SELECT mean(f), max(f) FROM m; SELECT top(f, 1) FROM m"), Is.EqualTo("m: 0 39999.5 79999; m: 79999 79999"));
         Assert.That(memory.HeldBytes, Is.Zero);
     }
 

@@ -45,7 +45,7 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],
-        ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema"],
+        ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [
             "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Analysis", "Scanning", "Windows", "Rows",

@@ -20,7 +20,7 @@ internal sealed record SelectPlan
     /// <summary>The distinct calls in the columns, other than those of mathematical functions.</summary>
     public IReadOnlyList<(FunctionCall Call, CallPlan Plan)> Calls { get; init; } = [];
 
-    /// <summary>The distinct variables in the columns, outside of <see cref="Calls"/>.</summary>
+    /// <summary>The distinct variables in the columns, outside of <see cref="Calls"/>: the <see cref="Fields"/>, and then the tags.</summary>
     public required IReadOnlyList<Variable> Variables { get; init; }
 
     /// <summary>The condition without its comparisons of time.</summary>
@@ -47,6 +47,16 @@ internal sealed record SelectPlan
 
     /// <summary>The number of leading rows that are needed, in time order.</summary>
     public int NeededRows => SortColumn is null ? Rows.End : int.MaxValue;
+
+    public Variable[] Fields => [.. Variables.Where(variable => variable.Role == VariableRole.Field)];
+
+    public string[] Tags => [.. Variables.Where(variable => variable.Role != VariableRole.Field).Select(tag => tag.Name)];
+
+    /// <summary>True if each row of the result follows from one input row alone.</summary>
+    public bool IsRowByRow => this is { Calls.Count: 0, SortColumn: null, Rows: (0, 0), Series: (0, 0), Fill.Kind: not FillKind.Previous };
+
+    /// <summary>Returns the range that each call reads.</summary>
+    public TimeRange[] RangesOfCalls(TimeRange range) => [.. Calls.Select(call => call.Plan.Extend(range, Windows, IsDescending))];
 }
 
 internal enum ColumnKind

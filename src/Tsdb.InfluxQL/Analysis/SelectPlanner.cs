@@ -112,7 +112,7 @@ internal sealed class SelectPlanner(StatementContext context)
             TimeColumn = statement.Fields.LastOrDefault(field => field is { Value: Variable { IsTime: true }, Alias: not null })?.Alias ?? "time",
             Columns = outer is null ? columns : [.. columns.Select(column => schema.IsUnknown(column.Value) ? column with { Type = FieldType.None } : column)],
             Calls = binder.Calls,
-            Variables = binder.Variables,
+            Variables = [.. binder.Variables.OrderBy(variable => variable.Role != VariableRole.Field)],
             Condition = resolved,
             Range = condition.Range,
             GroupTags = groupTags,

@@ -43,6 +43,14 @@ internal static class TagConditions
         return operands;
     }
 
+    /// <summary>Joins conditions with <c>AND</c>, in a balanced tree; null if there are none.</summary>
+    public static Expression? AllOf(ReadOnlySpan<Expression> parts) => parts switch
+    {
+        [] => null,
+        [var only] => only,
+        _ => new Binary(BinaryOperator.And, AllOf(parts[..(parts.Length / 2)])!, AllOf(parts[(parts.Length / 2)..])!),
+    };
+
     /// <summary>Returns the one matcher that is equivalent to a condition, if there is one: a comparison, or alternative values of one tag.</summary>
     public static LabelMatcher? TryMatcher(Expression condition, Func<string, string> labelOf)
     {
@@ -77,7 +85,7 @@ internal static class TagConditions
 
         return condition.Walk().Any(part => part is Variable)
             ? throw new StatementException("this statement takes only conditions that compare a tag with a string in single quotes or a regular expression")
-            : Evaluator.IsTrue(Evaluator.Compile(condition, _ => (_, _) => default)([], 0)) ? [[]] : [];
+            : Evaluator.Test(condition)[0] ? [[]] : [];
     }
 
     private static LabelMatcher? TryComparison(Expression condition, Func<string, string> labelOf) => condition switch

@@ -1,18 +1,22 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
 
 namespace Tsdb.InfluxQL;
 
 /// <summary>One table of a statement's result.</summary>
 public sealed class InfluxSeries
 {
-    private readonly long[] _timesNs;
-    private readonly FieldValue[][] _values;
+    private const int ColumnBytes = 64;
 
-    internal InfluxSeries(string? name, IReadOnlyList<Label> tags, IReadOnlyList<string> columns, long[]? timesNs, FieldValue[][] values, int rowCount)
+    private readonly ReadOnlyMemory<long> _timesNs;
+    private readonly ColumnVector[] _values;
+
+    internal InfluxSeries(
+        string? name, IReadOnlyList<Label> tags, IReadOnlyList<string> columns, ReadOnlyMemory<long>? timesNs, ColumnVector[] values, int rowCount)
     {
         (Name, Tags, Columns, RowCount) = (name, tags, columns, rowCount);
-        (HasTime, _timesNs, _values) = (timesNs is not null, timesNs ?? [], values);
+        (HasTime, _timesNs, _values) = (timesNs is not null, timesNs ?? default, values);
     }
 
     /// <summary>The measurement; null for a table that has no name.</summary>
@@ -31,19 +35,22 @@ public sealed class InfluxSeries
     public int RowCount { get; }
 
     /// <summary>The time of each row in nanoseconds since the Unix epoch; empty unless <see cref="HasTime"/> is true.</summary>
-    public ReadOnlySpan<long> TimesNs => HasTime ? _timesNs.AsSpan(0, RowCount) : [];
+    public ReadOnlySpan<long> TimesNs => _timesNs.Span;
 
     /// <summary>True for a further piece of the series before it in a streamed result.</summary>
     public bool Continues { get; internal init; }
 
-    /// <summary>The planned type of each of the <see cref="Columns"/>, which a value may not fit; null except for a <c>SELECT</c>.</summary>
+    /// <summary>The planned type of each of the <see cref="Columns"/>, which a value may not fit; null for a listing with rows.</summary>
     internal IReadOnlyList<FieldType>? ColumnTypes { get; init; }
 
     /// <summary>The indexes of the columns that are tags.</summary>
     internal IReadOnlyList<int> TagColumns { private get; init; } = [];
 
-    /// <summary>The estimated memory of a streamed piece.</summary>
-    internal long SizeBytes { get; init; }
+    /// <summary>True if it only describes the columns of a result without series.</summary>
+    internal bool IsPlaceholder { get; init; }
+
+    /// <summary>The estimated memory.</summary>
+    internal long SizeBytes => new Batch(_timesNs, _values).SizeBytes + ((long)ColumnBytes * (Columns.Count + Tags.Count));
 
     /// <summary>Returns a cell. The time is an integer in nanoseconds.</summary>
     /// <param name="row">The 0-based row.</param>
@@ -52,7 +59,7 @@ public sealed class InfluxSeries
         HasTime && column == 0 ? FieldValue.From(TimesNs[row]) : ColumnOf(column)[row];
 
     /// <summary>Returns the cells of a column other than the time, by its index in <see cref="Columns"/>.</summary>
-    internal ReadOnlySpan<FieldValue> ColumnOf(int column) => _values[HasTime ? column - 1 : column].AsSpan(0, RowCount);
+    internal ref readonly ColumnVector ColumnOf(int column) => ref _values[HasTime ? column - 1 : column];
 
     internal bool IsTagColumn(int column) => TagColumns.Contains(column);
 }

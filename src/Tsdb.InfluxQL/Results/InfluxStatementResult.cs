@@ -22,6 +22,9 @@ public sealed class InfluxStatementResult
     /// <summary>The cause of <see cref="Error"/>: an invalid statement, an exceeded limit or the timeout.</summary>
     internal TsdbException? Exception { get; init; }
 
+    /// <summary>A series with the columns of the result, even if that is empty; null if they are not known.</summary>
+    internal InfluxSeries? Shape { get; init; }
+
     /// <summary>The zone of <c>tz()</c>; null for UTC.</summary>
     internal DateTimeZone? Zone { get; init; }
 

@@ -1,28 +1,22 @@
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Scanning;
+using Tsdb.Model.Labels;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Rows;
 
-/// <summary>Orders and pages the series of a result.</summary>
+/// <summary>Pages the series of a result.</summary>
 internal static class GroupOrder
 {
-    /// <summary>Returns the groups that <c>SLIMIT</c> and <c>SOFFSET</c> select for each measurement, in output order.</summary>
-    public static List<T> Arrange<T>(this SelectPlan plan, List<T> groups, Func<T, Group> groupOf)
+    /// <summary>Returns a function that takes the sorted groups of each measurement which <c>SLIMIT</c> and <c>SOFFSET</c> select; null for all.</summary>
+    public static Func<List<Group>, List<Group>>? Paging(this SelectPlan plan) => plan.Series == default
+        ? null
+        : groups => [.. groups.GroupBy(group => group.Name).SelectMany(same => same.Intersect(plan.Series.Of(same.OrderBy(KeyOf, Utf8Order.Instance))))];
+
+    // InfluxDB counts series in another order than it returns them, unless all have the same tags: by the names of those with a value, and then the values.
+    private static string KeyOf(Group group)
     {
-        groups.Sort((a, b) => Group.Compare(groupOf(a), groupOf(b)));
-
-        // InfluxDB counts series in another order than it returns them, unless all have the same tags.
-        List<T> page = plan.Series == default ? groups :
-        [
-            .. groups.GroupBy(one => groupOf(one).Name)
-                .SelectMany(same => same.Intersect(plan.Series.Of(same.OrderBy(one => groupOf(one).PagingKey, Utf8Order.Instance)))),
-        ];
-        if (plan.IsDescending)
-        {
-            page.Reverse();
-        }
-
-        return page;
+        Label[] present = Array.FindAll(group.Tags, tag => tag.Value.Length > 0);
+        return string.Join('|', present.Select(tag => tag.Name).Concat(present.Select(tag => tag.Value)));
     }
 }

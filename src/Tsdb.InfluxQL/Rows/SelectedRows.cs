@@ -1,101 +1,81 @@
+using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
+using Tsdb.Tables.Time;
 
 namespace Tsdb.InfluxQL.Rows;
 
 /// <summary>Reads the other columns of the points that a selector has picked. So fields are joined only for rows of the result.</summary>
-/// <param name="variables">The columns; they are the first ones of each frame.</param>
-/// <param name="context">The statement's context.</param>
-internal sealed class SelectedRows(IReadOnlyList<Variable> variables, StatementContext context)
+internal sealed class SelectedRows(SelectPlan plan, StatementContext context)
 {
+    private readonly Variable[] _fields = plan.Fields;
+    private readonly string[] _tags = plan.Tags;
     private readonly Dictionary<(SourceSeries, long StartNs), long> _pointTimesNs = [];
-    private readonly Dictionary<SourceSeries, List<(long TimeNs, Frame Frame, int Row)>> _wanted = [];
+    private readonly Dictionary<SourceSeries, (long[] TimesNs, FieldValue[,] Fields)> _rows = [];
 
     /// <summary>Remembers the time of a point whose row gets the start of its window.</summary>
-    public void Moved(Point point, long startNs)
+    public void Moved(Point point, long startNs) => _pointTimesNs[(point.Series!, startNs)] = point.TimeNs;
+
+    /// <summary>Reads the fields of some results, in one scan of each table.</summary>
+    public void Fetch(IEnumerable<Point> results)
     {
-        if (variables.Count > 0)
+        foreach (IGrouping<SourceSeries, Point> own in results.Where(point => point.Series is not null).GroupBy(point => point.Series!))
         {
-            _pointTimesNs[(point.Series!, startNs)] = point.TimeNs;
-        }
-    }
-
-    /// <summary>Sets the tags of a row, and notes its fields for <see cref="Fetch()"/>.</summary>
-    public void Add(Point point, Frame frame, int row)
-    {
-        if (variables.Count == 0 || point.Series is not { } series)
-        {
-            return;
+            long[] timesNs = [.. own.Select(TimeOf).Order()];
+            context.Hold((long)timesNs.Length * (_fields.Length + 1));
+            _rows.Add(own.Key, (timesNs, new FieldValue[timesNs.Length, _fields.Length]));
         }
 
-        if (!_wanted.TryGetValue(series, out List<(long, Frame, int)>? rows))
+        foreach (IGrouping<Table, long[]> table in _rows.Where(_ => _fields.Length > 0).GroupBy(entry => entry.Key.Table, entry => entry.Value.TimesNs))
         {
-            _wanted.Add(series, rows = []);
-        }
-
-        context.Add(rows, (_pointTimesNs.GetValueOrDefault((series, point.TimeNs), point.TimeNs), frame, row));
-        for (int i = 0; i < variables.Count; i++)
-        {
-            frame.Columns[i][row] = variables[i].Role == VariableRole.Tag ? series.TagColumn(variables[i].Name) : default;
-        }
-    }
-
-    public void Fetch()
-    {
-        foreach (var table in _wanted.GroupBy(entry => entry.Key.Table, entry => entry.Value))
-        {
-            foreach (List<(long TimeNs, Frame, int)> rows in table)
+            var range = new TimeRange(table.Min(timesNs => timesNs[0]), table.Max(timesNs => timesNs[^1]));
+            var request = new ScanRequest(range) { IsByColumn = true, IsWanted = (series, _) => _rows.ContainsKey(series), Shortcut = HasNoResult };
+            foreach (SeriesRows values in table.Key.Scan(new ScanColumns([.. _fields.Select(FilteredTable.FieldOf)], _fields.Length)).Read(request))
             {
-                rows.Sort((a, b) => a.TimeNs.CompareTo(b.TimeNs));
-            }
-
-            var range = new TimeRange(table.Min(rows => rows[0].TimeNs), table.Max(rows => rows[^1].TimeNs));
-            foreach ((int column, Variable variable) in variables.Index().Where(variable => variable.Item.Role == VariableRole.Field))
-            {
-                Fetch(table.Key, variable, column, range);
+                Keep(values);
             }
         }
     }
 
-    private void Fetch(Table table, Variable variable, int column, TimeRange range)
+    /// <summary>Adds the variables of a fetched result to the first columns of a buffer.</summary>
+    public void AddTo(BatchBuffer rows, Point result)
     {
-        List<(long TimeNs, Frame Frame, int Row)>? rows = null;
-        (int next, int ahead) = (0, 0);
-        table.Read(new ColumnRead(variable, range, Take) { IsWanted = Begin, Shortcut = Skips });
-
-        // Strings reach the sink in batches, so this has a position of its own.
-        bool Skips(SourceSeries series, in ColumnRun run, FieldType plainType)
+        (long[]? timesNs, FieldValue[,]? fields) = result.Series is null ? default : _rows[result.Series];
+        int row = timesNs.CountBefore(TimeOf(result));
+        for (int i = 0; i < _fields.Length; i++)
         {
-            while (ahead < rows!.Count && rows[ahead].TimeNs < run.MinTimeNs)
-            {
-                ahead++;
-            }
-
-            return ahead == rows.Count || rows[ahead].TimeNs > run.MaxTimeNs;
+            rows[i].Add(fields?[row, i] ?? default);
         }
 
-        bool Take(SourceSeries series, Run run)
+        for (int i = 0; i < _tags.Length; i++)
         {
-            for (; next < rows!.Count && rows[next].TimeNs <= run.TimesNs[^1]; next++)
-            {
-                if (run.TimesNs.BinarySearch(rows[next].TimeNs) is >= 0 and int index)
-                {
-                    rows[next].Frame.Columns[column][rows[next].Row] = run[index];
-                }
-            }
-
-            return next < rows.Count;
+            rows[_fields.Length + i].Add(result.Series?.TagColumn(_tags[i]) ?? default);
         }
+    }
 
-        bool Begin(SourceSeries series)
+    private long TimeOf(Point result) => _pointTimesNs.GetValueOrDefault((result.Series!, result.TimeNs), result.TimeNs);
+
+    private bool HasNoResult(SourceSeries series, int column, in ColumnRun run, FieldType plainType) =>
+        _rows[series].TimesNs is var timesNs && timesNs.CountBefore(run.MinTimeNs) == timesNs.CountUpTo(run.MaxTimeNs);
+
+    private void Keep(in SeriesRows values)
+    {
+        (long[] timesNs, FieldValue[,] fields) = _rows[values.Series];
+        ReadOnlySpan<long> readNs = values.Rows.TimesNs;
+        for (int row = timesNs.CountBefore(readNs[0]); row < timesNs.Length && timesNs[row] <= readNs[^1]; row++)
         {
-            (next, ahead) = (0, 0);
-            return _wanted.TryGetValue(series, out rows);
+            if (readNs.BinarySearch(timesNs[row]) is >= 0 and int index)
+            {
+                FieldValue value = fields[row, values.Column] = values.Rows.Columns[0][index];
+                context.HoldText(value, replaced: default);
+            }
         }
     }
 }

@@ -1,86 +1,105 @@
+using System.Diagnostics;
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Scanning;
 
-/// <summary>Reads the result of a subquery like a measurement.</summary>
-internal sealed class SubqueryTable : Table
+/// <summary>Reads the rows of a subquery like those of a measurement. A row exists even if all its selected columns are null.</summary>
+internal abstract class SubqueryTable(SelectPlan plan, StatementContext context) : Table
 {
-    private const int SeriesBytes = 300;
+    protected const int SeriesBytes = 300;
 
-    private static readonly Variable Marker = new("", VariableRole.Any, FieldType.Bool);
+    private readonly ILookup<string, int> _columns = plan.Columns.Index().ToLookup(column => column.Item.Name, column => column.Index);
 
-    private readonly SelectPlan _plan;
-    private readonly ILookup<string, int> _columns;
-    private readonly List<(SourceSeries Series, Frame Frame, List<int> Rows)> _series = [];
+    protected SelectPlan Plan => plan;
 
-    /// <param name="plan">The subquery.</param>
-    /// <param name="result">Its result.</param>
-    /// <param name="condition">The outer statement's condition.</param>
-    /// <param name="context">The statement's context.</param>
-    public SubqueryTable(SelectPlan plan, IEnumerable<GroupRows> result, Expression? condition, StatementContext context)
+    protected StatementContext Context => context;
+
+    /// <summary>The scan of which each row gives one of the subquery; null if there is none.</summary>
+    protected virtual SeriesScan? Input => null;
+
+    /// <summary>Returns false for a subquery that has none of some variables, and so gives no raw rows.</summary>
+    public static bool HasRows(Table table, IReadOnlyList<Variable> selected) => table is not SubqueryTable subquery
+        || selected.Any(variable => subquery.ColumnOf(FilteredTable.FieldOf(variable)) >= 0 || table.IsGroupTag(variable.Name));
+
+    public sealed override bool IsGroupTag(string tag) => plan.GroupTags.Contains(tag);
+
+    public sealed override SeriesScan Scan(ScanColumns columns) => new SubqueryScan(this, columns);
+
+    protected static LabelSet LabelsOf(IEnumerable<Label> tags) =>
+        LabelSet.Of([.. tags.Where(tag => tag.Value.Length > 0).Select(tag => (tag.Name, tag.Value))]);
+
+    /// <summary>Returns whole rows with the subquery's columns.</summary>
+    protected abstract IEnumerable<SeriesRows> Read(ScanRequest request);
+
+    /// <summary>Like <see cref="SeriesScan.FindBounds"/>, for whole rows. Only a searchable table needs it.</summary>
+    protected virtual IEnumerable<(SourceSeries Series, long TimeNs)> FindBounds(ScanRequest request, bool fromEnd, bool isEstimate) =>
+        throw new UnreachableException();
+
+    private int ColumnOf(ScanField field) => field.IsTag ? -1 : _columns[field.Name].FirstOrDefault(-1);
+
+    private sealed class SubqueryScan(SubqueryTable subquery, ScanColumns columns) : SeriesScan(subquery, columns, subquery.Context)
     {
-        (_plan, Condition) = (plan, condition);
-        _columns = plan.Columns.Index().ToLookup(column => column.Item.Name, column => column.Index);
-        foreach ((Group group, Frame frame) in result)
-        {
-            context.Budget.Take(4L * sizeof(int) * frame.Count);
-            var labels = LabelSet.Of([.. group.Tags.Where(tag => tag.Value.Length > 0).Select(tag => (tag.Name, tag.Value))]);
+        private readonly int[] _sources = [.. columns.Fields.Select(subquery.ColumnOf)];
+        private readonly int[] _returned = [.. Enumerable.Range(0, Math.Max(1, columns.ReturnedCount))];
 
-            // Rows with the same time go to different series, which keeps the times of each distinct.
-            (int first, int repeats, int previous) = (_series.Count, 0, -1);
-            foreach (int row in Enumerable.Range(0, frame.Count).OrderBy(row => frame.TimesNs[row]))
+        public override bool ReadsEnds(ScanRequest request) => !request.IsByColumn && Columns.Condition is null && subquery.Input?.ReadsEnds(request) == true;
+
+        public override IEnumerable<(SourceSeries Series, int Column, long TimeNs)> FindBounds(ScanRequest request, bool fromEnd, bool isEstimate) =>
+            from bound in subquery.FindBounds(ForWholeRows(request), fromEnd, isEstimate)
+            from column in request.IsByColumn ? _returned : [0]
+            select (bound.Series, column, bound.TimeNs);
+
+        protected override IEnumerable<SeriesRows> ReadRows(ScanRequest request)
+        {
+            using var memory = new BatchMemory(Context.Budget);
+            (var converted, var picker) = (new BatchBuffer(_sources.Length, memory), new RowPicker(Columns.ReturnedCount, memory));
+            var fields = new ColumnVector[_sources.Length];
+            foreach ((SourceSeries series, Batch result, _) in subquery.Read(ForWholeRows(request)))
             {
-                repeats = previous >= 0 && frame.TimesNs[row] == frame.TimesNs[previous] ? repeats + 1 : 0;
-                if (first + repeats == _series.Count)
+                for (int i = 0; i < fields.Length; i++)
                 {
-                    context.Budget.Take(SeriesBytes);
-                    _series.Add((new SourceSeries(this, group.Name, labels, repeats), frame, []));
+                    fields[i] = FieldOf(series, result, i, converted[i]);
                 }
 
-                _series[first + repeats].Rows.Add(previous = row);
-            }
-        }
-    }
-
-    public override Expression? Condition { get; }
-
-    public override bool IsSearchable => false;
-
-    public override string LabelOf(string tag) => tag;
-
-    public override bool IsGroupTag(string tag) => _plan.GroupTags.Contains(tag);
-
-    public override Variable? RowMarker(IReadOnlyList<Variable> selected) =>
-        selected.Any(variable => ColumnOf(variable) >= 0 || IsGroupTag(variable.Name)) ? Marker : null;
-
-    public override void Read(ColumnRead read)
-    {
-        Variable variable = read.Variable;
-        int column = ColumnOf(variable);
-        var buffer = new RunBuffer(read.Sink);
-        foreach ((SourceSeries series, Frame frame, List<int> rows) in _series.Where(entry => read.IsWanted(entry.Series)))
-        {
-            FieldValue constant = variable == Marker ? FieldValue.From(true) : variable.Role == VariableRole.Tag ? series.TagColumn(variable.Name) : default;
-            foreach (int row in rows)
-            {
-                FieldValue value = column < 0 ? constant : Convert(frame.Columns[column][row], _plan.Columns[column].Type, variable.Type);
-                if (!buffer.Add(series, frame.TimesNs[row], value))
+                Batch rows = result with { Columns = fields };
+                picker.SelectAll(rows.Count);
+                if (Columns.Condition is null || picker.SelectTrue(Columns.Condition.Evaluate(series, rows)))
                 {
-                    break;
+                    yield return new SeriesRows(series, picker.Pick(rows));
                 }
             }
+        }
 
-            buffer.Flush(series);
+        private ScanRequest ForWholeRows(ScanRequest request) =>
+            request with { IsByColumn = false, IsWanted = (series, _) => Array.Exists(_returned, column => request.IsWanted(series, column)) };
+
+        private ColumnVector FieldOf(SourceSeries series, in Batch result, int index, ColumnBuffer buffer)
+        {
+            (ScanField field, int source) = (Columns.Fields[index], _sources[index]);
+            if (source < 0)
+            {
+                return buffer.Repeat(field.IsTag ? series.TagColumn(field.Name) : default, result.Count);
+            }
+
+            // Without a change of type, a value that does not fit its column's type passes as it is.
+            if (subquery.Plan.Columns[source].Type == field.Type)
+            {
+                return result.Columns[source];
+            }
+
+            buffer.Clear();
+            for (int row = 0; row < result.Count; row++)
+            {
+                buffer.Add(FieldTypes.Cast(result.Columns[source][row], field.Type));
+            }
+
+            return buffer.Values;
         }
     }
-
-    // Without a change of type, a value that does not fit its column's type passes as it is.
-    private static FieldValue Convert(FieldValue value, FieldType from, FieldType to) => from == to ? value : FieldTypes.Cast(value, to);
-
-    private int ColumnOf(Variable variable) => variable.Role != VariableRole.Field ? -1 : _columns[variable.Name].FirstOrDefault(-1);
 }

@@ -4,6 +4,9 @@ using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Ordering;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Statements;
@@ -34,7 +37,7 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
     public IEnumerable<ReadOnlyMemory<byte>> Format(IEnumerable<GroupRows> series, string? measurement)
     {
         int[] rankingTags = [.. Enumerable.Range(0, columns.Count).Where(i => columns[i].Kind == ColumnKind.RankingTag)];
-        foreach ((Group group, Frame rows) in series)
+        foreach ((Group group, Batch rows) in series)
         {
             (string, bool) key = CheckedKey(measurement ?? group.Name, group.Tags);
             for (int row = 0; row < rows.Count; row++)
@@ -76,7 +79,7 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
         return batch;
     }
 
-    private void Append((string Text, bool IsValid) key, Frame rows, int row)
+    private void Append((string Text, bool IsValid) key, Batch rows, int row)
     {
         int start = _text.Length;
         for (int i = 0; i < _keys.Length; i++)

@@ -4,6 +4,7 @@ using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
@@ -31,25 +32,35 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
         bool isPlainEstimate = show is { Counting: Counting.Estimated, Sources: [], Condition: null, Rows: (0, 0) };
         IEnumerable<InfluxSeries> tables = (show.Subject, show.Counting) switch
         {
-            (ShowSubject.Measurements, Counting.None) => [Table("measurements", ["name"], found.SelectMany(measurement => measurement.Rows))],
-            (ShowSubject.Series, Counting.None) => [Table(null, ["key"], found.SelectMany(measurement => measurement.Rows))],
-            (_, Counting.None) => show.Series.Of(found).Select(measurement => Table(measurement.Name, Columns(), measurement.Rows)),
+            (ShowSubject.Measurements, Counting.None) => [Table("measurements", found.SelectMany(measurement => measurement.Rows))],
+            (ShowSubject.Series, Counting.None) => [Table(null, found.SelectMany(measurement => measurement.Rows))],
+            (_, Counting.None) => show.Series.Of(found).Select(measurement => Table(measurement.Name, measurement.Rows)),
             (ShowSubject.Measurements or ShowSubject.Series, _) when isPlainEstimate => [Count(null, "cardinality estimation", found.Sum(m => m.Rows.Length))],
             (ShowSubject.Measurements, _) => found.Length == 0 ? [] : [Count(null, "count", found.Length)],
             _ => found.Select(measurement => Count(measurement.Name, "count", measurement.Rows.DistinctBy(Counted).Count())),
         };
-        return tables.Where(table => table.RowCount > 0);
+        return tables.Where(table => table.RowCount > 0).DefaultIfEmpty(Placeholder());
     }
 
     private static InfluxSeries Count(string? name, string column, long count) => Listings.Of(name, [column], [[FieldValue.From(count)]]);
 
-    private InfluxSeries Table(string? name, string[] columns, IEnumerable<string[]> rows) => Listings.Of(name, columns, show.Rows.Of(rows).Select(Listings.Row));
+    private InfluxSeries Table(string? name, IEnumerable<string[]> rows) => Listings.Of(name, Columns(), show.Rows.Of(rows).Select(Listings.Row));
+
+    private InfluxSeries Placeholder() => show.Counting == Counting.None
+        ? Listings.Placeholder(hasName: show.Subject != ShowSubject.Series, Columns(), FieldType.Text)
+        : Listings.Placeholder(hasName: show.Subject != ShowSubject.Measurements, ["count"], FieldType.Signed64);
 
     // A tag value counts once even if several keys have it, and a field even if it has several types.
     private string Counted(string[] row) => show.Subject == ShowSubject.TagValues ? row[1] : row[0];
 
-    private string[] Columns() =>
-        show.Subject switch { ShowSubject.TagKeys => ["tagKey"], ShowSubject.TagValues => ["key", "value"], _ => ["fieldKey", "fieldType"] };
+    private string[] Columns() => show.Subject switch
+    {
+        ShowSubject.Measurements => ["name"],
+        ShowSubject.Series => ["key"],
+        ShowSubject.TagKeys => ["tagKey"],
+        ShowSubject.TagValues => ["key", "value"],
+        _ => ["fieldKey", "fieldType"],
+    };
 
     private string[][] Distinct(IEnumerable<string[]> rows)
     {

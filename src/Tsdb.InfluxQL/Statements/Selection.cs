@@ -1,8 +1,11 @@
 using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Rows;
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
@@ -12,29 +15,47 @@ namespace Tsdb.InfluxQL.Statements;
 /// <summary>Executes <c>SELECT</c>, with or without <c>INTO</c>.</summary>
 internal static class Selection
 {
-    private const int CellBytes = 16;
-
     /// <summary>Returns the series of the result; if it is streamed, in pieces that are computed as they are taken.</summary>
+    /// <remarks>A streamed result without rows has a placeholder.</remarks>
     public static IEnumerable<InfluxSeries> Execute(SelectStatement statement, StatementContext context, bool isStreamed)
     {
         SelectPlan plan = new SelectPlanner(context).Plan(statement);
         if (statement.Target is { } target)
         {
-            return [new InfluxSeries("result", [], ["time", "written"], [0], [[FieldValue.From(WriteInto(target, plan, context))]], 1)];
+            return [new InfluxSeries("result", [], ["time", "written"], new long[1], [ColumnBuffer.Of(FieldValue.From(WriteInto(target, plan, context)))], 1)];
         }
 
         string[] columns = [plan.TimeColumn, .. plan.Columns.Select(column => column.Name)];
         FieldType[] types = [FieldType.Signed64, .. plan.Columns.Select(column => column.Type)];
         int[] tags = [.. Enumerable.Range(1, plan.Columns.Count).Where(column => plan.Columns[column - 1].Kind != ColumnKind.Field)];
-        return from series in isStreamed ? SelectExecutor.Stream(plan, context) : SelectExecutor.Execute(plan, TimeRange.All, context)
-               let rows = series.Rows
-               select new InfluxSeries(series.Group.Name, series.Group.Tags, columns, rows.TimesNs, rows.Columns, rows.Count)
-               {
-                   Continues = series.Continues,
-                   ColumnTypes = types,
-                   TagColumns = tags,
-                   SizeBytes = isStreamed ? ((long)CellBytes * rows.Count * columns.Length) + rows.TextBytes : 0,
-               };
+        return isStreamed ? Stream() : SelectExecutor.Execute(plan, context).Select(series => SeriesOf(series.Group, series.Rows, continues: false));
+
+        InfluxSeries SeriesOf(Group group, Batch rows, bool continues) => new(group.Name, group.Tags, columns, rows.Times, rows.Columns, rows.Count)
+        {
+            Continues = continues,
+            ColumnTypes = types,
+            TagColumns = tags,
+            IsPlaceholder = rows.Count == 0,
+        };
+
+        // The pieces are copies, because the caller may keep them.
+        IEnumerable<InfluxSeries> Stream()
+        {
+            Group? previous = null;
+            foreach ((Group group, Batch rows) in SelectExecutor.Stream(plan, context))
+            {
+                var copy = new BatchBuffer(rows.Columns.Length, BatchMemory.Uncharged());
+                copy.Append(rows);
+                yield return SeriesOf(group, copy.Rows, continues: group == previous);
+                previous = group;
+            }
+
+            if (previous is null)
+            {
+                var none = new Group("", [.. plan.GroupTags.Select(tag => new Label(tag, ""))]);
+                yield return SeriesOf(none, new Batch(default, new ColumnVector[plan.Columns.Count]), continues: false);
+            }
+        }
     }
 
     /// <summary>Returns the database and the policy of <c>INTO</c>, which must exist.</summary>

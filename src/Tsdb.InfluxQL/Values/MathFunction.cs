@@ -36,7 +36,7 @@ internal sealed record MathFunction(int Arity, Func<double, double, double> OfFl
 
     public FieldType ResultType(FieldType argument) => OfInteger is not null && argument.IsInteger ? argument : FieldType.Float64;
 
-    /// <summary>Returns null unless both arguments are numbers. Pass the argument of a unary function twice.</summary>
+    /// <summary>Returns null unless both arguments are numbers.</summary>
     public FieldValue Apply(FieldValue x, FieldValue y) =>
         !x.IsNumber || !y.IsNumber ? default
         : ResultType(x.Type) == FieldType.Float64 ? FieldValue.From(OfFloats(x.AsDouble(), y.AsDouble()))

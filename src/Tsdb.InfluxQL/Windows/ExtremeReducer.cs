@@ -1,6 +1,9 @@
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
+using Tsdb.Model.Schema;
+using Tsdb.Tables.Kernels;
+using Tsdb.Tables.Scanning;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -13,14 +16,13 @@ internal sealed class ExtremeReducer(ReducerSetup setup, int sign) : Reducer<Poi
     public static void Improve(ref Point best, SourceSeries series, Run run, int sign)
     {
         int index = 0;
-        if (run.IsPlain)
+        if (run.Type == FieldType.Float64)
         {
-            ReadOnlySpan<double> numbers = run.Numbers;
-            double extreme = sign * numbers[0];
-            for (int i = 1; i < numbers.Length; i++)
-            {
-                (extreme, index) = sign * numbers[i] > extreme ? (sign * numbers[i], i) : (extreme, index);
-            }
+            index = Vectorized.IndexOfExtreme(run.Values.Floats, isMax: sign > 0);
+        }
+        else if (run.Type is FieldType.Signed64 or FieldType.Bool)
+        {
+            index = Vectorized.IndexOfExtreme(run.Values.Bits, isMax: sign > 0);
         }
         else
         {
@@ -76,6 +78,7 @@ internal sealed class EdgeReducer(ReducerSetup setup, bool isLast) : Reducer<Poi
         int order = isLast ? candidate.TimeNs.CompareTo(state.TimeNs) : state.TimeNs.CompareTo(candidate.TimeNs);
         if (state.Series is null || order > 0 || (order == 0 && ExtremeReducer.Rank(candidate, state, sign: 1) < 0))
         {
+            Context.HoldText(candidate.Value, replaced: state.Value);
             state = candidate;
         }
     }

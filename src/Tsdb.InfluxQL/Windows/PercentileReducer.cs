@@ -3,6 +3,8 @@ using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Numerics;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -14,10 +16,12 @@ internal sealed class PercentileReducer(ReducerSetup setup, double percent) : Re
     protected override void Add(ref List<Entry>? state, SourceSeries series, Run run)
     {
         Span<Entry> entries = Context.Extend(state ??= [], run.Length);
-        int shared = run.IsPlain ? IndexOf(new Origin(series, run.PlainType, default)) : -1;
+        bool areExact = run.Type == FieldType.Float64
+            || (run.Type == FieldType.Signed64 && !run.Values.Bits.ContainsAnyExceptInRange(-OpaqueValue.WideInteger, OpaqueValue.WideInteger));
+        int shared = areExact ? IndexOf(new Origin(series, run.Type, default)) : -1;
         for (int i = 0; i < entries.Length; i++)
         {
-            entries[i] = run.IsPlain ? new Entry(run.TimesNs[i], run.Numbers[i], shared) : EntryOf(series, run.TimesNs[i], run[i]);
+            entries[i] = areExact ? new Entry(run.TimesNs[i], run.NumberAt(i), shared) : EntryOf(series, run.TimesNs[i], run[i]);
         }
     }
 
@@ -44,7 +48,7 @@ internal sealed class PercentileReducer(ReducerSetup setup, double percent) : Re
             below += entry.Number < found ? 1 : 0;
             if (entry.Number == found && _origins[entry.Origin] is var (series, type, wide))
             {
-                equal.Add(new Point(entry.TimeNs, wide.IsNull ? Run.ValueOf(entry.Number, type) : wide, series));
+                equal.Add(new Point(entry.TimeNs, wide.IsNull ? ValueOf(entry.Number, type) : wide, series));
             }
         }
 
@@ -52,8 +56,10 @@ internal sealed class PercentileReducer(ReducerSetup setup, double percent) : Re
         results.Add(equal[(int)rank - below]);
     }
 
+    private static FieldValue ValueOf(double number, FieldType type) => FieldTypes.Cast(FieldValue.From(number), type);
+
     private Entry EntryOf(SourceSeries series, long timeNs, FieldValue value) => new(
-        timeNs, value.AsDouble(), IndexOf(new Origin(series, value.Type, Run.ValueOf(value.AsDouble(), value.Type) == value ? default : value)));
+        timeNs, value.AsDouble(), IndexOf(new Origin(series, value.Type, ValueOf(value.AsDouble(), value.Type) == value ? default : value)));
 
     private int IndexOf(Origin origin)
     {

@@ -1,5 +1,6 @@
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Scanning;
 
 namespace Tsdb.InfluxQL.Windows;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Scanning;
+using Tsdb.Tables.Scanning;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -20,7 +21,7 @@ internal sealed class RankingReducer(ReducerSetup setup, int sign, long count) :
         (List<Point> points, double bound) = state.Points is null ? new Candidates([], double.NegativeInfinity) : state;
         for (int i = 0; i < run.Length; i++)
         {
-            if (sign * (run.IsPlain ? run.Numbers[i] : run[i].AsDouble()) < bound)
+            if (sign * run.NumberAt(i) < bound)
             {
                 continue;
             }

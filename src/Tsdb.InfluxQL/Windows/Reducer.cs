@@ -3,21 +3,20 @@ using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Time;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Windows;
 
 /// <summary>Computes one function for the windows of one group. Series arrive one after another, so points are never merged by time.</summary>
-internal abstract class Reducer
+internal abstract class Reducer : CallState
 {
     public abstract void Add(SourceSeries series, Run run);
 
     /// <summary>Adds points of one window by their statistics. Only counts, sums, means and extremes support it.</summary>
     public abstract void Add(SourceSeries series, RunSummary run);
-
-    /// <summary>Returns the results in output order. An aggregate has its window's start as its time; a selector has that of its point.</summary>
-    public abstract List<Point> Results(bool isDescending);
 }
 
 /// <summary>The statistics of a plain run.</summary>
@@ -28,7 +27,9 @@ internal abstract class Reducer
 internal readonly record struct RunSummary(long TimeNs, int Count, RunStatistics Statistics, FieldType Type)
 {
     /// <summary>Returns the maximum for the sign 1, and the minimum for -1.</summary>
-    public Point Extreme(SourceSeries series, int sign) => new(TimeNs, Run.ValueOf(sign > 0 ? Statistics.Max : Statistics.Min, Type), series);
+    public Point Extreme(SourceSeries series, int sign) => new(TimeNs, ValueOf(sign > 0 ? Statistics.Max : Statistics.Min), series);
+
+    public FieldValue ValueOf(double number) => FieldTypes.Cast(FieldValue.From(number), Type);
 }
 
 /// <summary>What a reducer needs to know about its statement.</summary>

@@ -4,9 +4,8 @@ namespace Tsdb.InfluxQL.Windows;
 
 internal static class Reducers
 {
-    public static Reducer Create(CallPlan call, ReducerSetup setup) => call.Reduction switch
+    public static Reducer Create(CallPlan call, ReducerSetup setup) => call.Reduction! switch
     {
-        null or { Name: "integral" } => new CollectingReducer(setup with { Windows = null }),
         { Name: "count" } => new CountReducer(setup),
         { Name: "sum" } => new SumReducer(setup),
         { Name: "mean" } => new MeanReducer(setup),

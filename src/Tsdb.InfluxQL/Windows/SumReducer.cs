@@ -2,6 +2,8 @@ using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Kernels;
+using Tsdb.Tables.Scanning;
 
 namespace Tsdb.InfluxQL.Windows;
 
@@ -11,19 +13,13 @@ internal sealed class SumReducer(ReducerSetup setup) : Reducer<FieldValue>(setup
 
     protected override void Add(ref FieldValue state, SourceSeries series, Run run)
     {
-        if (run.PlainType == FieldType.Float64)
+        if (run.Type == FieldType.Float64)
         {
-            state = Plus(state, FieldValue.From(Run.Sum(run.Numbers)));
+            state = Plus(state, FieldValue.From(Vectorized.Sum(run.Values.Floats)));
         }
-        else if (run.PlainType == FieldType.Signed64)
+        else if (run.Type == FieldType.Signed64)
         {
-            long sum = 0;
-            foreach (double number in run.Numbers)
-            {
-                sum = unchecked(sum + (long)number);
-            }
-
-            state = Plus(state, FieldValue.From(sum));
+            state = Plus(state, FieldValue.From(Vectorized.Sum(run.Values.Bits)));
         }
         else
         {
@@ -34,7 +30,7 @@ internal sealed class SumReducer(ReducerSetup setup) : Reducer<FieldValue>(setup
         }
     }
 
-    protected override void Add(ref FieldValue state, SourceSeries series, RunSummary run) => state = Plus(state, Run.ValueOf(run.Statistics.Sum, run.Type));
+    protected override void Add(ref FieldValue state, SourceSeries series, RunSummary run) => state = Plus(state, run.ValueOf(run.Statistics.Sum));
 
     protected override void Emit(FieldValue state, long startNs, List<Point> results) => results.Add(new Point(startNs, state));
 }
@@ -53,11 +49,20 @@ internal sealed class MeanReducer(ReducerSetup setup) : Reducer<(double Sum, lon
     protected override void Add(ref (double Sum, long Count) state, SourceSeries series, Run run)
     {
         state.Count += run.Length;
-        state.Sum += Run.Sum(run.Numbers);
-        for (int i = 0; !run.IsPlain && i < run.Length; i++)
+        if (run.Type == FieldType.Float64)
         {
-            state.Sum += run[i].AsDouble();
+            state.Sum += Vectorized.Sum(run.Values.Floats);
+            return;
         }
+
+        // As floats, so that integers do not wrap around.
+        double sum = run.Type == FieldType.Signed64 ? Vectorized.SumAsFloats(run.Values.Bits) : 0;
+        for (int i = 0; run.Type != FieldType.Signed64 && i < run.Length; i++)
+        {
+            sum += run.NumberAt(i);
+        }
+
+        state.Sum += sum;
     }
 
     protected override void Add(ref (double Sum, long Count) state, SourceSeries series, RunSummary run) =>
@@ -74,7 +79,7 @@ internal sealed class DeviationReducer(ReducerSetup setup) : Reducer<(double Mea
     {
         for (int i = 0; i < run.Length; i++)
         {
-            double value = run.IsPlain ? run.Numbers[i] : run[i].AsDouble();
+            double value = run.NumberAt(i);
             double delta = value - state.Mean;
             state.Mean += delta / ++state.Count;
             state.Squares += delta * (value - state.Mean);

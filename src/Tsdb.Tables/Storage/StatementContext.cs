@@ -19,6 +19,7 @@ namespace Tsdb.Tables.Storage;
 internal sealed record StatementContext(ITableStore Store, string? Database, string? Policy, long NowNs, QueryBudget Budget, CancellationToken Stop)
 {
     private const int ValueBytes = 16;
+    private const int MaxBatchBytes = 512 << 10;
 
     /// <summary>The most rows of a batch.</summary>
     public required int BatchRows { get; init; }
@@ -35,35 +36,35 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     /// <summary>True to skip corrupt samples with a warning; false to fail.</summary>
     public bool ToleratesCorruption { get; init; } = true;
 
-    /// <summary>Limits what <see cref="Take"/> charges, while a slice of a scan is read.</summary>
-    public Allowance? Allowance { get; init; }
-
     public QueryProgress? Progress { get; init; }
 
     /// <summary>Called before a change whose effect needs the admin permission. Throws if the request lacks it.</summary>
     public required Action RequireAdmin { get; init; }
 
-    /// <summary>Reports that a series was read.</summary>
-    public void CountSeries(long samples) => Progress?.Report(Progress.SeriesRead + 1, Progress.SamplesRead + samples, Budget.HeldBytes);
+    /// <summary>Returns the rows of a batch with some columns, so that it takes a small part of the budget.</summary>
+    public int BatchRowsOf(int columnCount) => (int)Math.Clamp(Math.Min(MaxBatchBytes, Budget.MaxBytes / 64) / sizeof(long) / (columnCount + 1), 1, BatchRows);
+
+    /// <summary>Reports progress.</summary>
+    public void CountRead(int series, long samples) => Progress?.Report(Progress.SeriesRead + series, Progress.SamplesRead + samples, Budget.HeldBytes);
 
     public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
         new(matchers, range) { AsWritten = true, Memory = Budget, Notes = ToleratesCorruption ? Notes : null, GiveWay = _ => Budget.ThrowIfStopped() };
 
     /// <summary>Charges values to the budget before they are allocated.</summary>
-    public void Hold(long count, int extraBytesEach = 0) => Take(count, count * (ValueBytes + extraBytesEach));
+    public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));
 
-    /// <summary>Charges memory that grows with the number of points.</summary>
-    public void Take(long samples, long bytes)
+    /// <summary>Charges the string of a value that is kept in place of another.</summary>
+    public void HoldText(FieldValue value, FieldValue replaced)
     {
-        Allowance?.Take(bytes);
-        Budget.Take(samples, bytes);
-    }
-
-    /// <summary>Releases what <see cref="Take"/> has charged.</summary>
-    public void Give(long samples, long bytes)
-    {
-        Allowance?.Take(-bytes);
-        Budget.Give(samples, bytes);
+        long bytes = sizeof(char) * (long)(value.TextLength - replaced.TextLength);
+        if (bytes > 0)
+        {
+            Budget.Take(bytes);
+        }
+        else if (bytes < 0)
+        {
+            Budget.Give(-bytes);
+        }
     }
 
     /// <summary>Releases what the budget holds beyond the given amounts. Intermediate results are released together, once they are all garbage.</summary>
@@ -95,7 +96,7 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
         if (list.Capacity - list.Count < count)
         {
             int capacity = Math.Max(list.Count + count, Math.Max(4, 2 * list.Count));
-            Take(0, (long)(capacity - list.Capacity) * Unsafe.SizeOf<T>());
+            Budget.Take((long)(capacity - list.Capacity) * Unsafe.SizeOf<T>());
             list.Capacity = capacity;
         }
     }

@@ -44,9 +44,6 @@ internal sealed record Variable(string Name, VariableRole Role = VariableRole.An
 
     /// <summary>True if the type is one of several that the field has, and not a cast. A value that does not fit it is not converted.</summary>
     public bool IsInferred { get; init; }
-
-    /// <summary>True if the reader holds the values of only one series at a time.</summary>
-    public bool IsTransient { get; init; }
 }
 
 internal sealed record Literal(FieldValue Value) : Expression;

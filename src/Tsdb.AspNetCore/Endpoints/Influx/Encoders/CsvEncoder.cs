@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 
@@ -72,12 +73,22 @@ internal sealed partial class CsvEncoder(JsonText output) : ResultEncoder(output
             for (int column = 0; column < columnCount; column++)
             {
                 Output.Raw(","u8);
-                WriteCell(series.HasTime && column == 0 ? FieldValue.From(times.ToInteger(series.TimesNs[row])) : series[row, column]);
+                if (series.HasTime && column == 0)
+                {
+                    Output.Integer(times.ToInteger(series.TimesNs[row]));
+                }
+                else
+                {
+                    WriteCell(series.ColumnOf(column), row);
+                }
             }
 
             Output.Raw("\n"u8);
         }
     }
+
+    /// <summary>Returns true for most strings that need no quotes.</summary>
+    public static bool IsPlain(ReadOnlySpan<byte> utf8) => utf8 is [> (byte)' ' and < 0x80, ..] && !utf8.ContainsAny(",\"\r\n"u8);
 
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
@@ -102,14 +113,16 @@ internal sealed partial class CsvEncoder(JsonText output) : ResultEncoder(output
         _hasTable = true;
     }
 
-    private void WriteCell(FieldValue value)
+    private void WriteCell(in ColumnVector cells, int row)
     {
-        if (value.Type == FieldType.Text)
+        if (cells.TypeAt(row) == FieldType.Text)
         {
-            Output.Raw(Utf8(Quoted(value.AsString())));
+            ReadOnlySpan<byte> utf8 = cells.TextAt(row);
+            Output.Raw(IsPlain(utf8) ? utf8 : Utf8(Quoted(System.Text.Encoding.UTF8.GetString(utf8))));
             return;
         }
 
+        FieldValue value = cells[row];
         Span<byte> text = Output.GetSpan(ScalarText.MaxBytes);
         text = text[..ScalarText.Format(value, text)];
         if (value.IsNumber && text.Contains((byte)'e'))

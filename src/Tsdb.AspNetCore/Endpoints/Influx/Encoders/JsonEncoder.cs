@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 
@@ -97,15 +98,15 @@ internal sealed class JsonEncoder(JsonText output, bool isIndented) : ResultEnco
             for (; column < columnCount; column++)
             {
                 at = Separate(Reserve(ref text, ref at), at);
-                FieldValue value = series[row, column];
-                if (value.Type == FieldType.Text)
+                ref readonly ColumnVector cells = ref series.ColumnOf(column);
+                if (cells.TypeAt(row) == FieldType.Text)
                 {
                     Output.Advance(at);
-                    Output.Text(value.AsString());
+                    Output.Text(cells.TextAt(row));
                     text = [];
                     at = 0;
                 }
-                else if (ScalarText.Format(value, text[at..]) is > 0 and int length)
+                else if (ScalarText.Format(cells[row], text[at..]) is > 0 and int length)
                 {
                     at += length;
                 }

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 
@@ -104,7 +105,7 @@ internal sealed class MessagePackEncoder(JsonText output) : ResultEncoder(output
 
             for (int column = series.HasTime ? 1 : 0; column < columnCount; column++)
             {
-                Value(series[row, column]);
+                Value(series.ColumnOf(column), row);
             }
         }
     }
@@ -124,24 +125,25 @@ internal sealed class MessagePackEncoder(JsonText output) : ResultEncoder(output
         Output.Advance(sizeof(int));
     }
 
-    private void Value(FieldValue value)
+    private void Value(in ColumnVector cells, int row)
     {
-        switch (value.Type)
+        long bits = cells.Bits[row];
+        switch (cells.TypeAt(row))
         {
-            case FieldType.Float64 when double.IsFinite(value.AsDouble()):
-                Tagged(Float64, BitConverter.DoubleToInt64Bits(value.AsDouble()));
+            case FieldType.Float64 when double.IsFinite(cells.Floats[row]):
+                Tagged(Float64, bits);
                 break;
             case FieldType.Signed64:
-                Integer(value.AsInt64());
+                Integer(bits);
                 break;
             case FieldType.Unsigned64:
-                Tagged(UInt64, unchecked((long)value.AsUInt64()));
+                Tagged(UInt64, bits);
                 break;
             case FieldType.Text:
-                Text(value.AsString());
+                Text(cells.TextAt(row));
                 break;
             case FieldType.Bool:
-                Output.Raw([value.AsBoolean() ? True : False]);
+                Output.Raw([bits != 0 ? True : False]);
                 break;
             default:
                 Output.Raw([Nil]);
@@ -164,9 +166,10 @@ internal sealed class MessagePackEncoder(JsonText output) : ResultEncoder(output
         Text(value);
     }
 
-    private void Text(string text)
+    private void Text(string text) => Text(System.Text.Encoding.UTF8.GetBytes(text));
+
+    private void Text(ReadOnlySpan<byte> utf8)
     {
-        byte[] utf8 = System.Text.Encoding.UTF8.GetBytes(text);
         Header(FixString, FixStringEnd, String32, utf8.Length);
         Output.Raw(utf8);
     }

@@ -5,6 +5,7 @@ using Apache.Arrow.Types;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
@@ -14,7 +15,6 @@ namespace Tsdb.Server.Endpoints.Influx3.Tables;
 internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDisposable
 {
     private const int InitialBytes = 256;
-    private const int ShortText = 16; // up to this length, a loop is faster than calling the encoder
 
     private readonly PooledBytes _validity = new(InitialBytes); // a bit per row, set unless it is null
     private readonly PooledBytes _values = new(InitialBytes); // 8 bytes per row, a bit, or UTF-8
@@ -26,22 +26,11 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
 
     private bool HasStrings => column.Role != ColumnRole.Time && column.Type == FieldType.Text;
 
-    /// <summary>Returns the number of UTF-16 characters in some rows.</summary>
-    public long CharactersOf(InfluxSeries series, int start, int count)
-    {
-        if (!HasStrings || column.IsConstant)
-        {
-            return HasStrings ? (long)count * (column.ConstantOf(series)?.Length ?? 0) : 0;
-        }
-
-        long characters = 0;
-        foreach (FieldValue value in series.ColumnOf(column.Index).Slice(start, count))
-        {
-            characters += value.TextLength;
-        }
-
-        return characters;
-    }
+    /// <summary>Returns the bytes of the strings in some rows.</summary>
+    public long TextBytesOf(InfluxSeries series, int start, int count) =>
+        !HasStrings ? 0
+        : column.IsConstant ? (long)count * Text.UTF8.GetByteCount(column.ConstantOf(series) ?? "")
+        : TextBytesOf(series.ColumnOf(column.Index).Slice(start, count));
 
     /// <summary>Adds rows of a series.</summary>
     /// <exception cref="RequestException">A value does not have the column's type.</exception>
@@ -97,15 +86,17 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
             ? number
             : throw new InvalidCastException($"A float would round the integer {value}; select the field with ::float to accept that.");
 
-    private static int Encode(string text, Span<byte> bytes)
+    private static long TextBytesOf(in ColumnVector values)
     {
-        int length = 0;
-        for (; length < text.Length && text.Length <= ShortText && char.IsAscii(text[length]); length++)
+        long bytes = 0;
+        ReadOnlySpan<long> codes = values.Bits;
+        bool areStrings = values is { IsUniform: true, Type: FieldType.Text };
+        for (int row = 0; row < codes.Length; row++)
         {
-            bytes[length] = (byte)text[length];
+            bytes += areStrings || values.TypeAt(row) == FieldType.Text ? values.Strings!.LengthOf(codes[row]) : 0;
         }
 
-        return length == text.Length ? length : Text.UTF8.GetBytes(text, bytes);
+        return bytes;
     }
 
     // The bits of the new rows are set.
@@ -131,7 +122,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         _nulls++;
     }
 
-    private void AppendValues(ReadOnlySpan<FieldValue> values, Span<byte> validity)
+    private void AppendValues(in ColumnVector values, Span<byte> validity)
     {
         try
         {
@@ -155,32 +146,36 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         }
     }
 
-    private void AppendNumbers(ReadOnlySpan<FieldValue> values, Span<byte> validity)
+    private void AppendNumbers(in ColumnVector values, Span<byte> validity)
     {
-        FieldType numberType = column.Type;
-        Span<long> bits = MemoryMarshal.Cast<byte, long>(_values.SetLength((_rows + values.Length) * sizeof(long)))[_rows..];
-        for (int i = 0; i < values.Length; i++)
+        Span<long> bits = MemoryMarshal.Cast<byte, long>(_values.SetLength((_rows + values.Count) * sizeof(long)))[_rows..];
+        values.Bits.CopyTo(bits);
+        if (values.IsUniform && values.Type == column.Type)
         {
-            FieldValue value = values[i];
-            if (value.IsNull)
-            {
-                bits[i] = 0; // pooled memory may hold another request's data
-                SetNull(validity, i);
-                continue;
-            }
+            return;
+        }
 
-            bits[i] = numberType == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(FloatOf(value))
-                : numberType == FieldType.Signed64 ? value.AsInt64()
-                : unchecked((long)value.AsUInt64());
+        for (int i = 0; i < bits.Length; i++)
+        {
+            if (values.IsNull(i))
+            {
+                SetNull(validity, i);
+            }
+            else if (values.TypeAt(i) != column.Type)
+            {
+                bits[i] = column.Type == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(FloatOf(values[i]))
+                    : column.Type == FieldType.Signed64 ? values[i].AsInt64()
+                    : unchecked((long)values[i].AsUInt64());
+            }
         }
     }
 
-    private void AppendBooleans(ReadOnlySpan<FieldValue> values, Span<byte> validity)
+    private void AppendBooleans(in ColumnVector values, Span<byte> validity)
     {
-        Span<byte> bits = GrowBits(_values, values.Length);
-        for (int i = 0; i < values.Length; i++)
+        Span<byte> bits = GrowBits(_values, values.Count);
+        for (int i = 0; i < values.Count; i++)
         {
-            if (values[i].IsNull)
+            if (values.IsNull(i))
             {
                 SetNull(validity, i);
             }
@@ -191,26 +186,28 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         }
     }
 
-    private void AppendStrings(ReadOnlySpan<FieldValue> values, Span<byte> validity)
+    private void AppendStrings(in ColumnVector values, Span<byte> validity)
     {
-        Span<int> ends = GrowOffsets(values.Length);
-        Span<byte> free = [];
-        bool isTag = column.Role == ColumnRole.Tag;
-        for (int i = 0; i < values.Length; i++)
+        Span<int> ends = GrowOffsets(values.Count);
+        int end = _values.Length;
+        Span<byte> bytes = _values.SetLength(end + (int)TextBytesOf(values));
+        (bool areStrings, bool isTag) = (values is { IsUniform: true, Type: FieldType.Text }, column.Role == ColumnRole.Tag);
+        for (int i = 0; i < ends.Length; i++)
         {
-            if (values[i].IsNull || (values[i].AsString() is var text && isTag && text.Length == 0))
+            bool isString = areStrings || values.TypeAt(i) == FieldType.Text;
+            if (!isString && !values.IsNull(i))
+            {
+                throw new InvalidCastException($"The value is of type {values.TypeAt(i)}, not a string.");
+            }
+
+            ReadOnlySpan<byte> text = isString ? values.TextAt(i) : [];
+            if (text.IsEmpty && (isTag || !isString))
             {
                 SetNull(validity, i);
             }
-            else
-            {
-                free = free.Length >= 3 * text.Length ? free : _values.GetSpan(3 * text.Length);
-                int length = Encode(text, free);
-                _values.Advance(length);
-                free = free[length..];
-            }
 
-            ends[i] = _values.Length;
+            text.CopyTo(bytes[end..]);
+            ends[i] = end += text.Length;
         }
     }
 

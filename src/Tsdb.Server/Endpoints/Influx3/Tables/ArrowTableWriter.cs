@@ -18,7 +18,7 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
     // Together they keep a batch below 2 MiB unless one row is larger. By default, gRPC clients reject a message of more than 4 MiB.
     private const int BatchBytes = 512 << 10;
     private const int MaxStepCells = 32 << 10;
-    private const int MaxStepCharacters = 256 << 10;
+    private const int MaxStepTextBytes = 512 << 10;
 
     private const int IpcPrefixBytes = 8; // a marker, and the length of the header
     private const int GrpcPrefixBytes = 5; // the flag for compression, and the length of the message
@@ -79,13 +79,13 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
     {
         for (int count = Math.Min(series.RowCount - start, 1 + (MaxStepCells / _columns.Length)); ; count /= 2)
         {
-            long characters = 0;
+            long textBytes = 0;
             foreach (ArrowColumn column in _columns)
             {
-                characters += column.CharactersOf(series, start, count);
+                textBytes += column.TextBytesOf(series, start, count);
             }
 
-            if (characters <= MaxStepCharacters || count == 1)
+            if (textBytes <= MaxStepTextBytes || count == 1)
             {
                 return count;
             }

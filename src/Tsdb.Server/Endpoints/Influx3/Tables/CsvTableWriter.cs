@@ -1,4 +1,5 @@
 using System.Buffers;
+using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
@@ -23,12 +24,13 @@ internal sealed class CsvTableWriter : ITableWriter
     /// <inheritdoc/>
     public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
     {
+        TableCells[] columns = TableCells.Of(_layout, series);
         for (int row = 0; row < series.RowCount; row++)
         {
-            for (int i = 0; i < _layout.Columns.Count; i++)
+            for (int i = 0; i < columns.Length; i++)
             {
-                WriteCell(_layout.Columns[i], _layout.Columns[i].ValueOf(series, row));
-                _output.Raw(i < _layout.Columns.Count - 1 ? ","u8 : "\n"u8);
+                WriteCell(columns[i], row);
+                _output.Raw(i < columns.Length - 1 ? ","u8 : "\n"u8);
             }
 
             await _output.FlushIfLargeAsync(cancellationToken);
@@ -41,15 +43,19 @@ internal sealed class CsvTableWriter : ITableWriter
     private static string Quoted(string text) =>
         text.Length == 0 || text.AsSpan().ContainsAny(Special) ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
 
-    private void WriteCell(TableColumn column, FieldValue value)
+    private void WriteCell(TableCells cells, int row)
     {
-        if (value.Type == FieldType.Text)
+        if (!cells.TryGetText(row, out ReadOnlySpan<byte> text))
         {
-            Write(Quoted(value.AsString()));
+            _output.Raw(_text.Of(cells.Column, cells[row]));
+        }
+        else if (CsvEncoder.IsPlain(text))
+        {
+            _output.Raw(text);
         }
         else
         {
-            _output.Raw(_text.Of(column, value));
+            Write(Quoted(System.Text.Encoding.UTF8.GetString(text)));
         }
     }
 

@@ -14,10 +14,11 @@ internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout,
     /// <inheritdoc/>
     public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
     {
+        TableCells[] columns = TableCells.Of(layout, series);
         for (int row = 0; row < series.RowCount; row++)
         {
             _output.Raw(asLines ? "{"u8 : _hasRows ? ",{"u8 : "[{"u8);
-            WriteMembers(series, row);
+            WriteMembers(columns, row);
             _output.Raw(asLines ? "}\n"u8 : "}"u8);
             _hasRows = true;
             await _output.FlushIfLargeAsync(cancellationToken);
@@ -31,15 +32,14 @@ internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout,
         return _output.EndAsync(cancellationToken);
     }
 
-    private void WriteMembers(InfluxSeries series, int row)
+    private void WriteMembers(TableCells[] columns, int row)
     {
         ReadOnlySpan<byte> separator = [];
-        for (int i = 0; i < layout.Columns.Count; i++)
+        foreach (TableCells cells in columns)
         {
-            TableColumn column = layout.Columns[i];
-            FieldValue value = column.ValueOf(series, row);
-            bool isString = value.Type == FieldType.Text;
-            ReadOnlySpan<byte> text = isString ? [] : _text.Of(column, value);
+            TableColumn column = cells.Column;
+            bool isString = cells.TryGetText(row, out ReadOnlySpan<byte> text);
+            text = isString ? text : _text.Of(column, cells[row]);
             if (!isString && text.IsEmpty)
             {
                 continue;
@@ -49,11 +49,7 @@ internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout,
             _output.Text(column.Name);
             _output.Raw(":"u8);
             separator = ","u8;
-            if (isString)
-            {
-                _output.Text(value.AsString());
-            }
-            else if (column.Role == ColumnRole.Time)
+            if (isString || column.Role == ColumnRole.Time)
             {
                 _output.Text(text);
             }

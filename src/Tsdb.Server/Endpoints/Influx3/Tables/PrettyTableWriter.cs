@@ -18,6 +18,7 @@ internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layou
     /// <inheritdoc/>
     public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
     {
+        TableCells[] columns = TableCells.Of(layout, series);
         for (int row = 0; row < series.RowCount; row++)
         {
             if (_pageBytes >= MaxPageBytes)
@@ -26,7 +27,7 @@ internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layou
                 Write("\n");
             }
 
-            _page.Add([.. layout.Columns.Select(column => TextOf(column, column.ValueOf(series, row)))]);
+            _page.Add([.. columns.Select(cells => TextOf(cells.Column, cells[row]))]);
             _pageBytes += _page[^1].Sum(cell => CellBytes + (2L * cell.Length));
         }
     }

@@ -1,5 +1,6 @@
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
+using Tsdb.Tables.Schema;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
@@ -39,10 +40,4 @@ internal sealed record TableColumn(string Name, ColumnRole Role, FieldType Type 
         ColumnRole.Database => Database,
         _ => series.Tags[Index].Value is { Length: > 0 } value ? value : null,
     };
-
-    /// <summary>Returns a cell. A time is an integer, and a missing tag is null.</summary>
-    public FieldValue ValueOf(InfluxSeries series, int row) =>
-        IsConstant ? FieldValue.From(ConstantOf(series))
-        : series[row, Index] is var value && Role == ColumnRole.Tag && value == FieldValue.From("") ? default
-        : value;
 }

@@ -24,7 +24,7 @@ internal sealed class TableLayout
     public TableLayout(Statement statement, string? database, InfluxStatementResult result)
     {
         Result = result;
-        InfluxSeries? series = result.Series.Count > 0 ? result.Series[0] : null;
+        InfluxSeries? series = result.Shape;
         if (statement is ShowStatement { Subject: ShowSubject.Databases })
         {
             Add(new TableColumn(DatabaseColumn, ColumnRole.Field));

@@ -1,0 +1,163 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Tables.Batches;
+
+/// <summary>The UTF-8 strings that the codes of a column refer to. They may repeat, and some may be unused. Only reading is thread-safe.</summary>
+internal sealed class StringTable(BatchMemory memory)
+{
+    private const int ShortBytes = 32; // copying this much per row is faster than finding the strings that are used
+
+    private byte[] _bytes = [];
+    private (int Start, int Length)[] _entries = [];
+    private int _lengthBytes;
+    private string?[]? _decoded;
+    private int[] _importedAs = []; // by code, during an import from this table; otherwise -1
+
+    public int Count { get; private set; }
+
+    public long SizeBytes => _lengthBytes + (2L * sizeof(int) * Count);
+
+    public ReadOnlySpan<byte> this[long code]
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get
+        {
+            (int start, int length) = _entries[code];
+            return new ReadOnlySpan<byte>(_bytes, start, length);
+        }
+    }
+
+    public int LengthOf(long code) => _entries[code].Length;
+
+    /// <summary>Returns a string, which all rows with its code share.</summary>
+    public string Decode(long code)
+    {
+        string?[] decoded = _decoded ??= new string?[Count];
+        return code < decoded.Length ? decoded[code] ??= Encoding.UTF8.GetString(this[code]) : Encoding.UTF8.GetString(this[code]);
+    }
+
+    public void Clear() => (Count, _lengthBytes, _decoded) = (0, 0, null);
+
+    /// <summary>Adds a string, and returns its code. One that equals the last gets the same code.</summary>
+    public int Add(string text)
+    {
+        Span<byte> bytes = AddEntry(Encoding.UTF8.GetByteCount(text));
+        Encoding.UTF8.GetBytes(text, bytes);
+        if (Count > 1 && bytes.SequenceEqual(this[Count - 2]))
+        {
+            (Count, _lengthBytes) = (Count - 1, _lengthBytes - bytes.Length);
+        }
+
+        return Count - 1;
+    }
+
+    /// <inheritdoc cref="Add(string)"/>
+    public int Add(ReadOnlySpan<byte> text)
+    {
+        if (Count == 0 || !text.SequenceEqual(this[Count - 1]))
+        {
+            text.CopyTo(AddEntry(text.Length));
+        }
+
+        return Count - 1;
+    }
+
+    /// <summary>Replaces the strings by those of a stored dictionary, whose numbers become the codes. Returns false if it has other values too.</summary>
+    public bool TryLoad(in OpaqueEntries stored)
+    {
+        Clear();
+        Span<(int, int)> entries = memory.Reserve(ref _entries, stored.EntryCount);
+        ReadOnlySpan<int> bounds = stored.Bounds;
+        ReadOnlySpan<byte> bytes = stored.Bytes;
+        for (int i = 0; i < entries.Length; i++)
+        {
+            if (bounds[i] == bounds[i + 1] || bytes[bounds[i]] != OpaqueValue.TextTag)
+            {
+                return false;
+            }
+
+            entries[i] = (bounds[i] + 1, bounds[i + 1] - bounds[i] - 1);
+        }
+
+        bytes.CopyTo(memory.Reserve(ref _bytes, bytes.Length));
+        (Count, _lengthBytes) = (entries.Length, bytes.Length);
+        return true;
+    }
+
+    /// <summary>Adds the strings of a column, and sets the codes that its rows of text have here.</summary>
+    public void Import(in ColumnVector column, Span<long> codes)
+    {
+        StringTable source = column.Strings!;
+        if (column.IsUniform && source.Count <= codes.Length && source._lengthBytes <= (long)ShortBytes * codes.Length)
+        {
+            ImportAll(source, codes);
+            return;
+        }
+
+        Span<int> importedAs = source.BeginImport();
+        for (int row = 0; row < codes.Length; row++)
+        {
+            if (column.TypeAt(row) == FieldType.Text)
+            {
+                ref int code = ref importedAs[(int)codes[row]];
+                if (code < 0)
+                {
+                    code = Count;
+                    ReadOnlySpan<byte> text = source[codes[row]];
+                    text.CopyTo(AddEntry(text.Length));
+                }
+
+                codes[row] = code;
+            }
+        }
+
+        ReadOnlySpan<long> original = column.Bits;
+        for (int row = 0; row < original.Length; row++)
+        {
+            if (column.TypeAt(row) == FieldType.Text)
+            {
+                importedAs[(int)original[row]] = -1;
+            }
+        }
+    }
+
+    private Span<int> BeginImport()
+    {
+        if (_importedAs.Length < Count)
+        {
+            memory.Reserve(ref _importedAs, Count);
+            _importedAs.AsSpan().Fill(-1);
+        }
+
+        return _importedAs;
+    }
+
+    private void ImportAll(StringTable source, Span<long> codes)
+    {
+        (int firstCode, int firstByte) = (Count, _lengthBytes);
+        source._bytes.AsSpan(0, source._lengthBytes).CopyTo(memory.Reserve(ref _bytes, (long)firstByte + source._lengthBytes, firstByte)[firstByte..]);
+        Span<(int, int)> entries = memory.Reserve(ref _entries, firstCode + source.Count, firstCode)[firstCode..];
+        for (int i = 0; i < entries.Length; i++)
+        {
+            entries[i] = (firstByte + source._entries[i].Start, source._entries[i].Length);
+        }
+
+        for (int row = 0; firstCode > 0 && row < codes.Length; row++)
+        {
+            codes[row] += firstCode;
+        }
+
+        (Count, _lengthBytes) = (firstCode + source.Count, firstByte + source._lengthBytes);
+    }
+
+    private Span<byte> AddEntry(int length)
+    {
+        Span<byte> bytes = memory.Reserve(ref _bytes, (long)_lengthBytes + length, _lengthBytes)[_lengthBytes..];
+        memory.Reserve(ref _entries, Count + 1, Count)[Count] = (_lengthBytes, length);
+        (Count, _lengthBytes) = (Count + 1, _lengthBytes + length);
+        return bytes;
+    }
+}

@@ -1,0 +1,147 @@
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Time;
+
+namespace Tsdb.Tables.Fields;
+
+/// <summary>Joins the fields of one series by time, and applies the condition. Reusable; not thread-safe.</summary>
+/// <remarks>Fields that were written together have equal times, and are not copied. Those outside of the condition are decoded only if a row passes.</remarks>
+internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, StatementContext context)
+{
+    private readonly int _maxRows = context.BatchRowsOf(columns.Fields.Length);
+    private readonly int[] _required = [.. Enumerable.Range(0, columns.Fields.Length).Where(column => columns.Fields[column].Required is not null)];
+    private readonly int[] _late = [.. Enumerable.Range(0, columns.ReturnedCount).Except(columns.Condition?.Inputs ?? [])];
+    private readonly ColumnVector[] _values = new ColumnVector[columns.Fields.Length];
+    private readonly BatchBuffer _sparse = new(columns.Fields.Length, memory);
+    private readonly RowPicker _picker = new(columns.ReturnedCount, memory);
+    private long[] _unionNs = [];
+    private long[] _spareNs = [];
+    private int[] _rows = [];
+
+    /// <summary>The reader of each field, which the caller sets for each series; null for one that has no more values.</summary>
+    public FieldReader?[] Readers { get; } = new FieldReader?[columns.Fields.Length];
+
+    /// <summary>Reads the next rows; returns false at the end of the series.</summary>
+    public bool TryRead(SourceSeries series, out Batch rows)
+    {
+        while (TrySeek(out long endNs))
+        {
+            context.Budget.ThrowIfStopped();
+            var batch = new Batch(UniteTimes(endNs), _values);
+            rows = Filter(series, batch);
+            foreach (FieldReader? reader in Readers)
+            {
+                reader?.Take(reader.Times.Span.CountUpTo(batch.TimesNs[^1]));
+            }
+
+            if (rows.Count > 0)
+            {
+                return true;
+            }
+        }
+
+        rows = default;
+        return false;
+    }
+
+    // Skips the times at which a required field has no value, and finds the time up to which all fields are at hand.
+    private bool TrySeek(out long endNs)
+    {
+        (long startNs, endNs, bool hasRows) = (long.MinValue, long.MaxValue, false);
+        foreach (int column in _required)
+        {
+            if (Readers[column] is not { } reader || !reader.TrySeek(startNs))
+            {
+                return false;
+            }
+
+            startNs = reader.Times.Span[0];
+        }
+
+        for (int column = 0; column < Readers.Length; column++)
+        {
+            if (Readers[column] is { } reader && reader.TrySeek(startNs))
+            {
+                endNs = Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]);
+                hasRows |= column < columns.ReturnedCount;
+            }
+            else
+            {
+                Readers[column] = null;
+            }
+        }
+
+        return hasRows;
+    }
+
+    private ReadOnlyMemory<long> UniteTimes(long endNs)
+    {
+        ReadOnlyMemory<long> all = default;
+        foreach (FieldReader? reader in Readers)
+        {
+            if (reader?.Times[..reader.Times.Span.CountUpTo(endNs)] is { IsEmpty: false } own)
+            {
+                all = all.IsEmpty ? own : all.Span.StartsWith(own.Span) ? all : Unite(all.Span, own.Span);
+            }
+        }
+
+        return all;
+    }
+
+    private ReadOnlyMemory<long> Unite(ReadOnlySpan<long> a, ReadOnlySpan<long> b)
+    {
+        (_unionNs, _spareNs) = (_spareNs, _unionNs); // the first operand may be the last union
+        Span<long> union = memory.Reserve(ref _unionNs, Math.Min(a.Length + b.Length, _maxRows));
+        int count = 0;
+        for (int i = 0, j = 0; count < union.Length && (i < a.Length || j < b.Length); count++)
+        {
+            long next = union[count] = j == b.Length || (i < a.Length && a[i] < b[j]) ? a[i] : b[j];
+            i += i < a.Length && a[i] == next ? 1 : 0;
+            j += j < b.Length && b[j] == next ? 1 : 0;
+        }
+
+        return _unionNs.AsMemory(0, count);
+    }
+
+    private Batch Filter(SourceSeries series, in Batch batch)
+    {
+        _picker.SelectAll(batch.Count);
+        if (columns.Condition is { } condition)
+        {
+            Decode(condition.Inputs, batch.TimesNs);
+            if (!_picker.SelectTrue(condition.Evaluate(series, batch)))
+            {
+                return default;
+            }
+        }
+
+        Decode(_late, batch.TimesNs);
+        _picker.DropEmpty(batch);
+        return _picker.Pick(batch);
+    }
+
+    private void Decode(int[] wanted, ReadOnlySpan<long> timesNs)
+    {
+        foreach (int column in wanted)
+        {
+            FieldReader? reader = Readers[column];
+            int count = reader?.Times.Span.CountUpTo(timesNs[^1]) ?? 0;
+            _values[column] = count == 0 ? _sparse[column].Repeat(default, timesNs.Length)
+                : count == timesNs.Length ? reader!.Peek(count)
+                : _sparse[column].Scatter(reader!.Peek(count), RowsOf(reader.Times.Span[..count], timesNs), timesNs.Length);
+        }
+    }
+
+    private Span<int> RowsOf(ReadOnlySpan<long> someNs, ReadOnlySpan<long> allNs)
+    {
+        Span<int> rows = memory.Reserve(ref _rows, someNs.Length);
+        for (int i = 0, row = 0; i < rows.Length; row++)
+        {
+            rows[i] = row;
+            i += allNs[row] == someNs[i] ? 1 : 0;
+        }
+
+        return rows;
+    }
+}

@@ -1,0 +1,145 @@
+using Tsdb.Model.Reading;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Fields;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Storage;
+
+namespace Tsdb.Tables.Measurements;
+
+/// <summary>Reads the rows of a measurement. All fields of a row come from one selection in each namespace.</summary>
+/// <remarks>
+/// Local fields are read side by side. Shard groups and the storage tier return one stored series after another, so their fields are held for a slice of time.
+/// </remarks>
+internal sealed class MeasurementScan : SeriesScan
+{
+    private const int MaxEndRows = 4096;
+
+    private readonly MeasurementTable _table;
+    private readonly StoredField[] _fields;
+
+    public MeasurementScan(MeasurementTable table, ScanColumns columns, StatementContext context)
+        : base(table, columns, context)
+    {
+        StoredField[] fields = [.. columns.Fields.Select(table.Find).OfType<StoredField>()];
+        (_table, _fields) = (table, fields.Any(IsReturned) ? fields : []);
+    }
+
+    public override bool ReadsEnds(ScanRequest request) => Columns.Condition is null && request.Ends?.Count <= MaxEndRows;
+
+    public override IEnumerable<(SourceSeries Series, int Column, long TimeNs)> FindBounds(ScanRequest request, bool fromEnd, bool isEstimate)
+    {
+        StoredField[] fields = [.. _fields.Where(IsReturned).Take(isEstimate ? 1 : int.MaxValue).Select(field => field with { Needed = null })];
+        request = request with { Ends = new SampleEnds(1, fromEnd), Shortcut = null };
+        foreach (FieldSelection selection in FieldSelection.Of(_table, fields, request, Context))
+        {
+            foreach ((SourceSeries series, int column, StoredReader reader) in selection.ReadInOrder())
+            {
+                long? boundNs = null;
+                for (; (fromEnd || boundNs is null) && reader.TrySeek(long.MinValue); reader.Take(reader.Times.Length))
+                {
+                    boundNs = reader.Times.Span[fromEnd ? ^1 : 0];
+                }
+
+                if (boundNs is { } timeNs)
+                {
+                    yield return (series, column, timeNs);
+                }
+            }
+        }
+    }
+
+    protected override IEnumerable<SeriesRows> ReadColumns(ScanRequest request) =>
+        Columns.Condition is null ? new ColumnScan(_table, _fields, Context).Read(request) : base.ReadColumns(request);
+
+    protected override IEnumerable<SeriesRows> ReadRows(ScanRequest request)
+    {
+        if (_fields.Length == 0)
+        {
+            yield break;
+        }
+
+        using var memory = new BatchMemory(Context.Budget);
+        var joiner = new RowJoiner(Columns, memory, Context);
+        ScanRequest whole = request with { IsByColumn = false, IsWanted = (series, _) => IsWanted(series, request, readers: null) };
+        FieldSelection[] selections = FieldSelection.Of(_table, _fields, whole, Context);
+        try
+        {
+            foreach (SourceSeries series in OpenSeries(whole, selections, joiner.Readers, memory))
+            {
+                while (IsWanted(series, request, joiner.Readers) && joiner.TryRead(series, out Batch rows))
+                {
+                    yield return new SeriesRows(series, rows);
+                }
+            }
+        }
+        finally
+        {
+            Array.ForEach(selections, selection => selection.Dispose());
+        }
+    }
+
+    private bool IsReturned(StoredField field) => field.Column < Columns.ReturnedCount;
+
+    // Given the readers, only the fields count that have more values.
+    private bool IsWanted(SourceSeries series, ScanRequest request, FieldReader?[]? readers)
+    {
+        foreach (StoredField field in _fields)
+        {
+            if (IsReturned(field) && (readers is null || readers[field.Column] is not null) && request.IsWanted(series, field.Column))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // Returns each series after it has set the readers of its fields.
+    private IEnumerable<SourceSeries> OpenSeries(ScanRequest request, FieldSelection[] selections, FieldReader?[] readers, BatchMemory memory)
+    {
+        if (request.Ends is null && _fields.Length == 1)
+        {
+            foreach ((SourceSeries series, int column, StoredReader reader) in selections[0].ReadInOrder())
+            {
+                readers[column] = reader;
+                yield return series;
+            }
+
+            yield break;
+        }
+
+        bool isInPlace = request.Ends is null && IndexedFields.Suits(_fields.Length, Context.Budget) && selections[0].HasRandomAccess;
+        foreach (IFieldSet fields in isInPlace ? [new IndexedFields(selections, readers.Length, memory)] : HoldSlices(request, selections, memory))
+        {
+            foreach (SourceSeries series in fields.Series.Where(series => request.IsWanted(series, 0)))
+            {
+                foreach (StoredField field in _fields)
+                {
+                    readers[field.Column] = fields.Has(series, field.Column) ? fields.Open(series, field.Column) : null;
+                }
+
+                yield return series;
+            }
+        }
+    }
+
+    private IEnumerable<IFieldSet> HoldSlices(ScanRequest request, FieldSelection[] ofWholeRange, BatchMemory memory)
+    {
+        (var held, var scan) = (new HeldFields(Columns.Fields.Length, memory), new ColumnScan(_table, _fields, Context));
+        FieldSelection[]? unread = ofWholeRange;
+        if (request.Allowance is not null)
+        {
+            Load(request);
+            return [held];
+        }
+
+        var slices = new SliceReader(Load, Context.Budget);
+        return slices.TryRead(request) ? [held] : slices.ReadSpans([this], request, isDescending: false, () => int.MaxValue).Select(_ => held);
+
+        long Load(ScanRequest slice)
+        {
+            (FieldSelection[]? selections, unread) = (unread, null);
+            return held.Load(scan.Read(slice, selections), slice.Allowance);
+        }
+    }
+}

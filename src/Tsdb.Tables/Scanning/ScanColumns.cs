@@ -1,0 +1,29 @@
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
+
+namespace Tsdb.Tables.Scanning;
+
+/// <summary>A field, with the type to read it as.</summary>
+internal sealed record ScanField(string Name, FieldType Type)
+{
+    /// <summary>True if the type is not a cast, so that a value which does not fit it keeps its own.</summary>
+    public bool IsInferred { get; init; }
+
+    /// <summary>True to read a tag of a subquery like a field.</summary>
+    public bool IsTag { get; init; }
+
+    /// <summary>Set if the condition is false for null, and for all values but these.</summary>
+    public ValueFilter? Required { get; init; }
+}
+
+/// <summary>A condition on rows.</summary>
+/// <param name="Inputs">The indexes of the fields that it reads.</param>
+/// <param name="Evaluate">Returns a Boolean for each row.</param>
+internal sealed record RowCondition(int[] Inputs, Func<SourceSeries, Batch, ColumnVector> Evaluate);
+
+/// <summary>What a scan reads. A row of a measurement exists where one of the returned fields has a value.</summary>
+/// <param name="Fields">The fields to return, and then those that only the condition reads.</param>
+/// <param name="ReturnedCount">The number of fields to return.</param>
+/// <param name="Condition">Selects the rows; null for all.</param>
+internal sealed record ScanColumns(ScanField[] Fields, int ReturnedCount, RowCondition? Condition = null);
