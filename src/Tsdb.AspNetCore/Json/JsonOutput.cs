@@ -40,6 +40,9 @@ internal sealed class JsonOutput : JsonText
 
     public HttpContext Context => _response.HttpContext;
 
+    /// <summary>The size of the output since the last flush.</summary>
+    public int PendingBytes => _sinceFlush + Uncommitted;
+
     /// <inheritdoc cref="ResponseBuffer.TakesFragments"/>
     public bool TakesFragments => _text.TakesFragments;
 
@@ -105,7 +108,7 @@ internal sealed class JsonOutput : JsonText
 
     /// <summary>Flushes once enough output has accumulated, waiting for a slow client.</summary>
     public ValueTask FlushIfLargeAsync(CancellationToken cancellationToken) =>
-        _sinceFlush + Uncommitted < FlushBytes ? ValueTask.CompletedTask : FlushAsync(isLast: false, cancellationToken);
+        PendingBytes < FlushBytes ? ValueTask.CompletedTask : FlushAsync(isLast: false, cancellationToken);
 
     /// <summary>Sends the rest of the response. If nothing was flushed yet, it is sent in one piece with a Content-Length.</summary>
     public async ValueTask EndAsync(CancellationToken cancellationToken)

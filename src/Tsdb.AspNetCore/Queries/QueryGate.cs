@@ -80,7 +80,7 @@ internal sealed class QueryGate(
         }
     }
 
-    /// <summary>Evaluates more of a query whose response is being sent. It waits for a slot again, but is never rejected.</summary>
+    /// <summary>Computes the next piece of a streamed response. It waits for a slot, but is never rejected.</summary>
     public async Task<T> ContinueAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate)
     {
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
@@ -103,14 +103,27 @@ internal sealed class QueryGate(
 
     /// <summary>Evaluates a part of a sharded query. Parts have their own slots, because coordinators hold theirs while they wait for each other.</summary>
     /// <remarks>The coordinator has admitted the query, which bounds this queue, so a part is never rejected. It also times and records the query.</remarks>
-    public async Task<T> RunPartAsync<T>(QueryDescription description, Func<RunningQuery, T> evaluate, CancellationToken callEnded)
+    /// <param name="description">Describes the part to administrators.</param>
+    /// <param name="evaluate">Computes the result, or its next page.</param>
+    /// <param name="sendPage">Sends a page, and returns true if another follows; null for a result without pages.</param>
+    /// <param name="callEnded">Canceled when the coordinator's call ends.</param>
+    public async Task<T> RunPartAsync<T>(
+        QueryDescription description, Func<RunningQuery, T> evaluate, Func<T, Task<bool>>? sendPage, CancellationToken callEnded)
     {
         using RunningQuery part = active.Add(description);
-        callEnded.UnsafeRegister(Cancel, part.AdminCancellation); // lasts for the call: the result may be a cursor that keeps the token
+        using CancellationTokenRegistration onCallEnded = callEnded.UnsafeRegister(Cancel, part.AdminCancellation);
         part.Stop = part.AdminCancellation.Token;
         try
         {
-            return await RunInSlotAsync(_partSlots, part, isNeverRejected: true, RunAsync, onRequeued: null);
+            T result;
+            do
+            {
+                result = await RunInSlotAsync(_partSlots, part, isNeverRejected: true, RunAsync, onRequeued: null);
+                part.State = QueryState.Responding;
+            }
+            while (sendPage is not null && await sendPage(result)); // without a slot: the coordinator may wait for another part before it takes this page
+
+            return result;
         }
         catch (OperationCanceledException) when (part.Stop.IsCancellationRequested && !callEnded.IsCancellationRequested)
         {

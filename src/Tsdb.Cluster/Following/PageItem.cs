@@ -3,11 +3,14 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>What <see cref="SeriesPages"/> adds to a page next: a float, an opaque value, a summary, or nothing but a count of examined samples.</summary>
+/// <summary>What <see cref="SeriesPages"/> adds to a page next: floats, an opaque value, a summary, or nothing but a count of examined samples.</summary>
 internal readonly record struct PageItem(long TimeNs, double Value, ByteString? Opaque = null)
 {
     /// <summary>For the first opaque value of a series: the one before it, which may be empty.</summary>
     public ByteString? Preceding { get; init; }
+
+    /// <summary>Several floats, in place of the single one.</summary>
+    public FloatRun? Floats { get; init; }
 
     /// <summary>Stands for several floats.</summary>
     public SampleSummary? Summary { get; init; }
@@ -15,3 +18,6 @@ internal readonly record struct PageItem(long TimeNs, double Value, ByteString? 
     /// <summary>If positive, the item only reports work: a page ends after a bounded amount, however little it holds.</summary>
     public int ExaminedCount { get; init; }
 }
+
+/// <summary>Consecutive floats of a series.</summary>
+internal sealed record FloatRun(ReadOnlyMemory<long> TimesNs, ReadOnlyMemory<double> Values);

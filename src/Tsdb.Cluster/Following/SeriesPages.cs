@@ -12,22 +12,23 @@ internal static class SeriesPages
     private const int PageBytes = 1 << 20;
     private const int SampleBytes = sizeof(long) + sizeof(double);
     private const int SummaryBytes = 3 * SampleBytes;
+    private const int MaxFloatsPerItem = 4096; // bounds the excess of a page
 
     /// <summary>Reads a selection in pages; a long series spans several.</summary>
     /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
     public static IEnumerable<SeriesPage> Read(ISeriesSource source, SeriesSelection selection, CancellationToken cancellationToken)
     {
         using ISeriesCursor cursor = source.Select(selection with { AsWritten = true }, cancellationToken);
-        foreach (SeriesPage page in Read(cursor, series => FloatsOf(series).Concat(OpaqueOf(series))))
+        foreach ((SeriesPage page, _) in Read(cursor, series => FloatsOf(series).Concat(OpaqueOf(series))))
         {
             yield return page;
         }
     }
 
-    /// <summary>Reads the series of a cursor in pages: those that have items, or the labels of all.</summary>
+    /// <summary>Reads the series of a cursor in pages: those that have items, or the labels of all. There is at least one page.</summary>
     /// <param name="cursor">The series.</param>
     /// <param name="itemsOf">Returns the items of the current series, floats and summaries first; null to read only labels.</param>
-    public static IEnumerable<SeriesPage> Read(ISeriesCursor cursor, Func<ISeriesCursor, IEnumerable<PageItem>>? itemsOf)
+    public static IEnumerable<(SeriesPage Page, bool IsLast)> Read(ISeriesCursor cursor, Func<ISeriesCursor, IEnumerable<PageItem>>? itemsOf)
     {
         var page = new SeriesPage();
         int bytes = 0;
@@ -38,7 +39,7 @@ internal static class SeriesPages
             {
                 if (bytes >= PageBytes)
                 {
-                    yield return page;
+                    yield return (page, false);
                     (page, series, bytes) = (new SeriesPage(), null, 0);
                 }
 
@@ -48,12 +49,12 @@ internal static class SeriesPages
 
             if (bytes >= PageBytes)
             {
-                yield return page;
+                yield return (page, false);
                 (page, bytes) = (new SeriesPage(), 0);
             }
         }
 
-        yield return page;
+        yield return (page, true);
 
         SeriesSamples Begin()
         {
@@ -64,9 +65,26 @@ internal static class SeriesPages
         }
     }
 
-    /// <summary>Returns all floats of a cursor's current series.</summary>
-    public static IEnumerable<PageItem> FloatsOf(ISeriesCursor cursor) =>
-        cursor.Columns.ReadSamples().Select(sample => new PageItem(sample.TimestampNs, sample.Value));
+    /// <summary>Returns all floats of a cursor's current series, in runs. An item is valid until the next one is taken.</summary>
+    public static IEnumerable<PageItem> FloatsOf(ISeriesCursor cursor)
+    {
+        (long[] timesNs, double[] values) = ([], []);
+        for (IColumnReader column = cursor.Columns; column.MoveNext();)
+        {
+            int count = column.Current.Count;
+            if (values.Length < count)
+            {
+                (timesNs, values) = (new long[count], new double[count]);
+            }
+
+            column.Read(timesNs, values);
+            for (int first = 0; first < count; first += MaxFloatsPerItem)
+            {
+                Range range = first..Math.Min(first + MaxFloatsPerItem, count);
+                yield return new PageItem { Floats = new FloatRun(timesNs.AsMemory(range), values.AsMemory(range)) };
+            }
+        }
+    }
 
     /// <summary>Returns all opaque values of a cursor's current series.</summary>
     public static IEnumerable<PageItem> OpaqueOf(ISeriesCursor cursor)
@@ -115,6 +133,13 @@ internal static class SeriesPages
         {
             series.Summaries.Add(summary);
             return SummaryBytes;
+        }
+
+        if (item.Floats is { } floats)
+        {
+            series.TimesNs.AddRange(floats.TimesNs.Span);
+            series.Values.AddRange(floats.Values.Span);
+            return floats.Values.Length * SampleBytes;
         }
 
         if (item.Opaque is null)

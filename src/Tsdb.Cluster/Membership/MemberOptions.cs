@@ -43,7 +43,17 @@ public sealed record MemberOptions
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
 
     /// <summary>Runs a read of this node's shard group outside the thread pool.</summary>
-    internal RunQueryPart RunRead { get; init; } = (_, _, _, work, stop) => DedicatedThread.RunAsync(() => work(null, stop));
+    internal RunQueryPart RunRead { get; init; } = async (_, _, _, work, sendPage, stop) =>
+    {
+        object result;
+        do
+        {
+            result = await DedicatedThread.RunAsync(() => work(null, stop)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+        while (sendPage is not null && await sendPage(result).ConfigureAwait(false));
+
+        return result;
+    };
 
     /// <summary>Selects gossip recipients.</summary>
     internal Random Random { get; init; } = new();

@@ -35,6 +35,8 @@ internal sealed class GroupReader(GroupContext context)
         }
     }
 
+    private static string TextOf(ShardRead request) => $"{request.SubjectCase} of a shard group";
+
     private static ISeriesSource SourceOf(TenantStore tenant, ShardRead request) => request.IsTyped ? tenant.TypedSeries : tenant.Series;
 
     private static IEnumerable<ShardReadPart> ReadOther(TenantStore tenant, ShardRead request, Scope scope, CancellationToken cancellationToken) =>
@@ -145,26 +147,52 @@ internal sealed class GroupReader(GroupContext context)
             var part = PartRequest.Read(encoded.ToByteArray());
             results[index] = (PartResult)await context.RunRead(
                 parameters.Tenant, part.QueryText, part.Shape,
-                (giveWay, token) => queries.EvaluatePart(part, scope.Filter, parameters with { GiveWay = giveWay }, token), ended.Token).ConfigureAwait(false);
+                (giveWay, token) => queries.EvaluatePart(part, scope.Filter, parameters with { GiveWay = giveWay }, token),
+                sendPage: null, ended.Token).ConfigureAwait(false);
         }
     }
 
     private async Task StreamAsync(TenantStore tenant, ShardRead request, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken stop)
     {
-        using ISeriesCursor cursor = await RunAsync(request, token => SourceOf(tenant, request).Select(selection, token), stop).ConfigureAwait(false);
-        foreach (SeriesPage page in SeriesPages.Read(cursor, selection.LabelsOnly ? null : new NeededSamples(selection, request.IsTyped).Of))
+        IEnumerator<ShardReadPart>? pages = null;
+        bool hasMore = true;
+        try
         {
-            await send(new ShardReadPart { Page = page, CountEstimate = cursor.CountEstimate }).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await context.RunRead(tenant.Id, TextOf(request), shape: null, NextPage, SendPageAsync, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            pages?.Dispose();
+        }
+
+        object NextPage(Action<CancellationToken>? giveWay, CancellationToken token)
+        {
+            pages ??= ReadPages(giveWay, token).GetEnumerator();
+            pages.MoveNext();
+            return pages.Current;
+        }
+
+        async Task<bool> SendPageAsync(object page)
+        {
+            await send((ShardReadPart)page).ConfigureAwait(false);
+            return hasMore;
+        }
+
+        IEnumerable<ShardReadPart> ReadPages(Action<CancellationToken>? giveWay, CancellationToken token)
+        {
+            using ISeriesCursor cursor = SourceOf(tenant, request).Select(selection with { GiveWay = giveWay }, token);
+            foreach ((SeriesPage page, bool isLast) in SeriesPages.Read(cursor, selection.LabelsOnly ? null : new NeededSamples(selection, request.IsTyped).Of))
+            {
+                hasMore = !isLast; // saves a wait for a slot only to find the end
+                yield return new ShardReadPart { Page = page, CountEstimate = cursor.CountEstimate };
+            }
         }
     }
 
     private async Task<T> RunAsync<T>(ShardRead request, Func<CancellationToken, T> work, CancellationToken cancellationToken)
-        where T : class
-    {
-        string text = $"{request.SubjectCase} of a shard group";
-        return (T)await context.RunRead(new TenantId(request.Tenant), text, shape: null, (_, token) => work(token), cancellationToken)
+        where T : class =>
+        (T)await context.RunRead(new TenantId(request.Tenant), TextOf(request), shape: null, (_, token) => work(token), sendPage: null, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-    }
 
     private sealed record Scope(ShardSet? Filter, ReadingNotes? Notes)
     {

@@ -27,7 +27,7 @@ internal sealed class NeededSamples(SeriesSelection selection, bool isTyped)
             return selection.ValueFilter is { } filter ? Matching(cursor.Histograms, filter) : EndsOf(SeriesPages.OpaqueOf(cursor));
         }
 
-        IEnumerable<PageItem> floats = selection.ValueFilter is null && _summarizer is null ? EndsOf(SeriesPages.FloatsOf(cursor)) : Reduce(cursor.Columns);
+        IEnumerable<PageItem> floats = selection.ValueFilter is null && _summarizer is null ? FloatsOf(cursor) : Reduce(cursor.Columns);
         return floats.Concat(SeriesPages.OpaqueOf(cursor));
     }
 
@@ -46,6 +46,10 @@ internal sealed class NeededSamples(SeriesSelection selection, bool isTyped)
             }
         }
     }
+
+    private IEnumerable<PageItem> FloatsOf(ISeriesCursor cursor) => selection.Ends is null
+        ? SeriesPages.FloatsOf(cursor)
+        : EndsOf(cursor.Columns.ReadSamples().Select(sample => new PageItem(sample.TimestampNs, sample.Value)));
 
     private IEnumerable<PageItem> EndsOf(IEnumerable<PageItem> items) => selection.Ends switch
     {

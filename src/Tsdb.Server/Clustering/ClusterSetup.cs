@@ -29,9 +29,10 @@ internal static class ClusterSetup
         services.AddSingleton(kestrel);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RequestDispatcher>(provider, provider.GetRequiredService(kestrel)));
         services.AddSingleton<IServer>(provider => provider.GetRequiredService<RequestDispatcher>());
-        services.AddSingleton<RunQueryPart>(provider => (tenant, text, shape, work, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
+        services.AddSingleton<RunQueryPart>(provider => (tenant, text, shape, work, sendPage, stop) => provider.GetRequiredService<QueryGate>().RunPartAsync(
             new QueryDescription(text) { Tenant = provider.GetRequiredService<TenantTable>().Find(tenant), Client = "coordinator", Shape = shape },
             part => work(part.CreateGiveWay(), part.Stop),
+            sendPage,
             stop));
         services.AddSingleton<NodeRuntime>();
         services.AddSingleton<ClusterWideSettings>();

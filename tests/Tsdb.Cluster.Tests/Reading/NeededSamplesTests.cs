@@ -131,7 +131,7 @@ public sealed class NeededSamplesTests
         SeriesSelection received = ReadMessages.ToSelection(Selection.Parser.ParseFrom(ReadMessages.ToMessage(selection).ToByteArray()));
         TenantStore tenant = _engine.Tenant(TenantId.Default);
         using ISeriesCursor local = (isTyped ? tenant.TypedSeries : tenant.Series).Select(received, CancellationToken.None);
-        byte[][] pages = [.. SeriesPages.Read(local, new NeededSamples(received, isTyped).Of).Select(page => page.ToByteArray())];
+        byte[][] pages = [.. SeriesPages.Read(local, new NeededSamples(received, isTyped).Of).Select(read => read.Page.ToByteArray())];
         bytes = pages.Sum(page => page.Length);
         return new RemoteCursor([], pages.Select(page => SeriesPage.Parser.ParseFrom(page)));
     }

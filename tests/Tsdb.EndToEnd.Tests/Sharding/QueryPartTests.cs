@@ -46,4 +46,31 @@ public sealed class QueryPartTests
             return await first.MetricAsync("cluster_calls_total", "\"Read\"") - before;
         }
     }
+
+    [Test]
+    public async Task Pages_ConcurrencyOfOne_StayListedAndBlockNoOtherRead()
+    {
+        const int Series = 40;
+        const int SamplesEach = 100_000; // more than the connections can buffer
+        await using var cluster = new ClusterHarness();
+        ServerProcess first = await cluster.StartAsync(1, "--query-max-concurrency", "1");
+        ServerProcess second = await cluster.StartAsync(2, "--query-max-concurrency", "1", "--cluster-group", "b");
+        await cluster.MoveAsync(1, "rebalance");
+        await first.SendAsync("POST /write?db=d", Lines(100, i => $"rows,i={i} a=1,b=2 {i}"));
+        string numbers = string.Join(',', Enumerable.Range(1, SamplesEach));
+        for (int i = 0; i < Series; i++)
+        {
+            string line = $$"""{"metric":{"__name__":"m","i":"{{i}}"},"values":[{{numbers}}],"timestamps":[{{numbers}}]}""";
+            await first.SendAsync("POST /api/v1/import", Lines(1, _ => line));
+        }
+
+        using HttpResponseMessage stalled = await first.Client.GetAsync("/api/v1/export?match[]=m&lossless=true", HttpCompletionOption.ResponseHeadersRead);
+        string[] counts = await Task.WhenAll(
+            Enumerable.Range(0, 10).Select(i => (i % 2 == 0 ? first : second).SendAsync("GET /query?db=d&epoch=s&q=SELECT count(a) FROM rows WHERE a < b")));
+
+        Assert.That(counts, Has.All.Contains("[[0,100]]"));
+        Assert.That(await second.SendAsync("GET /api/v1/status/active_queries"), Does.Contain("Series of a shard group"));
+        string[] lines = (await stalled.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.That(lines.Sum(line => JsonElement.Parse(line).GetProperty("values").GetArrayLength()), Is.EqualTo(Series * SamplesEach));
+    }
 }

@@ -49,8 +49,8 @@ public sealed class QueryGateTests
         using var started = new SemaphoreSlim(0);
         using var call = new CancellationTokenSource();
         Task<int> coordinator = RunAsync(gate, stop => Wait(release, stop), null, CancellationToken.None);
-        Task<int> first = gate.RunPartAsync(new QueryDescription("first"), part => Hang(started, part.Stop), call.Token);
-        Task<int> second = gate.RunPartAsync(new QueryDescription("second"), _ => 2, CancellationToken.None);
+        Task<int> first = gate.RunPartAsync(new QueryDescription("first"), part => Hang(started, part.Stop), sendPage: null, call.Token);
+        Task<int> second = gate.RunPartAsync(new QueryDescription("second"), _ => 2, sendPage: null, CancellationToken.None);
         await started.WaitAsync();
         Assert.That(_harness.Active.List().Skip(1).Select(part => part.State), Is.EqualTo([QueryState.Running, QueryState.Waiting]));
 
@@ -63,13 +63,50 @@ public sealed class QueryGateTests
     }
 
     [Test]
+    public async Task RunPart_InPages_StaysListedAndHoldsTheOnlySlotJustToCompute()
+    {
+        using QueryGate gate = Gate(1, 0);
+        List<string?> threads = [];
+
+        await gate.RunPartAsync(new QueryDescription("pages"), _ => Thread.CurrentThread.Name, SendAsync, CancellationToken.None);
+
+        Assert.That(threads, Is.EqualTo(["query", "query", "query"]));
+        Assert.That(_harness.Active.List(), Is.Empty);
+
+        async Task<bool> SendAsync(string? thread)
+        {
+            threads.Add(thread);
+            await gate.RunPartAsync(new QueryDescription("other"), _ => 1, sendPage: null, CancellationToken.None);
+            Assert.That(_harness.Active.List().Single().State, Is.EqualTo(QueryState.Responding));
+            return threads.Count < 3;
+        }
+    }
+
+    [Test]
+    public async Task RunPart_CanceledByAdminBetweenPages_Fails()
+    {
+        using QueryGate gate = Gate(1, 0);
+
+        Task reading = gate.RunPartAsync(new QueryDescription("pages"), part => part, CancelAsync, CancellationToken.None);
+
+        await Assert.ThatAsync(() => reading, Throws.TypeOf<QueryExecutionException>());
+
+        static async Task<bool> CancelAsync(RunningQuery part)
+        {
+            await part.AdminCancellation.CancelAsync();
+            return true;
+        }
+    }
+
+    [Test]
     public async Task RunPart_QuickLastTime_RunsInlineUntilItsTimeLimit()
     {
         using QueryGate gate = Gate(1, 0);
         List<bool> wasInline = [];
         foreach (bool isSlow in (bool[])[false, false, true])
         {
-            await gate.RunPartAsync(new QueryDescription("part") { Shape = 1 }, part => Evaluate(part.CreateGiveWay(), isSlow), CancellationToken.None);
+            await gate.RunPartAsync(
+                new QueryDescription("part") { Shape = 1 }, part => Evaluate(part.CreateGiveWay(), isSlow), sendPage: null, CancellationToken.None);
         }
 
         Assert.That(wasInline, Is.EqualTo([false, true, true, false]));

@@ -38,7 +38,7 @@ public sealed class SharedSlotTests
         Task RunAsync(Tenant tenant, Action work)
         {
             var description = new QueryDescription("q") { Tenant = tenant };
-            return isPart ? gate.RunPartAsync(description, Evaluate, default)
+            return isPart ? gate.RunPartAsync(description, Evaluate, sendPage: null, default)
                 : gate.RunAsync(description, Evaluate, (_, _) => Task.CompletedTask, timeout: null, default);
 
             bool Evaluate(RunningQuery query)

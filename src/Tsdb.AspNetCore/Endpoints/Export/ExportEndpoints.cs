@@ -20,9 +20,9 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 /// <summary><c>/api/v1/export</c>: exports raw samples as text that this and other databases can import.</summary>
 /// <remarks>
 /// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait. On a
-/// corrupt block the connection is aborted, so that a partial export cannot look complete.
+/// corrupt block the connection is aborted, so that a partial export cannot look complete. Each piece is computed in a query slot.
 /// </remarks>
-internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, TimeProvider time) : IEndpoint
+internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, QueryGate gate, TimeProvider time) : IEndpoint
 {
     private const string LineProtocol = "lp";
     private const string LineLengthName = "max_rows_per_line";
@@ -34,6 +34,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     private const string DryRunName = "dry_run";
     private const int SamplesPerLine = 10_000;
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
+    private const int PieceBytes = 512 << 10; // outweighs the handoff to a query thread
 
     private readonly QueryLimiter _slots = new(Math.Max(2, Environment.ProcessorCount), int.MaxValue, "Too many exports are queued.", time);
 
@@ -45,9 +46,9 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             "/api/v1/export",
             "Exports series as JSON lines or line protocol",
             "Returns all samples of the matching series in VictoriaMetrics' JSON line format, which /api/v1/import accepts. Timestamps are in milliseconds.",
-            (context, parameters, query) => parameters.Find("format") == LineProtocol
-                ? WriteLinesAsync(context, parameters, query)
-                : WriteSamplesAsync(context, parameters, query, (_, _) => JsonWriterFor(parameters)),
+            (output, parameters, query) => parameters.Find("format") == LineProtocol
+                ? WriteLines(output, parameters, query)
+                : WriteSamples(output, parameters, query, (_, _) => JsonWriterFor(parameters)),
             DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
             new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
             new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds, staleness markers and NaN payloads."),
@@ -59,7 +60,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             "/api/v1/export/csv",
             "Exports series as CSV",
             "Returns all samples of the matching series, one per row, in a format that /api/v1/import/csv accepts.",
-            (context, parameters, query) => WriteSamplesAsync(context, parameters, query, CsvWriterFor),
+            (output, parameters, query) => WriteSamples(output, parameters, query, CsvWriterFor),
             DocumentedParameters.Match with { IsRequired = true },
             new DocumentedParameter(
                 "format",
@@ -71,7 +72,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
 
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
-    private delegate Task Exporter(HttpContext context, RequestParameters parameters, RunningQuery query);
+    // Writes a little at each step, and yields the output's pending bytes.
+    private delegate IEnumerable<int> Exporter(JsonOutput output, RequestParameters parameters, RunningQuery query);
 
     private void Map(
         IEndpointRouteBuilder routes,
@@ -106,17 +108,24 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
         try
         {
-            query.State = QueryState.Responding;
-            await export(context, parameters, query);
+            query.Stop = context.RequestAborted;
+            var output = new JsonOutput(context.Response);
+            using IEnumerator<int> pieces = export(output, parameters, query).Where(pendingBytes => pendingBytes >= PieceBytes).GetEnumerator();
+            while (await gate.ContinueAsync(query, _ => pieces.MoveNext()))
+            {
+                await output.FlushIfLargeAsync(query.Stop);
+            }
+
+            await output.EndAsync(query.Stop);
         }
         finally
         {
             active.Remove(query);
-            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started)));
+            context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started) - query.EvaluationTime)); // the gate has counted that
         }
     }
 
-    private async Task WriteLinesAsync(HttpContext context, RequestParameters parameters, RunningQuery query)
+    private IEnumerable<int> WriteLines(JsonOutput output, RequestParameters parameters, RunningQuery query)
     {
         if (parameters.All(SelectorParameter.Name).Any(selector => selector.Length > 0))
         {
@@ -124,42 +133,39 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         }
 
         TimeRange range = MetadataRange.Read(parameters);
-        CancellationToken stop = context.RequestAborted;
+        (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, parameters.Find("db"));
-        SeriesSelection[] selections = [new([new DatabaseScope(database, open).Matcher], range) { Memory = query.Memory, AsWritten = true }];
+        SeriesSelection[] selections = [SelectionOf([new DatabaseScope(database, open).Matcher], range, query)];
         var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
         var comments = new SampleComments(open, selections[0], stop);
         losses.CountInexpressible(comments.Missing());
         losses.Report(context.Response);
         if (parameters.Flag(DryRunName))
         {
-            return;
+            yield break;
         }
 
-        var request = new InfluxQueryParameters { Memory = context.Tenant().QueryMemory, Progress = query.Progress };
+        InfluxQueryParameters request = query.Adapt(new InfluxQueryParameters());
         context.Response.ContentType = "text/plain; charset=utf-8";
-        var output = new JsonOutput(context.Response);
         foreach (ReadOnlyMemory<byte> lines in open.InfluxQL.ExportLines(database, range, request, comments.Of, stop))
         {
             output.Raw(lines.Span);
-            await output.FlushIfLargeAsync(stop);
+            yield return output.PendingBytes;
         }
 
         output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Concat(losses.Warnings().Select(warning => $"# {warning.ReplaceLineEndings(" ")}\n"))));
-        await output.EndAsync(stop);
     }
 
-    private async Task WriteSamplesAsync(HttpContext context, RequestParameters parameters, RunningQuery query, WriterFactory writerFor)
+    private IEnumerable<int> WriteSamples(JsonOutput output, RequestParameters parameters, RunningQuery query, WriterFactory writerFor)
     {
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
         TimeRange range = MetadataRange.Read(parameters);
         int lineLength = LineLength(parameters);
-        CancellationToken stop = context.RequestAborted;
+        (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         ISeriesSource source = host.For(context).RecordedSource;
         OpenDatabase open = host.For(context).Open;
         LabelMatcher[] scope = parameters.Find("db") is { } database ? [new DatabaseScope(database, open).Matcher] : [];
-        SeriesSelection[] selections =
-            [.. selectors.Select(matchers => new SeriesSelection([.. matchers, .. scope], range) { Memory = query.Memory, AsWritten = true })];
+        SeriesSelection[] selections = [.. selectors.Select(matchers => SelectionOf([.. matchers, .. scope], range, query))];
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
         TypedValues? typed = HasTyped(parameters) ? new TypedValues(open) : null;
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
@@ -172,18 +178,18 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         losses.Report(context.Response);
         if (parameters.Flag(DryRunName))
         {
-            return;
+            yield break;
         }
 
         context.Response.ContentType = writer.ContentType;
-        var output = new JsonOutput(context.Response);
         writer.Begin(output);
-        await WriteAsync(output, series, writer, lineLength, stop);
-        await (typed?.WriteAsync(output, selections, writer, stop) ?? Task.CompletedTask);
-        await output.EndAsync(stop);
+        foreach (int pendingBytes in WriteSeries(output, series, writer, lineLength).Concat(typed?.Write(output, selections, writer, stop) ?? []))
+        {
+            yield return pendingBytes;
+        }
     }
 
-    private static async Task WriteAsync(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength, CancellationToken stop)
+    private static IEnumerable<int> WriteSeries(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength)
     {
         var samples = new ExportedSeries(lineLength, writer.WritesMarkers);
         foreach (ISeriesCursor cursor in series)
@@ -193,15 +199,23 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             while (samples.MoveNext(cursor.Columns))
             {
                 writer.Write(output, samples.TimestampsNs, samples.Values);
-                await output.FlushIfLargeAsync(stop);
+                yield return output.PendingBytes;
             }
 
             if (writer is JsonLineWriter { IsLossless: true } lossless && cursor.MayHaveHistograms)
             {
-                await lossless.WriteHistogramsAsync(output, cursor.Histograms, lineLength, stop);
+                IHistogramReader histograms = cursor.Histograms;
+                for (bool hasMore = histograms.MoveNext(); hasMore;)
+                {
+                    hasMore = lossless.WriteHistogramLine(output, histograms, lineLength);
+                    yield return output.PendingBytes;
+                }
             }
         }
     }
+
+    private static SeriesSelection SelectionOf(LabelMatcher[] matchers, TimeRange range, RunningQuery query) =>
+        new(matchers, range) { Memory = query.Memory, AsWritten = true, GiveWay = query.CreateGiveWay() };
 
     private static bool IsTypedOnly(RequestParameters parameters) => parameters.Find(TypedName) == "only";
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
@@ -110,6 +111,7 @@ internal sealed class ExportLosses(IReadOnlyList<Omission> others)
 
     private bool IsWithin(long maxChecked, CancellationToken cancellationToken)
     {
+        QueryThread.GiveWay(cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         _isExact &= _checked <= maxChecked;
         return _isExact;

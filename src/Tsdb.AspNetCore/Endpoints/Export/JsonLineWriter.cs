@@ -42,7 +42,7 @@ internal sealed class JsonLineWriter : ISampleWriter
     /// <inheritdoc/>
     public long ResolutionNs => IsLossless ? 1 : Timestamps.NsPerMillisecond;
 
-    /// <summary>Whether nothing is omitted, provided that <see cref="WriteHistogramsAsync"/> is called for each series.</summary>
+    /// <summary>Whether nothing is omitted, provided that all histograms are passed to <see cref="WriteHistogramLine"/>.</summary>
     public bool IsLossless => _values.IsLossless;
 
     /// <inheritdoc/>
@@ -61,16 +61,6 @@ internal sealed class JsonLineWriter : ISampleWriter
         output.Raw(",\"values\":"u8);
         _values.Write(output, values);
         EndLine(output, timestampsNs);
-    }
-
-    /// <summary>Writes the histograms of the series, at most <paramref name="maxPerLine"/> on a line.</summary>
-    public async ValueTask WriteHistogramsAsync(JsonOutput output, IHistogramReader histograms, int maxPerLine, CancellationToken cancellationToken)
-    {
-        for (bool hasMore = histograms.MoveNext(); hasMore;)
-        {
-            hasMore = WriteHistogramLine(output, histograms, maxPerLine);
-            await output.FlushIfLargeAsync(cancellationToken);
-        }
     }
 
     /// <summary>Writes one line, from the current histogram on. Returns true if the reader is at another one.</summary>

@@ -24,7 +24,8 @@ internal sealed class TypedValues(OpenDatabase database)
             : default;
     }
 
-    public async Task WriteAsync(JsonOutput output, SeriesSelection[] selections, ISampleWriter writer, CancellationToken cancellationToken)
+    /// <summary>Writes a line at each step, and yields the <see cref="JsonOutput.PendingBytes"/>.</summary>
+    public IEnumerable<int> Write(JsonOutput output, SeriesSelection[] selections, ISampleWriter writer, CancellationToken cancellationToken)
     {
         var line = new ArrayBufferWriter<byte>();
         var json = new JsonText(line);
@@ -38,7 +39,7 @@ internal sealed class TypedValues(OpenDatabase database)
                     line.ResetWrittenCount();
                     Format(json, cursor.Labels, values.TimestampNs, OpaqueValue.Decode(values.Encoded));
                     writer.WriteTyped(output, values.TimestampNs, line.WrittenSpan);
-                    await output.FlushIfLargeAsync(cancellationToken);
+                    yield return output.PendingBytes;
                 }
             }
         }

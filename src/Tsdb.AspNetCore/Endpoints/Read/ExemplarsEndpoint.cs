@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
@@ -18,7 +19,7 @@ using Tsdb.Storage.State;
 namespace Tsdb.AspNetCore.Endpoints.Read;
 
 /// <summary><c>/api/v1/query_exemplars</c>: the exemplars of the series that a query reads.</summary>
-internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost host) : IEndpoint
+internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost host, QueryGate gate) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -38,10 +39,20 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost hos
         TimeRange range = MetadataRange.Read(parameters);
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "", context.Tenant());
         StaleData.MarkLoss(context, host.For(context), StateKind.Exemplar);
+        await gate.RunAsync(
+            QueryDescription.Of(context),
+            _ => host.For(context).Exemplars.Select(selectors, range),
+            (found, running) => RespondAsync(context, found, running.Stop),
+            timeout: null,
+            context.RequestAborted);
+    }
+
+    private static async Task RespondAsync(HttpContext context, IReadOnlyList<SeriesExemplars> found, CancellationToken stop)
+    {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("["u8);
         bool isFirst = true;
-        foreach (SeriesExemplars series in host.For(context).Exemplars.Select(selectors, range))
+        foreach (SeriesExemplars series in found)
         {
             output.Raw(isFirst ? "{\"seriesLabels\":"u8 : ",{\"seriesLabels\":"u8);
             isFirst = false;
@@ -49,7 +60,7 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost hos
             output.Raw(",\"exemplars\":["u8);
             Write(output, series.Exemplars);
             output.Raw("]}"u8);
-            await output.FlushIfLargeAsync(context.RequestAborted);
+            await output.FlushIfLargeAsync(stop);
         }
 
         output.Raw("]"u8);
