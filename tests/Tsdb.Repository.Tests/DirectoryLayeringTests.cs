@@ -14,7 +14,7 @@ public sealed class DirectoryLayeringTests
     {
         ["Tsdb.Model"] =
         [
-            "Collections", "Hashing", "Errors", "Text", "Time",
+            "Collections", "Hashing", "Errors", "Text", "Formatting", "Time",
             "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
             "Matching", "Exemplars", "Schema", "Reading", "Writing", "Elections", "Api", "Records",
         ],

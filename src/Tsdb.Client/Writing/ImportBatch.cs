@@ -1,6 +1,6 @@
 using System.Buffers;
-using System.Buffers.Text;
 using System.Runtime.InteropServices;
+using Tsdb.Model.Formatting;
 using Tsdb.Model.Records;
 
 namespace Tsdb.Client.Writing;
@@ -11,7 +11,6 @@ internal sealed class ImportBatch(int maxBytes)
 {
     private const int MaxTimestampBytes = 20;
     private const int MaxSampleBytes = NumberText.MaxBytes + MaxTimestampBytes + 2; // with two commas
-    private const int None = -1;
 
     private readonly List<Entry> _entries = [];
     private readonly List<Line> _lines = [];
@@ -43,19 +42,14 @@ internal sealed class ImportBatch(int maxBytes)
             return false;
         }
 
-        if (hasLine)
-        {
-            ref Line line = ref CollectionsMarshal.AsSpan(_lines)[series.Line];
-            CollectionsMarshal.AsSpan(_entries)[line.Last].Next = Count;
-            line.Last = Count;
-        }
-        else
+        if (!hasLine)
         {
             series.Line = _lines.Count;
-            _lines.Add(new Line(series, First: Count, Last: Count));
+            _lines.Add(new Line(series));
         }
 
-        _entries.Add(new Entry(timestampNs, value, None));
+        CollectionsMarshal.AsSpan(_lines)[series.Line].Count++;
+        _entries.Add(new Entry(timestampNs, value, series.Line));
         _bytes += bytes;
         return true;
     }
@@ -63,28 +57,18 @@ internal sealed class ImportBatch(int maxBytes)
     /// <summary>Appends the body. Timestamps are in nanoseconds.</summary>
     public void Encode(IBufferWriter<byte> output)
     {
-        Span<byte> rest = output.GetSpan(_bytes);
-        int capacity = rest.Length;
-        ReadOnlySpan<Entry> entries = CollectionsMarshal.AsSpan(_entries);
-        foreach (Line line in _lines)
+        long[] timestampsNs = ArrayPool<long>.Shared.Rent(Count);
+        double[] values = ArrayPool<double>.Shared.Rent(Count);
+        try
         {
-            Append(ref rest, line.Series.Prefix);
-            for (int i = line.First; i != None; i = entries[i].Next)
-            {
-                EndItem(ref rest, NumberText.Format(entries[i].Value, rest), entries[i]);
-            }
-
-            Append(ref rest, Middle);
-            for (int i = line.First; i != None; i = entries[i].Next)
-            {
-                Utf8Formatter.TryFormat(entries[i].TimestampNs, rest, out int length);
-                EndItem(ref rest, length, entries[i]);
-            }
-
-            Append(ref rest, Suffix);
+            GroupByLine(timestampsNs, values);
+            output.Advance(FormatLines(timestampsNs, values, output.GetSpan(_bytes)));
         }
-
-        output.Advance(capacity - rest.Length);
+        finally
+        {
+            ArrayPool<long>.Shared.Return(timestampsNs);
+            ArrayPool<double>.Shared.Return(values);
+        }
     }
 
     private static void Append(ref Span<byte> rest, ReadOnlySpan<byte> text)
@@ -93,14 +77,86 @@ internal sealed class ImportBatch(int maxBytes)
         rest = rest[text.Length..];
     }
 
-    private static void EndItem(ref Span<byte> rest, int length, in Entry entry)
+    private static int FormatValues(ReadOnlySpan<double> values, Span<byte> text)
     {
-        rest[length] = (byte)',';
-        rest = rest[(entry.Next == None ? length : length + 1)..];
+        int length = 0;
+        foreach (double value in values)
+        {
+            length += NumberText.Format(value, text[length..]);
+            text[length++] = (byte)',';
+        }
+
+        return length - 1;
     }
 
-    // The entries of a line form a linked list, in write order.
-    private record struct Entry(long TimestampNs, double Value, int Next);
+    private static int FormatTimestamps(ReadOnlySpan<long> timestampsNs, Span<byte> text)
+    {
+        int length = 0;
+        foreach (long timestampNs in timestampsNs)
+        {
+            if (timestampNs < 0)
+            {
+                text[length++] = (byte)'-';
+            }
 
-    private record struct Line(EncodedSeries Series, int First, int Last);
+            length += DecimalDigits.Format((ulong)(timestampNs < 0 ? -timestampNs : timestampNs), text[length..]);
+            text[length++] = (byte)',';
+        }
+
+        return length - 1;
+    }
+
+    // A counting sort: it keeps the write order of each series, and reads the entries sequentially, since a queued batch has left the CPU's cache.
+    private void GroupByLine(Span<long> timestampsNs, Span<double> values)
+    {
+        Span<Line> lines = CollectionsMarshal.AsSpan(_lines);
+        int start = 0;
+        foreach (ref Line line in lines)
+        {
+            line.End = start;
+            start += line.Count;
+        }
+
+        foreach (Entry entry in CollectionsMarshal.AsSpan(_entries))
+        {
+            int index = lines[entry.Line].End++;
+            timestampsNs[index] = entry.TimestampNs;
+            values[index] = entry.Value;
+        }
+    }
+
+    private int FormatLines(ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values, Span<byte> text)
+    {
+        Span<byte> rest = text;
+        ReadOnlySpan<long> formattedNs = [];
+        ReadOnlySpan<byte> formatted = [];
+        foreach (Line line in _lines)
+        {
+            Range samples = (line.End - line.Count)..line.End;
+            Append(ref rest, line.Series.Prefix);
+            rest = rest[FormatValues(values[samples], rest)..];
+            Append(ref rest, Middle);
+
+            // Series that are sampled together have the same timestamps, which are most of the text.
+            if (timestampsNs[samples].SequenceEqual(formattedNs))
+            {
+                formatted.CopyTo(rest);
+            }
+            else
+            {
+                formattedNs = timestampsNs[samples];
+                formatted = rest[..FormatTimestamps(formattedNs, rest)];
+            }
+
+            rest = rest[formatted.Length..];
+            Append(ref rest, Suffix);
+        }
+
+        return text.Length - rest.Length;
+    }
+
+    private readonly record struct Entry(long TimestampNs, double Value, int Line);
+
+    // End is the index after the line's samples, once they are grouped.
+    private record struct Line(EncodedSeries Series, int Count = 0, int End = 0);
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Numerics;
 using System.Text;
+using Tsdb.Model.Formatting;
 
 namespace Tsdb.Model.Records;
 
@@ -18,7 +19,7 @@ internal static class NumberText
 
     private static readonly ulong[] PowersOfTen = [.. Enumerable.Range(0, LongDigits + 1).Select(exponent => (ulong)BigInteger.Pow(10, exponent))];
 
-    /// <summary>Writes a value and returns its length.</summary>
+    /// <summary>Writes a value into at least <see cref="MaxBytes"/> bytes, and returns its length.</summary>
     /// <remarks>The search for the shortest digits would be half the cost of a write, so common magnitudes avoid it.</remarks>
     public static int Format(double value, Span<byte> text)
     {
@@ -34,7 +35,7 @@ internal static class NumberText
         long whole = (long)magnitude;
         text[0] = (byte)'-';
         int length = double.IsNegative(value) ? 1 : 0;
-        Utf8Formatter.TryFormat(whole, text[length..], out int digits);
+        int digits = DecimalDigits.Format((ulong)whole, text[length..]);
         length += digits;
         if (whole == magnitude)
         {
@@ -48,7 +49,7 @@ internal static class NumberText
             : Math.BigMul((ulong)((magnitude - whole) * TwoTo64), PowersOfTen[decimals], out _);
 
         // The leading 1 keeps the zeros of the fraction, and becomes the point.
-        Utf8Formatter.TryFormat(PowersOfTen[decimals] + fraction, text[length..], out _);
+        DecimalDigits.Format(PowersOfTen[decimals] + fraction, text[length..]);
         text[length] = (byte)'.';
         length += 1 + decimals;
         while (text[length - 1] == '0')

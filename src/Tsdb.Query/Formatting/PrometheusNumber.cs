@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
+using Tsdb.Model.Formatting;
 using Tsdb.Query.Formatting;
 
 namespace Tsdb.Query.Results;

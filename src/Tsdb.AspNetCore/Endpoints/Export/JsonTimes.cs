@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Runtime.Intrinsics;
 using Tsdb.AspNetCore.Json;
+using Tsdb.Model.Formatting;
 using Tsdb.Model.Time;
-using Tsdb.Query.Formatting;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 

@@ -81,6 +81,19 @@ public sealed class ContractTests(string implementation)
     }
 
     [Test]
+    public async Task Write_SeriesWithEqualAndOtherTimes_KeepTheirOwn()
+    {
+        int[][] timesMs = [[1, 200], [1, 200], [1], [1, 200, 30_000], [1, 200, 30_001], [-5000, 0], [-5000, 0]];
+        foreach ((int series, int[] times) in timesMs.Index())
+        {
+            Array.ForEach(times, time => Db.Write("api_times", DateTimeOffset.FromUnixTimeMilliseconds(time), 1, ("i", $"{series}")));
+        }
+
+        IEnumerable<TsdbSeries> read = (await Db.QueryAsync("api_times[2m]", DateTimeOffset.UnixEpoch.AddMinutes(1))).Series;
+        Assert.That(read.Select(series => series.Points.Select(point => point.Timestamp.ToUnixTimeMilliseconds())), Is.EqualTo(timesMs));
+    }
+
+    [Test]
     public async Task Write_SameTimeInAnySpelling_LastWinsAndIsVisibleAtThatTime()
     {
         DateTimeOffset time = Time.AddTicks(1234);

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Tsdb.InfluxQL;
+using Tsdb.Model.Formatting;
 using Tsdb.Model.Time;
-using Tsdb.Query.Formatting;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 
-namespace Tsdb.Query.Formatting;
+namespace Tsdb.Model.Formatting;
 
 /// <summary>
 /// Splits numbers into decimal digits by repeated halving in parallel lanes: one digit per byte, most significant digit in the lowest byte. Adding
