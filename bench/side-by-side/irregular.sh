@@ -1,4 +1,4 @@
-# Scenarios "ticks", "home" and "events": data with irregular timestamps, on TsdbServer and InfluxDB.
+# Scenarios "ticks", "home" and "events": data with irregular timestamps, on TsdbServer, InfluxDB and DuckDB (servers/duckdb.sh).
 
 # The CPU time counts until InfluxDB has written its cache to files, which it starts after 10 s without writes.
 declare -A irregular_wait_seconds=([ours]=3 [influxdb]=18)
@@ -34,16 +34,18 @@ measure_irregular() {
     rm -rf "$data"
 }
 
-# Summarizes the table on stdin: TsdbServer's medians as multiples of InfluxDB's.
+# Prints TsdbServer's medians as multiples of those of peer $1, whose title is $2.
 print_irregular() {
-    awk '
-        $1 ~ /^(ticks|home|events)$/ { median[$1, $2, $3] = $4; if ($2 == "influxdb") { figures[$1] = figures[$1] " " $3; if (!seen[$1]++) order[++count] = $1 } }
-        function ratio(figure) { return median[name, "ours", figure] / median[name, "influxdb", figure] }
+    print_table | awk -v peer="$1" -v title="$2" '
+        $1 ~ /^(ticks|home|events)$/ { median[$1, $2, $3] = $4; if ($2 == peer) { figures[$1] = figures[$1] " " $3; if (!seen[$1]++) order[++count] = $1 } }
+        function ratio(figure) { return median[name, "ours", figure] / median[name, peer, figure] }
         END {
             for (i = 1; i <= count; i++) {
                 name = order[i]
                 if (!((name, "ours", "disk_bytes") in median)) continue
-                printf "\n%s, TsdbServer against InfluxDB: %.1f times the lines per CPU second, %.2f of the disk space\n", name, ratio("lines_per_cpu_second"), ratio("disk_bytes")
+                printf "\n%s, TsdbServer against %s: ", name, title
+                if ((name, peer, "lines_per_cpu_second") in median) printf "%.1f times the lines per CPU second, ", ratio("lines_per_cpu_second")
+                printf "%.2f of the disk space\n", ratio("disk_bytes")
                 for (s = 1; s <= 2; s++) {
                     state = s == 1 ? "loaded" : "compacted"; worst = queries = 0
                     for (f = split(figures[name], all, " "); f > 0; f--) {
@@ -52,7 +54,7 @@ print_irregular() {
                         if (ratio(all[f]) > worst) { worst = ratio(all[f]); slowest = substr(all[f], length(state) + 2, length(all[f]) - length(state) - 4) }
                     }
                     if (queries) printf "  %-9s query time: geometric mean %.2f, worst %.2f (%s); %d of %d responses equal\n", state,
-                        ratio(state "_geometric_mean_ms"), worst, slowest, median[name, "ours", state "_equal_answers"], queries
+                        ratio(state "_geometric_mean_ms"), worst, slowest, median[name, peer == "duckdb" ? peer : "ours", state "_equal_answers"], queries
                 }
             }
         }'

@@ -34,6 +34,16 @@ read_all_rows() {
     record "$1_first_rows_ms" "$(calculate "1000 * $first")"
 }
 
+print_rows() {
+    print_table | awk '
+        $1 == "rows" { median[$2, $3] = $4 }
+        END {
+            arrow = median["ours", "one_day_flight_rows_per_cpu_second"]; theirs = median["influxdb", "one_day_json_rows_per_cpu_second"]
+            if (arrow && theirs) printf "\nrows per CPU second, against chunked JSON from InfluxDB: %.1f times as Arrow, %.1f times as chunked JSON\n",
+                arrow / theirs, median["ours", "one_day_json_rows_per_cpu_second"] / theirs
+        }'
+}
+
 read_chunked() {
     python3 - "$url" <<'PYTHON'
 import sys, time, urllib.request

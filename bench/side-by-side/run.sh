@@ -9,7 +9,7 @@ server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
 scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
-servers="ours vm prometheus influxdb"
+servers="ours vm prometheus influxdb duckdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
 series_hosts=100000 remote_points=120 otlp_points=360 json_points=50000 churn_hosts=10000 churn_turns=50 churn_points=5 churn_seconds=7 rounds=11 long_days=30 long_rounds=3
@@ -18,7 +18,7 @@ node_connections=16 scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_
 
 usage() {
     cat <<TEXT
-run.sh [--scenario A,B] [--servers ours,vm,prometheus,influxdb] [--runs N] [--out DIR] [--fetch] [--port N]
+run.sh [--scenario A,B] [--servers ours,vm,prometheus,influxdb,duckdb] [--runs N] [--out DIR] [--fetch] [--port N]
        [--hosts N] [--points N] [--lines N] [--connections N] [--seconds N] [--settle-seconds N] [--series-hosts N] [--remote-points N] [--otlp-points N]
        [--json-points N] [--churn-hosts N] [--churn-turns N] [--churn-points N] [--churn-seconds N] [--rounds N] [--warm-up-seconds N]
        [--long-days N] [--long-rounds N] [--fleet-hosts N] [--fleet-scrapes N] [--large-hosts N] [--large-scrapes N] [--pod-scrapes N]
@@ -45,7 +45,7 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh everyday.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh everyday.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh servers/duckdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
@@ -175,6 +175,7 @@ main() {
                     rules:ours | rules:prometheus) measure_rules; continue ;;
                     fleet-ha:ours | fleet-pair:ours) measure_ha; continue ;;
                     ticks:ours | ticks:influxdb | home:ours | home:influxdb | events:ours | events:influxdb) measure_irregular; continue ;;
+                    ticks:duckdb | home:duckdb | events:duckdb) measure_duckdb; continue ;;
                     rows:ours | rows:influxdb) measure_rows; continue ;;
                     month:ours | month:vm) measure_month; continue ;;
                     trickle:ours | trickle:vm | trickle:influxdb | trickle-flash:ours) measure_trickle; continue ;;
@@ -207,7 +208,7 @@ main() {
         done
     done
     rm -f "$work"/data/fleet.* # their timestamps are only valid for this run
-    { print_heading; print_table; print_table | print_irregular; } | tee "$out/table.txt"
+    { print_heading; print_table; print_irregular influxdb InfluxDB; print_irregular duckdb DuckDB; print_rows; } | tee "$out/table.txt"
 }
 
 main

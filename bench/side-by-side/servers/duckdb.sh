@@ -1,0 +1,17 @@
+# DuckDB, in a Python process. It is no server, and takes part only in the irregular workloads.
+
+duckdb_find() { duckdb_python=$(find_peer pyarrow-python python3) && "$duckdb_python" -c 'import duckdb, pyarrow' 2>/dev/null; }
+duckdb_version() { "$duckdb_python" -c 'import duckdb; print(duckdb.__version__)'; }
+duckdb_policy() { echo "one bulk load, which is not measured"; }
+duckdb_formats() { :; }
+
+measure_duckdb() {
+    local figures line body_file=$work/data/$scenario-$scale
+    data=$work/run/$server
+    make_irregular "$scenario" || return
+    rm -f "$data" "$data".*
+    figures=$("$duckdb_python" "$here/sql/measure.py" --bodies "$body_file" --sql "$here/sql/$scenario.sql" --database "$data" --rounds "$rounds" \
+        --warm-up-seconds "$warm_up_seconds" --answers "$out/answers/$scenario/ours-compacted") || return
+    for line in $figures; do record "${line%%=*}" "${line#*=}"; done
+    rm -f "$data"
+}

@@ -1,0 +1,101 @@
+"""Loads an irregular workload into DuckDB, times its queries, and prints figure=value lines. See bench/README.md."""
+import argparse
+import json
+import math
+import re
+import statistics
+import struct
+import sys
+import time
+from pathlib import Path
+
+import duckdb
+import pyarrow
+
+WARM_UP_ROUNDS = 2  # as in loadgen ask
+
+# Times are integers in nanoseconds. The generated lines have no escapes.
+MACROS = """
+CREATE MACRO item(line, name) AS regexp_extract(line, '[, ]' || name || '=([^, ]*)', 1);
+CREATE MACRO integer_item(line, name) AS rtrim(item(line, name), 'i')::BIGINT;
+CREATE MACRO string_item(line, name) AS regexp_extract(line, '[, ]' || name || '="([^"]*)"', 1);
+CREATE MACRO time_of(line) AS split_part(line, ' ', -1)::BIGINT;
+CREATE MACRO ns(seconds) AS seconds::BIGINT * 1000000000;
+CREATE MACRO ago(seconds) AS ns(1767225600 - seconds);
+CREATE MACRO bin(t, seconds) AS t - t % ns(seconds);
+"""
+
+
+def read_lines(path):
+    """Reads the load generator's BodyFile."""
+    bodies = []
+    with path.open("rb") as file:
+        while header := file.read(8):
+            length, _ = struct.unpack("<II", header)
+            bodies.append(pyarrow.array(file.read(length).decode().splitlines()))
+    return pyarrow.table({"line": pyarrow.chunked_array(bodies)})
+
+
+def run(database, query):
+    start = time.perf_counter()
+    table = pyarrow.table(database.execute(query).arrow())
+    return 1000 * (time.perf_counter() - start), table
+
+
+def median_ms(database, query, options):
+    warm_until = time.perf_counter() + options.warm_up_seconds
+    rounds = 0
+    while rounds < WARM_UP_ROUNDS or time.perf_counter() < warm_until:
+        run(database, query)
+        rounds += 1
+    return statistics.median(run(database, query)[0] for _ in range(options.rounds))
+
+
+def influx_rows(path, columns):
+    """Yields these columns of an InfluxQL response, without the empty windows, which SQL omits."""
+    for series in json.loads(path.read_text())["results"][0].get("series", []):
+        for values in series["values"]:
+            row = series.get("tags", {}) | dict(zip(series["columns"], values))
+            if row.get("count") != 0 and any(value is not None for value in values[1:]):
+                yield tuple(row[column] for column in columns)
+
+
+def is_equal(table, path):
+    actual = sorted(zip(*table.to_pydict().values()))
+    expected = sorted(influx_rows(path, table.column_names))
+    cells = (pair for rows in zip(actual, expected) for pair in zip(*rows))
+    return len(actual) == len(expected) and all(math.isclose(a, b) if isinstance(a, float) else a == b for a, b in cells)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    for name in ("--bodies", "--sql", "--database", "--answers"):
+        parser.add_argument(name, type=Path, required=True)
+    for name in ("--rounds", "--warm-up-seconds"):
+        parser.add_argument(name, type=int, required=True)
+    options = parser.parse_args()
+    load, *sections = re.split(r"^-- query: (\S+)$", options.sql.read_text(), flags=re.MULTILINE)
+
+    with duckdb.connect(options.database) as database:
+        database.register("lines", read_lines(options.bodies))
+        database.execute("SET enable_progress_bar = false;" + MACROS + load)
+    print(f"disk_bytes={options.database.stat().st_size}")
+
+    medians, equal = [], 0
+    with duckdb.connect(options.database, read_only=True, config={"threads": 1}) as database:
+        database.execute("SET enable_progress_bar = false")
+        for name, query in zip(sections[::2], sections[1::2]):
+            medians.append(median_ms(database, query, options))
+            print(f"compacted_{name}_ms={medians[-1]:.3f}")
+            response = options.answers / f"{name}.json"
+            if not response.exists():
+                continue
+            if is_equal(run(database, query)[1], response):
+                equal += 1
+            else:
+                print(f"DuckDB's result differs from {response}", file=sys.stderr)
+    print(f"compacted_geometric_mean_ms={statistics.geometric_mean(medians):.3f}")
+    print(f"compacted_equal_answers={equal}")
+
+
+main()
