@@ -14,7 +14,7 @@ internal static class HistoryRunner
     public static IEnumerable<int> Seeds { get; } = Enumerable.Range(0, MaxSequences).Where(seed => seed % TestSize.Of(quick: 63, full: 1) == 0);
 
     /// <summary>Runs three rounds, with a compaction after the first, and a crash after the second.</summary>
-    public static async Task RunRoundsAsync(string directory, Func<ServerProcess, Task> round)
+    public static async Task RunRoundsAsync(string directory, int batchRows, Func<ServerProcess, Task> round)
     {
         await using (ServerProcess first = await StartAsync())
         {
@@ -27,7 +27,8 @@ internal static class HistoryRunner
         await using ServerProcess second = await StartAsync();
         await round(second);
 
-        Task<ServerProcess> StartAsync() => ServerProcess.StartAsync(directory, "--storage-enforce-retention-policies", "true");
+        Task<ServerProcess> StartAsync() =>
+            ServerProcess.StartAsync(directory, "--storage-enforce-retention-policies", "true", "--query-batch-rows", $"{batchRows}");
     }
 
     public static async Task<InfluxResponse> SendAsync(HttpClient client, string database, HistoryStep step)

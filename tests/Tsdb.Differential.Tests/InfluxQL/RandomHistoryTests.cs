@@ -6,6 +6,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Differential.Tests.InfluxQL;
 
 /// <summary>Applies random changes here and in a real InfluxDB. No query may return less, or another value, without an error or a message.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class RandomHistoryTests
 {
     private const int SequencesPerStart = 100; // InfluxDB keeps many files open for each database
@@ -16,15 +17,15 @@ public sealed class RandomHistoryTests
     private int _matched;
     private int _explained;
 
-    [Test]
-    public async Task RandomHistories_NeverReturnLessThanInfluxDBInSilence()
+    [TestCaseSource(typeof(BatchSizes), nameof(BatchSizes.Of), new object[] { 1 })]
+    public async Task RandomHistories_NeverReturnLessThanInfluxDBInSilence(int batchRows)
     {
         string path = PeerProcess.TryFind("influxd", out string? found) ? found : throw new IgnoreException(InfluxProcess.Missing);
         foreach (RandomHistory[] histories in HistoryRunner.Seeds.Select(seed => new RandomHistory(seed, "5000w")).Chunk(SequencesPerStart))
         {
             using var directory = new TemporaryDirectory();
             await using PeerProcess influx = await InfluxProcess.StartAsync(path, directory["influx"]);
-            await HistoryRunner.RunRoundsAsync(directory["server"], async server =>
+            await HistoryRunner.RunRoundsAsync(directory["server"], batchRows, async server =>
             {
                 foreach (RandomHistory history in histories)
                 {

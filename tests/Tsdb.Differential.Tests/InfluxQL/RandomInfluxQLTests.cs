@@ -1,3 +1,4 @@
+using Tsdb.Differential.Tests.Sharding;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Influx;
 using Tsdb.Testing.Processes;
@@ -15,15 +16,51 @@ public sealed class RandomInfluxQLTests
 
     private static readonly int Count = TestSize.Of(quick: 200, full: LongRun, "TSDB_DIFFERENTIAL_QUERIES");
 
-    [Test]
-    public async Task RandomStatements_MatchInfluxDB()
+    [TestCaseSource(typeof(BatchSizes), nameof(BatchSizes.Of), new object[] { 3 })]
+    public async Task RandomStatements_MatchInfluxDB(int batchRows)
     {
-        string path = PeerProcess.TryFind("influxd", out string? found) ? found : throw new IgnoreException(InfluxProcess.Missing);
         using var directory = new TemporaryDirectory();
-        await using PeerProcess influx = await InfluxProcess.StartAsync(path, directory["influx"]);
-        await using ServerProcess server = await ServerProcess.StartAsync(directory["server"]);
+        await using PeerProcess influx = await StartInfluxAsync(directory);
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["server"], "--query-batch-rows", $"{batchRows}");
+
+        await CompareAsync(server.Client, influx);
+    }
+
+    [TestCaseSource(typeof(BatchSizes), nameof(BatchSizes.All))]
+    public async Task RandomStatements_OverThreeGroups_MatchInfluxDB(int batchRows)
+    {
+        if (!TestSize.IsLong)
+        {
+            throw new IgnoreException("Runs only with TSDB_LONG=1.");
+        }
+
+        using var directory = new TemporaryDirectory();
+        await using PeerProcess influx = await StartInfluxAsync(directory);
+        await using var servers = new ShardedPair("--query-batch-rows", $"{batchRows}");
+        await servers.StartAsync();
+
+        await CompareAsync(servers.Cluster, influx);
+    }
+
+    [Test]
+    public void Generator_LongRun_UsesEveryProduction()
+    {
+        var generator = new InfluxGenerator(new Random(TestSize.Seed));
+        for (int i = 0; i < LongRun; i++)
+        {
+            generator.Next();
+        }
+
+        Assert.That(generator.Usage.Counts.Where(production => production.Value == 0), Is.Empty);
+    }
+
+    private static Task<PeerProcess> StartInfluxAsync(TemporaryDirectory directory) => InfluxProcess.StartAsync(
+        PeerProcess.TryFind("influxd", out string? path) ? path : throw new IgnoreException(InfluxProcess.Missing), directory["influx"]);
+
+    private static async Task CompareAsync(HttpClient server, PeerProcess influx)
+    {
         string lines = new RandomPoints(new Random(TestSize.Seed)).Lines();
-        await Task.WhenAll(InfluxProcess.LoadAsync(influx.Client, Database, lines), InfluxProcess.LoadAsync(server.Client, Database, lines));
+        await Task.WhenAll(InfluxProcess.LoadAsync(influx.Client, Database, lines), InfluxProcess.LoadAsync(server, Database, lines));
 
         var generator = new InfluxGenerator(new Random(TestSize.Seed));
         var failures = new List<string>();
@@ -32,7 +69,7 @@ public sealed class RandomInfluxQLTests
         {
             (string query, string? epoch) = generator.Next();
             Task<InfluxResponse> expected = InfluxResponse.OfAsync(influx.Client, Database, query, epoch);
-            (InfluxResponse ours, InfluxResponse theirs) = (await InfluxResponse.OfAsync(server.Client, Database, query, epoch), await expected);
+            (InfluxResponse ours, InfluxResponse theirs) = (await InfluxResponse.OfAsync(server, Database, query, epoch), await expected);
             withRows += theirs.HasRows ? 1 : 0;
             if (ours.DifferenceFrom(theirs, tolerance: 1e-9) is { } difference)
             {
@@ -48,18 +85,6 @@ public sealed class RandomInfluxQLTests
             Assert.That(failures, Has.Count.AtMost(Count / QueriesPerAllowedMismatch), $"seed {TestSize.Seed}");
             Assert.That((double)withRows / Count, Is.AtLeast(MinFractionWithRows));
         });
-    }
-
-    [Test]
-    public void Generator_LongRun_UsesEveryProduction()
-    {
-        var generator = new InfluxGenerator(new Random(TestSize.Seed));
-        for (int i = 0; i < LongRun; i++)
-        {
-            generator.Next();
-        }
-
-        Assert.That(generator.Usage.Counts.Where(production => production.Value == 0), Is.Empty);
     }
 
     private static string Shorten(string text) => text.Length <= 1500 ? text : $"{text[..1500]}…";

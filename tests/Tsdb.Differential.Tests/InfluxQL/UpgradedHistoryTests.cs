@@ -24,7 +24,7 @@ public sealed class UpgradedHistoryTests
 
         var sequences = HistoryRunner.Seeds.Select(seed => (Seed: seed, History: new RandomHistory(seed, "1w"), Points: PointsOf(seed))).ToArray();
         (int returned, int explained) = (0, 0);
-        await HistoryRunner.RunRoundsAsync(directory.Path, async server =>
+        await HistoryRunner.RunRoundsAsync(directory.Path, batchRows: 4096, async server =>
         {
             foreach ((int seed, RandomHistory history, List<Point> points) in sequences)
             {

@@ -6,7 +6,8 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Differential.Tests.Sharding;
 
 /// <summary>A single server, and a cluster of three shard groups with one node each.</summary>
-internal sealed class ShardedPair : IAsyncDisposable
+/// <param name="nodeArguments">Further arguments of the cluster's nodes.</param>
+internal sealed class ShardedPair(params string[] nodeArguments) : IAsyncDisposable
 {
     private static readonly string[] Limits = ["--query-max-samples", "4000000", "--query-max-bytes", "16MiB"];
 
@@ -65,7 +66,7 @@ internal sealed class ShardedPair : IAsyncDisposable
     private async Task<string> AddNodeAsync(string group, params string[] arguments)
     {
         string address = $"127.0.0.1:{PeerProcess.FreePortPair()}";
-        _startLast = () => ServerProcess.StartAsync(_directory[group], ["--cluster-listen", address, .. Limits, .. arguments]);
+        _startLast = () => ServerProcess.StartAsync(_directory[group], ["--cluster-listen", address, .. Limits, .. nodeArguments, .. arguments]);
         Nodes.Add(await _startLast());
         return address;
     }

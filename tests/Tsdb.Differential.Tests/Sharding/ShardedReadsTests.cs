@@ -22,7 +22,7 @@ public sealed partial class ShardedReadsTests
 
     private const int TradeCount = 20_000;
 
-    private readonly ShardedPair _servers = new();
+    private readonly ShardedPair _servers = new("--query-batch-rows", "3");
 
     [OneTimeSetUp]
     public async Task StartServers()

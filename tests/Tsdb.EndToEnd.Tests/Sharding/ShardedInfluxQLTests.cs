@@ -7,15 +7,15 @@ namespace Tsdb.EndToEnd.Tests.Sharding;
 [NonParallelizable]
 public sealed class ShardedInfluxQLTests
 {
-    [Test]
-    public async Task RecordedCases_OverThreeGroups_Match()
+    [TestCaseSource(typeof(BatchSizes), nameof(BatchSizes.All))]
+    public async Task RecordedCases_OverThreeGroups_Match(int batchRows)
     {
         LongForm.Require();
         var cases = new RecordedInfluxCases();
         await using var cluster = new ClusterHarness();
-        await cluster.StartAsync(1);
-        await cluster.StartAsync(2, "--cluster-group", "b");
-        await cluster.StartAsync(3, "--cluster-group", "c");
+        await cluster.StartAsync(1, "--query-batch-rows", $"{batchRows}");
+        await cluster.StartAsync(2, "--cluster-group", "b", "--query-batch-rows", $"{batchRows}");
+        await cluster.StartAsync(3, "--cluster-group", "c", "--query-batch-rows", $"{batchRows}");
         await cluster.WaitUntilInSyncAsync();
         await cluster.MoveAsync(1, "rebalance");
         await cases.LoadAsync(cluster.Servers[3].Client);
