@@ -35,21 +35,32 @@ internal sealed class Candidacy(MemberContext member)
             _repliedAt[peer.Number] = member.Time.GetTimestamp();
         }
 
-        bool isWaiting = peers.Any(peer => IsAwaited(peer.Member.Number, peer.Reply, group.IsInSync(peer.Member)));
         var self = new Contender(group.Primary!.Number, own, IsInSync: true);
-        Contender[] intact =
+        Contender[] others =
         [
-            .. peers.Where(peer => peer.Reply?.Member is { Phase: not Phase.Opening, Fault: not Fault.Corruption, Position: not null })
+            .. peers.Where(peer => peer.Reply?.Member is { Phase: not Phase.Opening, Position: not null })
                 .Select(peer => new Contender(peer.Member.Number, peer.Reply!.Member, group.IsInSync(peer.Member))),
         ];
-        Contender? chosen = Choose(self, intact, isWaiting);
+        bool needsAll = AreInSyncOnesCorrupt(others); // only an out-of-sync node can then make up for a revert of this one
+        bool isWaiting = peers.Any(peer => IsAwaited(peer.Member.Number, peer.Reply, needsAll || group.IsInSync(peer.Member)));
+        Contender? chosen = Choose(self, others, isWaiting);
         Successor = chosen is null || chosen == self ? null : group.Map.Find(chosen.Number);
         return chosen == self;
     }
 
+    private static bool AreInSyncOnesCorrupt(Contender[] others) =>
+        others.Any(other => other.IsInSync) && others.Where(other => other.IsInSync).All(other => other.IsCorrupt);
+
+    // A corrupt node cannot be the primary, but its position is still evidence. High watermarks lag, so once every in-sync node is known to have lost data,
+    // all that a replica has received counts as acknowledged.
+    private static bool LacksWrites(Contender best, Contender self, Contender[] others) => others.Any(best.LacksWritesOf)
+        || (AreInSyncOnesCorrupt(others) && others.Any(other => other.IsInSync && self.HasLostRecordsOf(other) && other.IsBeyond(best)));
+
     // Returns null while it is not known which node holds every acknowledged write.
-    private Contender? Choose(Contender self, Contender[] peers, bool isWaiting)
+    private Contender? Choose(Contender self, Contender[] others, bool isWaiting)
     {
+        Contender[] peers = [.. others.Where(other => !other.IsCorrupt)];
+
         // A node that has not restarted since it caught up is trusted, unless its machine was reverted together with its memory.
         if (self.State.IsCurrent && !peers.Any(self.LacksWritesOf))
         {
@@ -66,11 +77,11 @@ internal sealed class Candidacy(MemberContext member)
         bool isBehindAnOutage = Contender.Best([self, .. peers]) != best;
         bool isVouchedFor = peers.Any(peer => peer is { IsInSync: true, State.IsCurrent: true } && (peer.IsHealthy || !isBehindAnOutage));
         bool hasWaited = !isWaiting && (!isBehindAnOutage || member.Time.GetElapsedTime(_since) >= InSyncWait);
-        return (isVouchedFor || hasWaited) && !peers.Any(best.LacksWritesOf) ? best : null;
+        return (isVouchedFor || hasWaited) && !LacksWrites(best, self, others) ? best : null;
     }
 
     // The wait for an unreachable node starts at its last reply, so that one missed probe does not end the wait for a long WAL replay.
-    private bool IsAwaited(MemberNumber peer, Node? reply, bool isInSync) => (reply, isInSync) switch
+    private bool IsAwaited(MemberNumber peer, Node? reply, bool isNeeded) => (reply, isNeeded) switch
     {
         ({ Member.Phase: Phase.Opening }, true) => member.Time.GetElapsedTime(_since) < OpeningWait,
         (null, true) => member.Time.GetElapsedTime(_repliedAt.GetValueOrDefault(peer, _since)) < InSyncWait,

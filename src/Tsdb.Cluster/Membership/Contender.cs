@@ -14,6 +14,9 @@ internal sealed record Contender(MemberNumber Number, MemberState State, bool Is
     /// <summary>True if its storage accepts writes.</summary>
     public bool IsHealthy => State.Fault == Fault.None;
 
+    /// <summary>True if it lacks data before its position.</summary>
+    public bool IsCorrupt => State.Fault == Fault.Corruption;
+
     private ReplicaPosition Position => State.Position ?? new ReplicaPosition();
 
     private WalPosition[] Ends => Messages.ToPositions(Position.Places);
@@ -39,5 +42,9 @@ internal sealed record Contender(MemberNumber Number, MemberState State, bool Is
     public bool LacksWritesOf(Contender other) => other.Position.Committed.Count > 0
         && (other.Position.Log == Position.Log ? WalMapping.IsBeyond(Messages.ToPositions(other.Position.Committed), Ends) : other.IsBeyond(this));
 
-    private bool IsBeyond(Contender other) => Position.Log == other.Position.Log ? WalMapping.IsBeyond(Ends, other.Ends) : Position.Term > other.Position.Term;
+    /// <summary>Returns true if another node has records of this node's own WAL that this node no longer has.</summary>
+    public bool HasLostRecordsOf(Contender other) => Position.IsOwn && other.Position.Log == Position.Log && other.IsBeyond(this);
+
+    /// <summary>Returns true if this node is in a later term than another, or ahead of it in any WAL shard.</summary>
+    public bool IsBeyond(Contender other) => Position.Log == other.Position.Log ? WalMapping.IsBeyond(Ends, other.Ends) : Position.Term > other.Position.Term;
 }
