@@ -21,6 +21,9 @@ internal sealed class StorageFaults(SimulatedCluster cluster, MoveOperator? move
         Action<SimulatedServer>?[] afterCrash = Array.ConvertAll(victims, Prepare);
         cluster.Run(TimeSpan.FromSeconds(4 * random.NextDouble() * random.NextDouble()));
         moves?.AwaitPhase(random, group.Number);
+
+        // A removal that was proposed during an earlier fault can be committed after the recovery. The victims then hold the only copies of new writes.
+        cluster.RunUntil(() => InSyncNodesOf(group.Number).Except(victims).Any(), "only the victims are in sync");
         bool isPowerLoss = random.Next(2) == 0;
         foreach (SimulatedServer node in nodes)
         {
@@ -41,6 +44,12 @@ internal sealed class StorageFaults(SimulatedCluster cluster, MoveOperator? move
         .Order(StringComparer.Ordinal)
         .Select(name => Path.Combine(directory, name))
         .SelectMany(path => disk.DirectoryExists(path) ? FilesIn(disk, path) : [path]);
+
+    private IEnumerable<SimulatedServer> InSyncNodesOf(GroupNumber number)
+    {
+        GroupView group = cluster.Map.ViewOf(number);
+        return group.Members.Where(group.IsInSync).Select(cluster.ServerOf);
+    }
 
     // One of three members, and if possible one that has shards to move.
     private GroupView ChooseGroup()
