@@ -66,14 +66,13 @@ public sealed class LivenessTests
         zones = zones[..random.Next(1, zones.Length)];
         List<string> events = [$"zone {string.Join('+', zones)} fails"];
         cluster.Crash(server => zones.Contains(server.Zone), (CrashSurvivors)random.Next(3));
-        ShardSet doomed = inner.Map.Views.Where(group => group.Members.All(member => zones.Contains(member.Zone)))
-            .Aggregate(ShardSet.Empty, (all, group) => all.Union(group.Owned));
+        GroupView[] lost = [.. inner.Map.Views.Where(group => group.Members.All(member => zones.Contains(member.Zone)))];
         if (random.Next(4) == 0)
         {
             inner.Run(TimeSpan.FromSeconds(5 * random.NextDouble()));
             inner.Servers.ToList().ForEach(server => server.Start());
             events.Add("returns");
-            doomed = ShardSet.Empty;
+            lost = [];
         }
 
         inner.Log.Add(string.Join(", ", events));
@@ -83,9 +82,14 @@ public sealed class LivenessTests
             events.Add(Operate(cluster));
         }
 
+        ShardSet doomed = lost.Aggregate(ShardSet.Empty, (all, group) => all.Union(ShardsLostWith(group, inner.Raft.History)));
         Assert.That(cluster.FindLost().Where(series => !doomed.Contains(SeriesPlacement.VirtualShardOf(series.Canonical))), Is.Empty);
         return events;
     }
+
+    // The destination of a fenced move may have sent its commit just before it failed, which makes it the owner just after.
+    private static ShardSet ShardsLostWith(GroupView atFailure, IReadOnlyList<ShardMap> history) => atFailure.Owned.Union(atFailure.Map.ShardsOf(
+        move => move.To == atFailure.Number && move.Phase == MovePhase.Fenced && history.Any(map => map.FindMove(move.Id) is { Phase: MovePhase.Committed })));
 
     // Follows the first advice of the status, and nothing else.
     private static string Operate(ZonedCluster cluster)
