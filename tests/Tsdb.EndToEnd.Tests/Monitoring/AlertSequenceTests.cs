@@ -51,21 +51,25 @@ public sealed class AlertSequenceTests
             int count = 0;
             for (int step = 0; step < Steps; step++)
             {
-                DateTimeOffset start = TimeProvider.System.GetUtcNow();
+                (DateTimeOffset start, HashSet<string> known) = (TimeProvider.System.GetUtcNow(), [.. _mock.ListResolved()]);
                 await ChangeAsync(layout);
                 await SettleAsync(layout);
                 await Eventually.HoldsAsync(
-                    () => Task.FromResult(Resolved(isPeer: false, start).IsSubsetOf(Resolved(isPeer: true, start))), TimeSpan.FromSeconds(20),
-                    () => $"{History}: only this server resolved {string.Join(' ', Resolved(isPeer: false, start).Except(Resolved(isPeer: true, start)))}.");
+                    () => Task.FromResult(Resolved(isPeer: false, start).IsSubsetOf(Resolved(isPeer: true, start, known))), TimeSpan.FromSeconds(20),
+                    () => $"{History}: only this server resolved one of {string.Join(' ', Resolved(isPeer: false, start))} since {start:O}:\n"
+                        + string.Join('\n', _mock.ListResolved().Except(known)));
                 count += Resolved(isPeer: false, start).Count;
             }
 
             (DateTimeOffset end, string[] firing) = (TimeProvider.System.GetUtcNow(), [.. layout.Expected.Distinct()]);
+            HashSet<string> earlier = [.. _mock.ListResolved()];
             _mock.Body = "";
             await Eventually.HoldsAsync(
-                () => Task.FromResult(Resolved(isPeer: false, end).SetEquals(firing) && Resolved(isPeer: true, end).SetEquals(firing)), Eventually.MaxWait,
+                () => Task.FromResult(HasEnded(isPeer: false) && HasEnded(isPeer: true)), Eventually.MaxWait,
                 () => $"{History}: the end of the incident resolved only {string.Join(' ', Resolved(isPeer: false, end))}.");
             return count + firing.Length;
+
+            bool HasEnded(bool isPeer) => Resolved(isPeer, end).IsSubsetOf(firing) && Resolved(isPeer, end, earlier).IsSupersetOf(firing);
         }
 
         public async ValueTask DisposeAsync()
@@ -163,12 +167,14 @@ public sealed class AlertSequenceTests
             }
         }
 
-        // Resolutions are repeated, so they count by their time.
-        private HashSet<string> Resolved(bool isPeer, DateTimeOffset since) =>
+        // Resolutions are repeated, so they count by their time, or because they are not among the known ones. A scrape has the time of its start, so a
+        // late one sees a change after that time, and the resolution can be dated before its cause.
+        private HashSet<string> Resolved(bool isPeer, DateTimeOffset since, HashSet<string>? known = null) =>
         [
             .. from json in _mock.ListResolved()
                let alert = JsonNode.Parse(json)!
-               where (alert["labels"]!["server"] is not null) == isPeer && JsonElement.Parse(json).GetProperty("endsAt").GetDateTimeOffset() >= since
+               where (alert["labels"]!["server"] is not null) == isPeer
+               where known?.Contains(json) == false || JsonElement.Parse(json).GetProperty("endsAt").GetDateTimeOffset() >= since
                select NameOf(alert["labels"]!),
         ];
     }
