@@ -151,6 +151,22 @@ public sealed class Influx3QueryTests
         Assert.That(((await GetAsync(query, "json")).Text, (await GetAsync(query, "jsonl")).Text), Is.EqualTo(("[]", "")));
     }
 
+    [TestCase("SELECT * FROM m WHERE host = '{0}'")]
+    [TestCase("SELECT count(f), last(s) FROM m WHERE host = '{0}' GROUP BY rack")]
+    [TestCase("SHOW TAG VALUES WITH KEY = host WHERE host = '{0}'")]
+    [TestCase("SHOW SERIES WHERE host = '{0}'")]
+    public async Task Query_NoRows_HasTheColumnsOfOneWithRows(string query)
+    {
+        Assert.That(await ColumnsAsync("none", hasRows: false), Is.EqualTo(await ColumnsAsync("a", hasRows: true)));
+
+        async Task<string[]> ColumnsAsync(string host, bool hasRows)
+        {
+            (Schema schema, List<RecordBatch> batches) = (await FlightCall.QueryAsync(_server, query.Replace("{0}", host, StringComparison.Ordinal))).Read();
+            Assert.That(batches.Count > 0, Is.EqualTo(hasRows));
+            return [.. schema.FieldsList.Select(field => $"{field.Name} {field.DataType.Name}")];
+        }
+    }
+
     [Test]
     public async Task Query_Warning_IsInHeaderAndSchema()
     {
