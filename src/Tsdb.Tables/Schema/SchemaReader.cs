@@ -25,6 +25,10 @@ internal sealed class SchemaReader(StatementContext context)
 
     private ITableStore Store => context.Store;
 
+    // Those of visible raw samples. One listing serves all names of a statement, each of which would otherwise cost calls to every shard group.
+    private HashSet<string> AllLabels => field ??=
+        [.. Store.Series.LabelNames(Selection([], TimeRange.All), context.Stop), .. Store.TypedSeries.LabelNames(Selection([], TimeRange.All), context.Stop)];
+
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
     public string DatabaseName(string? named) => named ?? context.Database
         ?? (Store.DatabasesAreLabels
@@ -184,8 +188,8 @@ internal sealed class SchemaReader(StatementContext context)
 
     /// <summary>Returns true if a series of a measurement has a tag. Fast if no series has such a label.</summary>
     public bool HasTag(Measurement measurement, string tag, TimeRange range) =>
-        new LabelMatcher(MatchType.NotEqual, measurement.LabelOf(tag), "") is var present && HasSeries(measurement.Scope, present)
-        && HasSeries(measurement, [present], range);
+        measurement.LabelOf(tag) is var label && (IncludesRetained || IncludesRollups || AllLabels.Contains(label))
+        && HasSeries(measurement, [new LabelMatcher(MatchType.NotEqual, label, "")], range);
 
     public IEnumerable<string> TagKeys(Measurement measurement, LabelMatcher[] matchers, TimeRange range) =>
         Collect(measurement, matchers, range, (source, selection) => source.LabelNames(selection, context.Stop)).Select(measurement.TagOf).OfType<string>();
