@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Values;
 

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Tsdb.InfluxQL.Storage;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;

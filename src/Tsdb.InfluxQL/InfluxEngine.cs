@@ -1,10 +1,8 @@
 using Tsdb.InfluxQL.Statements;
 using Tsdb.InfluxQL.Storage;
 using Tsdb.InfluxQL.Syntax;
-using Tsdb.InfluxQL.Syntax.Lexing;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
-using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;

@@ -1,6 +1,4 @@
 using NodaTime;
-using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Time;
 

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded.Configuration;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Ingest;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Errors;

@@ -2,7 +2,6 @@ using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Windows;
-using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;

@@ -36,7 +36,7 @@ internal sealed class SelectExecutor
         return executor.Evaluate(plan, executor._range, plan.GroupTags);
     }
 
-    /// <summary>Like <see cref="Stream"/> within a range, but the series may alternate. It never reads a time again after it has returned a row of it.</summary>
+    /// <summary>Like <see cref="Stream"/> within a range, but the series may alternate. No time is read again after one of its rows was returned.</summary>
     public static IEnumerable<GroupRows> StreamByTime(SelectPlan plan, TimeRange range, StatementContext context)
     {
         var executor = new SelectExecutor(plan, range, context);

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Tsdb.InfluxQL.Analysis;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Batches;

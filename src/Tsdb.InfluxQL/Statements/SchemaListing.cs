@@ -4,7 +4,6 @@ using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;

@@ -2,7 +2,6 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Windows;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;

@@ -1,4 +1,3 @@
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Numerics;
 using Tsdb.Tables.Kernels;

@@ -1,4 +1,3 @@
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Scanning;
 

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.Tables.Scanning;
 
 namespace Tsdb.InfluxQL.Windows;

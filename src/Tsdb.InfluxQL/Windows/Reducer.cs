@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Tsdb.InfluxQL.Scanning;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Scanning;

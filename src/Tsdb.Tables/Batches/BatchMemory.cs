@@ -10,6 +10,7 @@ namespace Tsdb.Tables.Batches;
 /// <param name="isPooled">False for a result, which stays readable after its query.</param>
 internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : IDisposable
 {
+    private const int MinBytes = 32;
     private const int MinPooledLength = 256;
 
     private Dictionary<Array, Action<Array>>? _rented; // with the function that returns each
@@ -57,7 +58,7 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
         }
 
         long wanted = isPooled ? (long)BitOperations.RoundUpToPowerOf2((ulong)length) : Math.Max(length, 2L * old.Length);
-        int capacity = (int)Math.Min(wanted, Array.MaxLength);
+        int capacity = (int)Math.Clamp(wanted, MinBytes / Unsafe.SizeOf<T>(), Array.MaxLength);
         Take((long)(capacity - old.Length) * Unsafe.SizeOf<T>());
         bool rents = isPooled && capacity >= MinPooledLength;
         T[] grown = rents ? LargeArrays.Rent<T>(capacity) : GC.AllocateUninitializedArray<T>(capacity);

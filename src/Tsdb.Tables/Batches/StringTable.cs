@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 using System.Text;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
@@ -20,6 +21,8 @@ internal sealed class StringTable(BatchMemory memory)
 
     public long SizeBytes => _lengthBytes + (2L * sizeof(int) * Count);
 
+    public bool HasEmpty => Array.FindIndex(_entries, 0, Count, entry => entry.Length == 0) >= 0;
+
     public ReadOnlySpan<byte> this[long code]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -30,7 +33,38 @@ internal sealed class StringTable(BatchMemory memory)
         }
     }
 
-    public int LengthOf(long code) => _entries[code].Length;
+    /// <summary>Returns the bytes of some strings together.</summary>
+    public long LengthOf(ReadOnlySpan<long> codes)
+    {
+        ((int Start, int Length)[] entries, long total) = (_entries, 0);
+        foreach (long code in codes)
+        {
+            total += entries[code].Length;
+        }
+
+        return total;
+    }
+
+    /// <summary>Fills a span from an offset to its end with some strings, and sets the end of each.</summary>
+    public void Concatenate(ReadOnlySpan<long> codes, Span<byte> text, int offset, Span<int> ends)
+    {
+        ((int Start, int Length)[] entries, byte[] bytes, int width) = (_entries, _bytes, Vector128<byte>.Count);
+        for (int i = 0; i < codes.Length; i++)
+        {
+            // One vector is several times as fast as a copy of the exact length. The next strings overwrite the surplus.
+            (int start, int length) = entries[codes[i]];
+            if (length <= width && start <= bytes.Length - width && offset <= text.Length - width)
+            {
+                Vector128.Create(bytes, start).CopyTo(text[offset..]);
+            }
+            else
+            {
+                bytes.AsSpan(start, length).CopyTo(text[offset..]);
+            }
+
+            ends[i] = offset += length;
+        }
+    }
 
     /// <summary>Returns a string, which all rows with its code share.</summary>
     public string Decode(long code)

@@ -1,6 +1,5 @@
 using Tsdb.Model.Labels;
 using Tsdb.Tables.Batches;
-using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.Tables.Scanning;

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;

@@ -88,12 +88,15 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
 
     private static long TextBytesOf(in ColumnVector values)
     {
-        long bytes = 0;
-        ReadOnlySpan<long> codes = values.Bits;
-        bool areStrings = values is { IsUniform: true, Type: FieldType.Text };
-        for (int row = 0; row < codes.Length; row++)
+        if (values is { IsUniform: true, Type: FieldType.Text })
         {
-            bytes += areStrings || values.TypeAt(row) == FieldType.Text ? values.Strings!.LengthOf(codes[row]) : 0;
+            return values.Strings!.LengthOf(values.Bits);
+        }
+
+        long bytes = 0;
+        for (int row = 0; row < values.Count; row++)
+        {
+            bytes += values.TypeAt(row) == FieldType.Text ? values.TextAt(row).Length : 0;
         }
 
         return bytes;
@@ -191,10 +194,16 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         Span<int> ends = GrowOffsets(values.Count);
         int end = _values.Length;
         Span<byte> bytes = _values.SetLength(end + (int)TextBytesOf(values));
-        (bool areStrings, bool isTag) = (values is { IsUniform: true, Type: FieldType.Text }, column.Role == ColumnRole.Tag);
+        bool isTag = column.Role == ColumnRole.Tag;
+        if (values is { IsUniform: true, Type: FieldType.Text } && !(isTag && values.Strings!.HasEmpty))
+        {
+            values.Strings!.Concatenate(values.Bits, bytes, end, ends);
+            return;
+        }
+
         for (int i = 0; i < ends.Length; i++)
         {
-            bool isString = areStrings || values.TypeAt(i) == FieldType.Text;
+            bool isString = values.TypeAt(i) == FieldType.Text;
             if (!isString && !values.IsNull(i))
             {
                 throw new InvalidCastException($"The value is of type {values.TypeAt(i)}, not a string.");

@@ -2,7 +2,6 @@ using System.Buffers;
 using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 

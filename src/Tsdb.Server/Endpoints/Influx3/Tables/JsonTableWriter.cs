@@ -1,6 +1,5 @@
 using Tsdb.AspNetCore.Json;
 using Tsdb.InfluxQL;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 

@@ -1,6 +1,5 @@
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
-using Tsdb.Tables.Schema;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
