@@ -18,8 +18,14 @@ internal sealed class RecordLine : IDisposable
 
     private byte[] _bytes = new byte[256];
     private int _length;
+    private int _seriesKeyLength;
 
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, _length);
+
+    /// <summary>The measurement and the sorted tags.</summary>
+    public ReadOnlySpan<byte> SeriesKey => _bytes.AsSpan(0, _seriesKeyLength);
+
+    public long TimestampNs { get; private set; }
 
     /// <summary>Returns an empty line.</summary>
     public static RecordLine Rent()
@@ -32,13 +38,20 @@ internal sealed class RecordLine : IDisposable
     public void Dispose() => _idle = _bytes.Length <= MaxKeptBytes ? this : null;
 
     /// <summary>Turns the comma before the first field into a space.</summary>
-    public void StartFieldsAt(int offset) => _bytes[offset] = (byte)' ';
+    public void StartFieldsAt(int offset)
+    {
+        _bytes[offset] = (byte)' ';
+        _seriesKeyLength = offset;
+    }
 
     public void Append(ReadOnlySpan<byte> text)
     {
         text.CopyTo(Reserve(text.Length));
         _length += text.Length;
     }
+
+    public bool Measurement(string name) =>
+        LineSyntax.IsMeasurement(name) && Encode([], name.AsSpan().ContainsAny(',', ' ') ? LineSyntax.EscapeMeasurement(name) : name);
 
     public bool Tag(byte[] key, string? value) => string.IsNullOrEmpty(value)
         || (value.AsSpan().ContainsAny(TagSpecials)
@@ -102,7 +115,11 @@ internal sealed class RecordLine : IDisposable
         return true;
     }
 
-    public void End(long timestampNs) => Integer(" "u8, timestampNs, "\n"u8);
+    public void End(long timestampNs)
+    {
+        TimestampNs = timestampNs;
+        Integer(" "u8, timestampNs, "\n"u8);
+    }
 
     private void Integer(ReadOnlySpan<byte> before, long number, ReadOnlySpan<byte> after)
     {

@@ -36,6 +36,8 @@ internal sealed class RecordProperty
     /// <summary>The type of its values, without <see cref="Nullable{T}"/>.</summary>
     public Type Type { get; }
 
+    public string Name => Info.Name;
+
     public string Column { get; }
 
     public bool IsTag { get; }

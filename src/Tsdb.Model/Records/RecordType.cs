@@ -1,12 +1,24 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Text.Json;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
 
 /// <summary>Finds the properties of a record type that are written and read.</summary>
 internal static class RecordType
 {
+    /// <exception cref="ArgumentException">The type has no valid name.</exception>
+    public static string MeasurementOf(Type type)
+    {
+        string? named = type.GetCustomAttribute<TsdbMeasurementAttribute>()?.Name;
+        string measurement = named ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(type.Name);
+        return LineSyntax.IsMeasurement(measurement) && (named is not null || !type.IsGenericType)
+            ? measurement
+            : throw new ArgumentException($"The type {type.Name} needs a [TsdbMeasurement] with a name that line protocol can hold.");
+    }
+
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type)
     {

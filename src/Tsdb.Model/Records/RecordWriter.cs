@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Text;
-using System.Text.Json;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -16,19 +14,14 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
     private static RecordWriter<T>? _cached; // not from a static constructor, which would wrap the error of an invalid type
 
-    private readonly byte[] _measurement;
     private readonly Column[] _tags;
     private readonly Column[] _fields;
     private readonly Func<T, DateTimeOffset?> _time;
+    private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
 
     private RecordWriter()
     {
         RecordProperty[] properties = RecordType.PropertiesOf(typeof(T));
-        string? named = typeof(T).GetCustomAttribute<TsdbMeasurementAttribute>()?.Name;
-        string measurement = named ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(typeof(T).Name);
-        _measurement = LineSyntax.IsMeasurement(measurement) && (named is not null || !typeof(T).IsGenericType)
-            ? Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(measurement))
-            : throw new ArgumentException($"The type {typeof(T).Name} needs a [TsdbMeasurement] with a name that line protocol can hold.");
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
         _fields = [.. properties.Where(property => property is { IsTag: false, IsTime: false }).Select(ColumnOf)];
         _time = TimeOf(properties.SingleOrDefault(property => property.IsTime));
@@ -39,8 +32,9 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     /// <summary>Returns the line of a record; the caller disposes it.</summary>
     /// <param name="record">The record.</param>
     /// <param name="clock">The time of a record that has none.</param>
+    /// <param name="measurement">The measurement; null for that of the type.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped, or a line cannot hold the record.</exception>
-    public static RecordLine Encode(T record, WriteClock clock)
+    public static RecordLine Encode(T record, WriteClock clock, string? measurement = null)
     {
         if (!typeof(T).IsValueType)
         {
@@ -49,7 +43,16 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
         RecordWriter<T> writer = _cached ??= new RecordWriter<T>();
         var line = RecordLine.Rent();
-        line.Append(writer._measurement);
+        if (measurement is null)
+        {
+            line.Append(writer._measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(typeof(T)))));
+        }
+        else if (!line.Measurement(measurement))
+        {
+            throw new ArgumentException(
+                "A measurement must not be empty, start with #, contain a control character, or end with a backslash.", nameof(measurement));
+        }
+
         Append(line, writer._tags, record, "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash");
         int fieldsAt = line.Text.Length;
         Append(line, writer._fields, record, "a number must be finite, and a string cannot contain an unpaired surrogate");
