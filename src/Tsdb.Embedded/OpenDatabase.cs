@@ -6,6 +6,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Query;
@@ -71,7 +72,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>The tenant's data: <see cref="Tenant"/> itself, unless it is spread over a cluster.</summary>
     public ITenantData Data { get; }
 
-    /// <summary>Whether series carry their database in a label.</summary>
+    /// <summary>Whether the series of every database carry its name in a label.</summary>
     public bool DatabasesAreLabels => Options.AddDatabaseLabel ?? Data.Databases.AreLabels;
 
     public TimeSeriesDatabaseOptions Options { get; }
@@ -138,9 +139,32 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>Creates writers with their own series caches over other data of the default tenant. The result owns nothing and is not disposed.</summary>
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null)
+    /// <summary>Returns true if the series of a database carry its name in a label. Otherwise the name refers to the shared series.</summary>
+    public bool IsLabel(string database) => DatabasesAreLabels || Data.Schema.ReadCached(database).IsSeparate;
+
+    /// <summary>Returns a matcher for the series of the databases that are not labels.</summary>
+    public LabelMatcher SharedSeries() => Data.Schema.SeparateDatabases is { Count: > 0 } separate
+        ? LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, separate)
+        : new(Model.Matching.MatchType.Matches, SchemaNames.DatabaseLabel, ".*");
+
+    /// <summary>Writes the lines of records, with nanosecond timestamps, to a database, which it creates if necessary. Does not wait for fsync.</summary>
+    /// <exception cref="TsdbRecordException">The database cannot have its own series; nothing was written.</exception>
+    public WriteReport WriteLinesTo(string database, ReadOnlySpan<byte> text, bool keepsDuplicates = false)
     {
-        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
+        DatabaseSeparation.Ensure(this, database);
+        string? label = DatabasesAreLabels || database != SchemaNames.DefaultDatabase ? database : null;
+        WriteReport report = WriteLines(text, LineProtocolPrecision.Nanoseconds, label, keepsDuplicates);
+        if (label is not null && report.WrittenLines > 0 && !Data.Databases.Contains(label))
+        {
+            Data.Databases.AddAsync(label).AsTask().GetAwaiter().GetResult();
+        }
+
+        return report;
+    }
+
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null, bool keepsDuplicates = false)
+    {
+        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel, KeepsDuplicates = keepsDuplicates });
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return Rejections.Log(report);
     }
@@ -170,13 +194,13 @@ internal sealed class OpenDatabase : IAsyncDisposable
             await Data.Databases.AddAsync(database).ConfigureAwait(false);
         }
 
-        request = DatabasesAreLabels ? request : request with { DatabaseLabel = null };
+        request = IsLabel(request.DatabaseLabel ?? "") ? request : request with { DatabaseLabel = null };
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<ImportRequest> LocateAsync(ImportRequest request, CancellationToken cancellationToken) => request with
     {
-        DatabasesAreLabels = DatabasesAreLabels,
+        IsDatabaseLabel = IsLabel,
         Destination = await FindDestinationAsync(request.Database, request.RetentionPolicy, registers: true, cancellationToken).ConfigureAwait(false)
             ?? request.Destination,
     };
@@ -190,7 +214,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         }
 
         string name = database is null or SchemaNames.DefaultDatabase ? "" : database;
-        (string label, string? unlabeled) = DatabasesAreLabels ? (name, null) : ("", name);
+        (string label, string? unlabeled) = IsLabel(name) ? (name, null) : ("", name);
         long generation = await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
         var context = new LineContext();
         LineProtocolRequest line = Options.Request(LineProtocolPrecision.Nanoseconds);

@@ -1,10 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Records;
-using Tsdb.Model.Schema;
-using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
 
@@ -14,24 +11,11 @@ internal static class RecordApi
     public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, WriteClock clock, T record, string? database)
     {
         string name = ApiArguments.Database(database);
-        bool isLabel = open.DatabasesAreLabels;
-        if (!isLabel && name != SchemaNames.DefaultDatabase)
-        {
-            throw new TsdbRecordException(
-                $"This data directory does not separate databases, so records in \"{name}\" would overwrite those in others. Omit the database, or create " +
-                $"a new directory with the setting Storage.{nameof(StorageOptions.LabelsDatabasesWhenNew)}.");
-        }
-
         using RecordLine line = RecordWriter<T>.Encode(record, clock);
-        WriteReport report = open.WriteLines(line.Text, LineProtocolPrecision.Nanoseconds, isLabel ? name : null);
+        WriteReport report = open.WriteLinesTo(name, line.Text);
         if (!report.IsComplete)
         {
             throw new TsdbRecordException($"The {typeof(T).Name} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
-        }
-
-        if (isLabel && !open.Data.Databases.Contains(name))
-        {
-            open.Data.Databases.AddAsync(name).AsTask().GetAwaiter().GetResult();
         }
     }
 

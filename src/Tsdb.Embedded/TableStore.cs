@@ -48,10 +48,11 @@ internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocol
 
     public async ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken)
     {
+        bool isLabel = DatabasesAreLabels || Schema.ReadCached(database).IsSeparate;
         LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with
         {
-            DatabaseLabel = DatabasesAreLabels ? database : null,
-            UnlabeledDatabase = DatabasesAreLabels ? null : database,
+            DatabaseLabel = isLabel ? database : null,
+            UnlabeledDatabase = isLabel ? null : database,
             RetentionPolicy = policy,
             IsDerived = true,
         };

@@ -1,6 +1,6 @@
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded;
 using Tsdb.Model.Schema;
-using Tsdb.Storage;
 
 namespace Tsdb.AspNetCore.Endpoints;
 
@@ -11,7 +11,7 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
 {
     /// <summary>Reads the destination of a write from its URL, in the spelling of any version of InfluxDB.</summary>
     /// <exception cref="RequestException">The parameters contradict each other.</exception>
-    public static async ValueTask<InfluxBucket> ReadAsync(HttpContext context, ITenantData data, bool areLabels)
+    public static async ValueTask<InfluxBucket> ReadAsync(HttpContext context, OpenDatabase open)
     {
         var parameters = RequestParameters.Of(context);
         (string? database, string? policy) = (parameters.Find("db") ?? parameters.Find("database"), parameters.Find("rp"));
@@ -25,7 +25,7 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
             return new InfluxBucket(database ?? "", policy);
         }
 
-        InfluxBucket bucket = await ResolveAsync(name, data, areLabels, context.RequestAborted);
+        InfluxBucket bucket = await ResolveAsync(name, open, context.RequestAborted);
         return (database is null || database == name || database == bucket.Database) && (policy ?? bucket.Policy) == (bucket.Policy ?? policy)
             ? bucket with { Policy = bucket.Policy ?? policy }
             : throw RequestException.InvalidParameter("bucket", "it contradicts db or rp");
@@ -37,22 +37,21 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
     /// series which release 0.2.0 stored under it continue.
     /// </remarks>
     /// <param name="name">The bucket.</param>
-    /// <param name="data">The tenant's data.</param>
-    /// <param name="areLabels">Whether databases are labels.</param>
+    /// <param name="open">The tenant's data.</param>
     /// <param name="cancellationToken">Cancels the wait for a sharded cluster's schema.</param>
-    public static async ValueTask<InfluxBucket> ResolveAsync(string name, ITenantData data, bool areLabels, CancellationToken cancellationToken)
+    public static async ValueTask<InfluxBucket> ResolveAsync(string name, OpenDatabase open, CancellationToken cancellationToken)
     {
-        await data.Schema.BeginWriteAsync(cancellationToken); // the writers' copy can be read without blocking
+        await open.Data.Schema.BeginWriteAsync(cancellationToken); // the writers' copy can be read without blocking
         int slash = name.IndexOf('/', StringComparison.Ordinal);
-        if (slash <= 0 || data.Databases.Contains(name))
+        if (slash <= 0 || open.Data.Databases.Contains(name))
         {
             return new InfluxBucket(name, null);
         }
 
         (string database, string policy) = (name[..slash], name[(slash + 1)..]);
-        DatabaseSchema schema = data.Schema.ReadCached(areLabels ? database : "");
+        DatabaseSchema schema = open.Data.Schema.ReadCached(open.IsLabel(database) ? database : "");
         return policy.Length == 0 ? new InfluxBucket(database, null)
-            : schema.FindPolicy(areLabels ? "" : PolicyEntry.OwnerFor(database), policy) is not null ? new InfluxBucket(database, policy)
+            : schema.FindPolicy(open.IsLabel(database) ? "" : PolicyEntry.OwnerFor(database), policy) is not null ? new InfluxBucket(database, policy)
             : new InfluxBucket(name, null);
     }
 }

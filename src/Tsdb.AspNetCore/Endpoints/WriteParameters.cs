@@ -39,7 +39,7 @@ internal static class WriteParameters
         }
 
         IEnumerable<Label> extra = ExtraLabelParameter.Read(context.Request).UnionBy(inPath ?? [], label => label.Name);
-        (string name, string? policy) = await InfluxBucket.ReadAsync(context, database.Data, database.DatabasesAreLabels);
+        (string name, string? policy) = await InfluxBucket.ReadAsync(context, database);
         Destination? place = await database.FindDestinationAsync(name, policy, !HttpMethods.IsDelete(context.Request.Method), context.RequestAborted);
         return new RequestLabels(extra, place?.Database ?? "", place?.Policy ?? "", namesPolicy: policy is not null);
     }

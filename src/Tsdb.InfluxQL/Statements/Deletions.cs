@@ -27,7 +27,7 @@ internal sealed class Deletions(StatementContext context)
 
         if (statement.Sources.Count == 0)
         {
-            RequireLabels("a deletion without FROM");
+            RequireLabels("a deletion without FROM", context.Database);
         }
 
         var series = new DeletedSeries(statement with { Condition = condition.Rest }, condition.Range, context);
@@ -47,7 +47,7 @@ internal sealed class Deletions(StatementContext context)
     {
         if (statement is { Sources: [], Condition: null })
         {
-            RequireLabels("a deletion without a predicate");
+            RequireLabels("a deletion without a predicate", database);
         }
 
         Scope scope = _schema.ScopesOf(database)[^1];
@@ -81,15 +81,16 @@ internal sealed class Deletions(StatementContext context)
 
     public void DropDatabase(string name)
     {
-        RequireLabels("DROP DATABASE");
+        RequireLabels("DROP DATABASE", name);
         if (name == SchemaNames.DefaultDatabase)
         {
             throw new StatementException(
                 $"the database {name} also holds the series of all other protocols, and cannot be dropped: use DELETE or DROP MEASUREMENT");
         }
 
+        // Without its marker, the name would read the shared series again.
         Scope scope = _schema.ScopesOf(name)[0];
-        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, scope.Schema.Entries));
+        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, scope.Schema.Entries.Where(entry => entry != DatabaseSchema.SeparationMarker)));
         StatementContext.Wait(context.Store.RemoveDatabaseAsync(name));
     }
 
@@ -135,9 +136,9 @@ internal sealed class Deletions(StatementContext context)
 
     private Scope[] RequestScopes() => _schema.ExistingScopes(_schema.DatabaseName(null));
 
-    private void RequireLabels(string what)
+    private void RequireLabels(string what, string? database)
     {
-        if (!context.Store.DatabasesAreLabels)
+        if (_schema.ScopesOf(database ?? SchemaNames.DefaultDatabase)[0].Database is null)
         {
             throw new StatementException($"{what} is rejected, because all databases share their series in this data directory: name the measurements instead");
         }

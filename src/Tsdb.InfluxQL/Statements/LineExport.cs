@@ -32,7 +32,7 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
-        foreach (Scope scope in scopes.SelectMany(own => own).OrderBy(scope => scope.Database is not ""))
+        foreach (Scope scope in scopes.SelectMany(own => own).OrderBy(scope => scope.CatalogName is not ""))
         {
             // The first field with a metric name owns it, so the fields that do not own theirs come last.
             bool[] rounds = scope.Schema.Entries.OfType<FieldEntry>().Any(IsShadowed) ? [false, true] : [false];

@@ -20,7 +20,8 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
 
     // An application writes to its default database, and its statements name that one implicitly.
     private bool OwnsShared => context.Store.ListsWrittenDatabases
-        ? database is null || context.Store.Databases.DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database])
+        ? database is null
+            || context.Store.Databases.Except(context.Store.Schema.SeparateDatabases).DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database])
         : IsDefault;
 
     private string[] Labels => field ??= scope.Database is not null ? [] : [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([""])];

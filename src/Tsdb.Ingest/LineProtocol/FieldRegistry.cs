@@ -71,10 +71,19 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
             : FieldLifetime.ThisLine;
     }
 
-    /// <summary>Applies the label that the measurement has for its tag <c>db</c>; false if the line has another tag of that name.</summary>
-    public bool TryApplyDatabaseTag() => mapper.RenamedDatabaseTag.IsEmpty
-        || _catalog?.ReadCached(mapper.Scope.Database).DatabaseTags.GetValueOrDefault(Encoding.UTF8.GetString(mapper.Measurement)) is not { } entry
-        || mapper.TryRenameDatabaseTag(Encoding.UTF8.GetBytes(entry.Label));
+    /// <summary>Applies the label that the measurement has for its tag <c>db</c>, and checks that the tag does not move the line.</summary>
+    public LineFault ApplyDatabaseTag()
+    {
+        if (mapper.DatabaseTagValue is { IsEmpty: false } named && _catalog?.ReadCached(Encoding.UTF8.GetString(named)).IsSeparate == true)
+        {
+            return LineFault.TagNamesDatabase;
+        }
+
+        bool isApplied = mapper.RenamedDatabaseTag.IsEmpty
+            || _catalog?.ReadCached(mapper.Scope.Database).DatabaseTags.GetValueOrDefault(Encoding.UTF8.GetString(mapper.Measurement)) is not { } entry
+            || mapper.TryRenameDatabaseTag(Encoding.UTF8.GetBytes(entry.Label));
+        return isApplied ? LineFault.None : LineFault.TagHoldsDatabaseTag;
+    }
 
     /// <summary>Records the label for the measurement's tag <c>db</c>, once a line needs it or restricts its choice.</summary>
     public void RegisterDatabaseTag()

@@ -47,7 +47,8 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         if (fault == LineFault.None)
         {
             _registry.Select(target.Schema);
-            fault = _registry.TryApplyDatabaseTag() ? CheckFields(text, ref faultAt) : LineFault.TagHoldsDatabaseTag;
+            fault = _registry.ApplyDatabaseTag();
+            fault = fault == LineFault.None ? CheckFields(text, ref faultAt) : fault;
         }
 
         if (fault != LineFault.None)

@@ -50,7 +50,7 @@ internal sealed class LineContext
         ISchemaCatalog? catalog = target.Schema;
         (_request, _newComments) = (request, target.Comments);
         (_catalog, _policy, _declaredCount, _isDerived) = (catalog, request.RetentionPolicy, 0, request.IsDerived);
-        _place = new Place(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
+        _place = PlaceOf(request);
         _takesDatabases = request.TakesDatabasesFromComments && _place.Database.Length == 0;
         _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_policy) && catalog is not null;
         _databases = _databases.Count == 0 ? _databases : [];
@@ -123,6 +123,8 @@ internal sealed class LineContext
         return true;
     }
 
+    private static Place PlaceOf(LineProtocolRequest request) => new(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
+
     // Where databases are not labels, the series that they share count as older than any one's policies.
     private static bool PredatesPolicies(ISchemaCatalog catalog, Place place) =>
         place.Owner.Length > 0 ? !catalog.ReadCached(place.Database).DeclaresPolicies(place.Owner) : catalog.PredatesPolicies(place.Database);
@@ -163,7 +165,9 @@ internal sealed class LineContext
             _databases.Add(database);
         }
 
-        return _takesDatabases ? new Place(database, "") : _place;
+        Place requested = PlaceOf(_request!);
+        bool isSeparate = requested is ("", "") && _catalog?.ReadCached(database).IsSeparate == true;
+        return _takesDatabases || isSeparate ? new Place(database, "") : requested;
     }
 
     private LineFault List(Place place, string? policy, bool isDefault, bool isFirst = false)

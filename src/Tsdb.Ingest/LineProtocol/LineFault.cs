@@ -32,6 +32,7 @@ internal enum LineFault : byte
     ReservedName,
     ReservedTag,
     TagHoldsDatabaseTag,
+    TagNamesDatabase,
     StringTooLong,
     TooManyPolicies,
     NoDefaultPolicy,

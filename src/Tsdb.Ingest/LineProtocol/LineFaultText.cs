@@ -44,6 +44,7 @@ internal static class LineFaultText
         LineFault.ReservedTag => $"the tag keys {SchemaNames.FieldLabel} and {SchemaNames.PolicyLabel} are reserved",
         LineFault.TagHoldsDatabaseTag => "this measurement stores its tag db as the label exported_db, so no other tag can have that name",
         LineFault.StringTooLong => $"a string is longer than the limit of {options.MaxStringBytes} bytes (setting {nameof(options.MaxStringBytes)})",
+        LineFault.TagNamesDatabase => "the tag db names another database: write to that database, or rename the tag",
         LineFault.NoDefaultPolicy => "retention policy not found: the database has no default policy, and the request names none",
         LineFault.TooManyPolicies => $"a request may declare at most {LineContext.MaxNames} retention policies",
         LineFault.BeyondRetention => "the sample is older than the retention period",

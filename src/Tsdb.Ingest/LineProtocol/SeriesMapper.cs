@@ -40,6 +40,9 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     /// <summary>The name that the current line's tag <c>db</c> has or would have; empty unless the line has it, or has <c>exported_db</c>.</summary>
     public ReadOnlySpan<byte> RenamedDatabaseTag => _renamed.Of(_text.WrittenSpan);
 
+    /// <summary>The value of the current line's tag <c>db</c>, unless that is renamed; otherwise empty.</summary>
+    public ReadOnlySpan<byte> DatabaseTagValue => FindLabel(DatabaseName) is { } index ? _labels[(2 * index) + 1].Of(_text.WrittenSpan) : [];
+
     private int MaxTags => options.MaxLabels - (Scope.Database.Length > 0 ? 2 : 1);
 
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;

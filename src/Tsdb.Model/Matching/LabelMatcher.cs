@@ -68,6 +68,9 @@ public sealed class LabelMatcher
         var all => new LabelMatcher(MatchType.Matches, name, RegexPattern.OneOf(all)),
     };
 
+    /// <summary>The negation of <see cref="OneOf"/>, for at least one value.</summary>
+    internal static LabelMatcher NoneOf(string name, IEnumerable<string> values) => new(MatchType.NotMatches, name, RegexPattern.OneOf([.. values]));
+
     /// <summary>Returns true if a label value matches. Pass an empty span for a missing label.</summary>
     public bool Matches(ReadOnlySpan<byte> value) => Type switch
     {

@@ -10,6 +10,12 @@ internal sealed record DatabaseSchema
 
     public static DatabaseSchema Empty { get; } = new();
 
+    /// <summary>The entry behind <see cref="IsSeparate"/>. No measurement has an empty name, so earlier releases keep and ignore it.</summary>
+    public static DatabaseTagEntry SeparationMarker { get; } = new("", SchemaNames.DatabaseLabel);
+
+    /// <summary>True if the database's series carry its name in a label even where the other databases share their series.</summary>
+    public bool IsSeparate => DatabaseTags.ContainsKey(SeparationMarker.Measurement);
+
     /// <summary>The fields by measurement and name.</summary>
     public ImmutableDictionary<string, ImmutableSortedDictionary<string, FieldEntry>> Measurements { get; private init; } = [];
 

@@ -13,6 +13,9 @@ internal interface ISchemaCatalog
     /// <summary>The databases that have entries, unordered.</summary>
     IReadOnlyCollection<string> Databases { get; }
 
+    /// <summary>Those for which <see cref="DatabaseSchema.IsSeparate"/> holds, unordered. Never blocks.</summary>
+    IReadOnlyCollection<string> SeparateDatabases => [];
+
     /// <summary>Returns a database's schema, including every acknowledged change; <see cref="DatabaseSchema.Empty"/> if it has none.</summary>
     /// <remarks>With shard groups this and <see cref="Databases"/> block for a call to another node.</remarks>
     DatabaseSchema Read(string database);

@@ -20,6 +20,9 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     /// <inheritdoc/>
     public IReadOnlyCollection<string> Databases => [.. ReadLatest().Of(tenant).Databases.Keys];
 
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> SeparateDatabases => [.. Cached.Of(tenant).Databases.Where(entry => entry.Value.IsSeparate).Select(entry => entry.Key)];
+
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }
 

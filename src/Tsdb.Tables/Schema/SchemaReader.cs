@@ -41,14 +41,19 @@ internal sealed class SchemaReader(StatementContext context)
     /// <summary>Databases that together hold every series once. One whose label came through another protocol is found in the index.</summary>
     public IEnumerable<string> StoredDatabases() => Store.DatabasesAreLabels
         ? Databases().Union(Store.Series.LabelValues(SchemaNames.DatabaseLabel, Selection([], TimeRange.All), context.Stop))
-        : [SchemaNames.DefaultDatabase];
+        : [SchemaNames.DefaultDatabase, .. Store.Schema.SeparateDatabases.Where(name => Exists(ScopesOf(name)[0])).Order(Utf8Order.Instance)];
 
     /// <summary>Returns the scopes of a database over all policies, whether it exists or not. The last one holds its policies and continuous queries.</summary>
     public Scope[] ScopesOf(string database)
     {
-        string?[] labels = !Store.DatabasesAreLabels ? [null] : database == SchemaNames.DefaultDatabase ? ["", database] : [database];
-        string owner = Store.DatabasesAreLabels ? "" : PolicyEntry.OwnerFor(database);
-        return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label ?? "")) { Owner = owner })];
+        if (Store.DatabasesAreLabels || Store.Schema.ReadCached(database).IsSeparate)
+        {
+            string[] labels = database == SchemaNames.DefaultDatabase ? ["", database] : [database];
+            return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)))];
+        }
+
+        LabelMatcher? exclusion = Store.Schema.SeparateDatabases is { Count: > 0 } separate ? LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, separate) : null;
+        return [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = PolicyEntry.OwnerFor(database), Exclusion = exclusion }];
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>

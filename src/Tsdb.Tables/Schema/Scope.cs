@@ -6,7 +6,7 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 namespace Tsdb.Tables.Schema;
 
 /// <summary>The series of one value of the database label, in one retention policy or in all.</summary>
-/// <param name="Database">The value of the database label; null if databases are not labels.</param>
+/// <param name="Database">The value of the database label; null for the series that databases without that label share.</param>
 /// <param name="Policy">The value of the policy label; null for all policies.</param>
 /// <param name="Schema">The database's schema.</param>
 internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Schema)
@@ -20,6 +20,9 @@ internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Sc
     /// <summary>True if the database label is a tag like any other.</summary>
     public bool IsDatabaseATag { get; init; } = Database is null;
 
+    /// <summary>Keeps the separate databases out of the shared series; null if there are none.</summary>
+    public LabelMatcher? Exclusion { get; init; }
+
     public IReadOnlyList<PolicyEntry> Policies => Schema.PoliciesOf(Owner);
 
     /// <summary>True if the series without a policy label may hold lines of a release that recorded neither their policy nor their fields.</summary>
@@ -30,6 +33,11 @@ internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Sc
         if (Database is not null)
         {
             yield return new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, Database);
+        }
+
+        if (Exclusion is not null)
+        {
+            yield return Exclusion;
         }
 
         if (Policy is not null)

@@ -16,7 +16,7 @@ internal interface ITableStore
 
     ISchemaCatalog Schema { get; }
 
-    /// <summary>Whether series carry their database in a label. Otherwise all databases hold the same series.</summary>
+    /// <summary>Whether series carry their database in a label. Otherwise all but the separate databases hold the same series.</summary>
     bool DatabasesAreLabels { get; }
 
     /// <summary>True if <see cref="Databases"/> includes each database that has written to shared series.</summary>

@@ -90,14 +90,23 @@ public sealed class MapTsdbTests
     }
 
     [Test]
-    public async Task Write_ToDatabasesThatShareTheirSeries_IsRejectedOnRequestAndOtherwiseLogged()
+    public async Task Write_ToDatabasesThatShareTheirSeries_SeparatesOnRequestAndIsOtherwiseLogged()
     {
         await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true));
 
-        Assert.That(await app.SendAsync("POST /tsdb/write?db=a&separate=true", "m v=1"), Does.StartWith("400").And.Contain("AddDatabaseLabel"));
+        Assert.That(await app.SendAsync("POST /tsdb/write?db=a&separate=true", "m v=7,s=\"own\" 1"), Is.EqualTo("204 "));
+        Assert.That(await app.SendAsync("POST /tsdb/api/v2/write?bucket=a/autogen", "m v=8 2"), Is.EqualTo("204 "));
         Assert.That(await app.SendAsync("POST /tsdb/write?db=tsdb&separate=true", "m v=1"), Is.EqualTo("204 "));
         Assert.That(await app.SendAsync("POST /tsdb/write?db=b", "m v=1"), Is.EqualTo("204 "));
         Assert.That(app.Messages, Has.Exactly(1).Contain("tsdb and b share their series"));
+        Assert.That(await app.SendAsync("GET /tsdb/query?db=a&q=SELECT sum(v) FROM m"), Does.Contain(",15]"));
+        Assert.That(await app.SendAsync("GET /tsdb/api/v1/export?db=b&match[]=m_v"), Does.Contain("m_v").And.Not.Contain("\"db\""));
+
+        string dump = await app.SendAsync("GET /tsdb/api/v1/export?format=lp");
+        await ((ITsdb)app.Database).QueryInfluxQLAsync("DROP DATABASE a");
+        Assert.That(await app.SendAsync("POST /tsdb/write", dump["200 ".Length..]), Is.EqualTo("204 "));
+        Assert.That(await app.SendAsync("GET /tsdb/query?db=a&q=SELECT sum(v), last(s) FROM m"), Does.Contain(",15,\"own\"]"));
+        Assert.That(await app.SendAsync("GET /tsdb/query?db=b&q=SELECT max(v) FROM m"), Does.Contain(",1]"));
     }
 
     [Test]

@@ -49,7 +49,7 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
         {
             ReceivedNs = _receivedNs,
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
-            DatabaseLabel = database.Databases.AreLabels ? databaseName : null,
+            DatabaseLabel = database.Databases.AreLabels || database.Tenant.Schema.ReadCached(databaseName ?? "").IsSeparate ? databaseName : null,
             TakesDatabasesFromComments = database.Databases.AreLabels,
             TakesPoliciesFromComments = true,
             Durability = Durability.Interval,

@@ -87,7 +87,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, IDatabaseHost hos
     private async Task ReceiveAsync(HttpContext context, ImportFormat format)
     {
         Embedded.OpenDatabase open = host.For(context).Open;
-        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Data, open.DatabasesAreLabels);
+        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open);
         await receiver.ReceiveAsync(context, Read(context.Request, format) with { Database = database.Length > 0 ? database : null, RetentionPolicy = policy });
     }
 

@@ -27,8 +27,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<IReadOnlyList<LabelMatcher>>
         var range = new TimeRange(TimeNs(body, "start"), TimeNs(body, "stop"));
         DeleteStatement statement = StatementOf(InfluxPredicate.Parse(RequestBody.TextOf(body, "predicate") ?? ""));
         DatabaseNames names = database.Data.Databases;
-        (string name, string? policy) =
-            await InfluxBucket.ResolveAsync(bucket, database.Data, database.Options.AddDatabaseLabel ?? names.AreLabels, cancellationToken);
+        (string name, string? policy) = await InfluxBucket.ResolveAsync(bucket, database, cancellationToken);
         if (name.Split('/', 2) is [var first, var second] && !names.Contains(name) && (names.Contains(first) || !database.DatabasesAreLabels))
         {
             (name, policy) = (first, second); // a write would create this bucket, but a deletion can only mean an undeclared policy

@@ -33,14 +33,19 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
     {
         WriteOptions write = cluster.Options.Write;
         Embedded.TimeSeriesDatabase open = host.For(context);
-        bool addsLabel = write.AddDatabaseLabel ?? open.Databases.AreLabels;
-        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Open.Data, addsLabel);
-        if (!addsLabel && database.Length > 0)
+        (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Open);
+        bool keepsDuplicates = KeepsDuplicates(context.Request);
+        if (database.Length > 0 && IsFlag(context.Request, "separate", "true"))
         {
-            CheckUnseparated(context.Request, database, isChosen: write.AddDatabaseLabel is not null);
+            Separate(open.Open, database);
         }
 
-        bool keepsDuplicates = KeepsDuplicates(context.Request);
+        bool addsLabel = open.Open.IsLabel(database);
+        if (!addsLabel && database.Length > 0 && open.Options.AddDatabaseLabel is null)
+        {
+            WarnOfSecondDatabase(database);
+        }
+
         var request = new LineProtocolRequest
         {
             ReceivedNs = ReceiveTime.NsOf(context, time),
@@ -103,17 +108,21 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             : check;
     }
 
-    private void CheckUnseparated(HttpRequest request, string database, bool isChosen)
+    private static void Separate(Embedded.OpenDatabase open, string database)
     {
-        if (IsFlag(request, "separate", "true") && database != SchemaNames.DefaultDatabase)
+        try
         {
-            throw new RequestException(
-                StatusCodes.Status400BadRequest,
-                $"Nothing was written: this data directory does not separate databases, so points in \"{database}\" would overwrite those in others " +
-                $"(setting {WriteSettings.AddDatabaseLabel.Key}).");
+            Embedded.DatabaseSeparation.Ensure(open, database);
         }
+        catch (TsdbRecordException error)
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, error.Message);
+        }
+    }
 
-        if (!isChosen && Interlocked.CompareExchange(ref _firstDatabase, database, null) is { } first && first != database
+    private void WarnOfSecondDatabase(string database)
+    {
+        if (Interlocked.CompareExchange(ref _firstDatabase, database, null) is { } first && first != database
             && !Interlocked.Exchange(ref _hasLoggedSecondDatabase, true))
         {
             LogUnseparated(logger, first, database, WriteSettings.AddDatabaseLabel.Key);

@@ -12,10 +12,11 @@ internal sealed class DatabaseScope(string? database, OpenDatabase open)
 {
     private const string Name = SchemaNames.DatabaseLabel;
 
-    private readonly string? _database = open.DatabasesAreLabels ? database : null;
+    private readonly string? _database = database is not null && open.IsLabel(database) ? database : null;
 
     public LabelMatcher Matcher => _database switch
     {
+        null when database is not null => open.SharedSeries(),
         null => new(MatchType.Matches, Name, ".*"),
         SchemaNames.DefaultDatabase => new(MatchType.Matches, Name, $"|{_database}"),
         _ => new(MatchType.Equal, Name, _database),
@@ -28,7 +29,7 @@ internal sealed class DatabaseScope(string? database, OpenDatabase open)
         [.. series.Where(label => label.Name != Name).Select(label => (label.Name == RequestLabels.RenamedDatabase ? Name : label.Name, label.Value))]);
 
     /// <summary>Translates matchers for the results of <see cref="ToSent"/>.</summary>
-    public IEnumerable<LabelMatcher> ToStored(IEnumerable<LabelMatcher> matchers) => _database is null ? matchers : matchers.Select(Rename).Append(Matcher);
+    public IEnumerable<LabelMatcher> ToStored(IEnumerable<LabelMatcher> matchers) => database is null ? matchers : matchers.Select(Rename).Append(Matcher);
 
     private LabelMatcher Rename(LabelMatcher matcher) =>
         IsLabel && matcher.Name == Name && matcher.Value != _database ? new(matcher.Type, RequestLabels.RenamedDatabase, matcher.Value) : matcher;

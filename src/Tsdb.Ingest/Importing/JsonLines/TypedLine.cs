@@ -42,8 +42,9 @@ internal static class TypedLine
                 return request.Points is null ? "this writer stores only numbers" : "the labels of a typed value must name a field of line protocol";
             }
 
-            var destination = new Destination(request.DatabasesAreLabels ? labels[SchemaNames.DatabaseLabel] : "", labels[SchemaNames.PolicyLabel]);
-            request.Points.Add(Encoding.UTF8.GetBytes(PointOf(labels, root.GetProperty("typed"), request.DatabasesAreLabels)), number, destination);
+            bool isLabel = request.IsDatabaseLabel?.Invoke(labels[SchemaNames.DatabaseLabel]) == true;
+            var destination = new Destination(isLabel ? labels[SchemaNames.DatabaseLabel] : "", labels[SchemaNames.PolicyLabel]);
+            request.Points.Add(Encoding.UTF8.GetBytes(PointOf(labels, root.GetProperty("typed"), isLabel)), number, destination);
             return null;
         }
         catch (Exception invalid) when (invalid is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
@@ -67,7 +68,7 @@ internal static class TypedLine
         return series.EndLabels(out canonical);
     }
 
-    private static string PointOf(LabelSet labels, JsonElement typed, bool databasesAreLabels)
+    private static string PointOf(LabelSet labels, JsonElement typed, bool isDatabaseLabel)
     {
         string value = typed.EnumerateObject().Single(member => member.Name != "time") switch
         {
@@ -78,7 +79,7 @@ internal static class TypedLine
         };
         string key = LineSyntax.EscapeMeasurement(MeasurementOf(labels)) + string.Concat(
             from tag in TagsOf(labels)
-            where !databasesAreLabels || tag.Name != SchemaNames.DatabaseLabel
+            where !isDatabaseLabel || tag.Name != SchemaNames.DatabaseLabel
             select $",{LineSyntax.EscapeName(tag.Name)}={LineSyntax.EscapeName(tag.Value)}");
         return string.Create(
             CultureInfo.InvariantCulture, $"{key} {LineSyntax.EscapeName(labels[SchemaNames.FieldLabel])}={value} {typed.GetProperty("time").GetInt64()}");

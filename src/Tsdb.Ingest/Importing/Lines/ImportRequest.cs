@@ -65,8 +65,8 @@ public sealed record ImportRequest
     /// <summary>Takes the place of <see cref="ExtraLabels"/> and <see cref="Destination"/> if the caller has combined them.</summary>
     internal RequestLabels? Labels { get; init; }
 
-    /// <summary>Whether the label <c>db</c> of a typed value names its database, rather than being a tag.</summary>
-    internal bool DatabasesAreLabels { get; init; }
+    /// <summary>Returns true for a value of the label <c>db</c> that names a database, and is not a tag.</summary>
+    internal Predicate<string>? IsDatabaseLabel { get; init; }
 
     /// <summary>Whether the body is annotated CSV without <see cref="Columns"/>, whose rows all go to <see cref="Points"/>.</summary>
     internal bool IsAnnotated { get; init; }

@@ -24,7 +24,7 @@ public sealed class RecordContractTests(string implementation)
         _directory = new TemporaryDirectory();
         _db = implementation == "client"
             ? new TsdbClient(SharedServer.Address)
-            : await TimeSeriesDatabase.OpenAsync(_directory["data"], new() { Storage = new() { LabelsDatabasesWhenNew = true } });
+            : await TimeSeriesDatabase.OpenAsync(_directory["data"]);
     }
 
     [OneTimeTearDown]
