@@ -9,4 +9,9 @@ public sealed class TsdbRecordException : TsdbException
         : base(message)
     {
     }
+
+    internal TsdbRecordException(string message, Exception innerException)
+        : base(message, innerException)
+    {
+    }
 }

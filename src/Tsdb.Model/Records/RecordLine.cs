@@ -58,6 +58,15 @@ internal sealed class RecordLine : IDisposable
             ? LineSyntax.IsTagValue(value) && !value.Contains('\r', StringComparison.Ordinal) && Encode(key, LineSyntax.EscapeName(value))
             : Encode(key, value));
 
+    public bool Field(byte[] key, FieldValue value) => value.Type switch
+    {
+        FieldType.Float64 => Field(key, value.AsDouble()),
+        FieldType.Signed64 => Field(key, (long?)value.AsInt64()),
+        FieldType.Unsigned64 => Field(key, (ulong?)value.AsUInt64()),
+        FieldType.Bool => Field(key, value.AsBoolean()),
+        _ => Field(key, value.AsString()),
+    };
+
     public bool Field(byte[] key, string? value)
     {
         if (value is null || value.AsSpan().ContainsAny('"', '\\'))

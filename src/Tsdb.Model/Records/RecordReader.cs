@@ -1,117 +1,74 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>Creates records from the rows of InfluxQL results. Immutable.</summary>
+/// <summary>Creates records or scalars from the rows of InfluxQL results. Immutable.</summary>
 internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
     private static RecordReader<T>? _cached;
 
-    private readonly ConstructorInvoker? _constructor; // null for the default value of a struct
-    private readonly object?[] _defaults; // of the constructor's parameters, for the ignored properties
-    private readonly Target[] _targets;
-
-    private RecordReader()
-    {
-        RecordProperty[] properties = RecordType.PropertiesOf(typeof(T));
-        PropertyInfo[] all = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
-        ConstructorInfo? constructor = typeof(T).GetConstructors()
-            .Where(candidate => candidate.GetParameters().All(parameter => all.Any(property => Matches(parameter, property))))
-            .MaxBy(candidate => candidate.GetParameters().Length);
-        if (typeof(T).IsAbstract || (constructor is null && !typeof(T).IsValueType))
-        {
-            throw new ArgumentException($"The type {typeof(T).Name} needs a public constructor whose parameters have the names and types of properties.");
-        }
-
-        ParameterInfo[] parameters = constructor?.GetParameters() ?? [];
-        _constructor = constructor is null ? null : ConstructorInvoker.Create(constructor);
-        _defaults = [.. parameters.Select(parameter => parameter.HasDefaultValue ? parameter.DefaultValue : null)];
-        _targets =
-        [
-            .. from property in properties
-               let position = Array.FindIndex(parameters, parameter => Matches(parameter, property.Info))
-               where position >= 0 || property.Info.SetMethod is not null // the others are computed
-               select new Target(property, position, position >= 0 ? null : MethodInvoker.Create(property.Info.SetMethod!)),
-        ];
-    }
+    private readonly Func<RecordTable, Action<string>, Func<object?[], T>> _bind =
+        ValueMapping.Of(typeof(T), "result") is { } scalar ? (table, _) => BindScalar(table, scalar) : new RecordFactory<T>().Bind;
 
     /// <summary>Returns the records of a result, which is enumerated as they are.</summary>
     /// <param name="parts">The result.</param>
-    /// <param name="onWarning">Receives each distinct warning; null to throw it.</param>
+    /// <param name="onWarning">Receives each distinct warning and hint; null to throw it.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public static IAsyncEnumerable<T> ReadAsync(IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, CancellationToken cancellationToken) =>
-        (_cached ??= new RecordReader<T>()).EnumerateAsync(parts, onWarning ?? Fail, cancellationToken);
+        (_cached ??= new RecordReader<T>()).EnumerateAsync(parts, onWarning, cancellationToken);
 
-    private static void Fail(string warning) =>
-        throw new TsdbRecordException($"The result may be incomplete; pass onWarning to read it anyway. Warning: {warning}");
-
-    private static bool Matches(ParameterInfo parameter, PropertyInfo property) =>
-        parameter.ParameterType == property.PropertyType && property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase);
-
-    // The index among the columns followed by the tags, or -1.
-    private static int IndexOf(RecordProperty property, string[] names)
+    private static Func<object?[], T> BindScalar(RecordTable table, ValueMapping scalar)
     {
-        int index = Array.IndexOf(names, property.Column);
-        index = index >= 0 ? index : Array.IndexOf(names, property.Info.Name);
-        return index >= 0 || property.IsNullable ? index : throw new TsdbRecordException(
-            $"The result has no column \"{property.Column}\" for {property}, only {string.Join(", ", names)}. " +
-            "Select it, name a column with AS, or make the property nullable.");
+        int index = table.Columns switch
+        {
+            [_] => 0,
+            [RecordProperty.TimeColumn, _] or ["key", "value"] => 1, // the latter is SHOW TAG VALUES
+            _ => throw new TsdbRecordException(
+                $"A result of {scalar.Type.Name} needs one column besides the time, but has {string.Join(", ", table.Columns)}. Select one, or read a record."),
+        };
+        return row => TsdbTable.CellOf(row[index], table.Columns, index) switch
+        {
+            { } cell => (T)scalar.FromCell(cell, table.Columns[index]),
+            null when default(T) is null => default!,
+            null => throw scalar.Mismatch(null, table.Columns[index]),
+        };
     }
 
     private async IAsyncEnumerable<T> EnumerateAsync(
-        IAsyncEnumerable<RecordPart> parts, Action<string> onWarning, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var reported = new HashSet<string>();
-        object?[] arguments = [.. _defaults];
         await foreach (RecordPart part in parts.WithCancellation(cancellationToken).ConfigureAwait(false))
         {
-            foreach (string warning in part.Warnings.Where(reported.Add))
+            foreach (string warning in part.Warnings)
             {
-                onWarning(warning);
+                Report(warning, $"The result may be incomplete; pass onWarning to read it anyway. Warning: {warning}");
             }
 
             foreach (RecordTable table in part.Tables)
             {
-                string[] names = [.. table.Columns, .. table.Tags.Select(tag => tag.Name)];
-                int[] indexes = [.. _targets.Select(target => IndexOf(target.Property, names))];
+                Func<object?[], T> create = _bind(table, hint => Report(hint, hint));
                 foreach (object?[] row in table.Rows)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
-                    yield return Create(table, indexes, row, arguments);
+                    yield return create(row);
                 }
             }
         }
-    }
 
-    private T Create(RecordTable table, int[] indexes, object?[] row, object?[] arguments)
-    {
-        for (int i = 0; i < _targets.Length; i++)
+        void Report(string warning, string error)
         {
-            if (_targets[i].Setter is null)
+            if (onWarning is null)
             {
-                arguments[_targets[i].Position] = ValueOf(i);
+                throw new TsdbRecordException(error);
+            }
+
+            if (reported.Add(warning))
+            {
+                onWarning(warning);
             }
         }
-
-        object record = _constructor?.Invoke(arguments.AsSpan()) ?? default(T)!;
-        for (int i = 0; i < _targets.Length; i++)
-        {
-            _targets[i].Setter?.Invoke(record, ValueOf(i));
-        }
-
-        return (T)record;
-
-        object? ValueOf(int target) => _targets[target].Property.ValueOf(indexes[target] switch
-        {
-            < 0 => null,
-            var index when index < table.Columns.Count => TsdbTable.CellOf(row[index], table.Columns, index),
-            var index => table.Tags[index - table.Columns.Count].Value,
-        });
     }
-
-    /// <summary>A property that is set by the constructor's parameter at a position, or else by its setter.</summary>
-    private sealed record Target(RecordProperty Property, int Position, MethodInvoker? Setter);
 }

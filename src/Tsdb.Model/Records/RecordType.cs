@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
@@ -20,29 +21,75 @@ internal static class RecordType
     }
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
-    public static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type)
+    public static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type) => PropertiesOf(type, type);
+
+    /// <summary>Returns the properties of a declared type, followed by those that the type of an instance adds.</summary>
+    /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
+    public static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type declared, Type actual)
     {
-        if (type.IsPrimitive || type.IsAssignableTo(typeof(IEnumerable)))
+        if (ValueCodec.Of(actual) is not null || actual.IsAssignableTo(typeof(IEnumerable)))
         {
-            throw new ArgumentException($"{type.Name} is a single value or a collection, but a record is a class or struct with a property per column.");
+            throw new ArgumentException($"{actual.Name} is a single value or a collection, but a record is a class or struct with a property per column.");
         }
 
-        if (type.GetFields(BindingFlags.Public | BindingFlags.Instance).FirstOrDefault(IsMapped) is { } field)
+        if (actual != declared && !UndeclaredMembers.AreKept(actual))
         {
-            throw new ArgumentException($"The member {type.Name}.{field.Name} must be a property, or have [TsdbIgnore].");
+            throw new ArgumentException($"The properties that {actual.Name} adds to {declared.Name} are unknown.{UndeclaredMembers.Advice(actual)}");
         }
 
-        RecordProperty[] properties =
-        [
-            .. from property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-               where property.GetMethod is not null && property.GetIndexParameters() is [] && IsMapped(property)
-               select new RecordProperty(property),
-        ];
-        return properties is [] ? throw new ArgumentException($"The record type {type.Name} has no public properties.")
-            : properties.GroupBy(property => property.Column).FirstOrDefault(same => same.Count() > 1) is { } clash
-                ? throw new ArgumentException($"The properties {string.Join(" and ", clash)} all map to \"{clash.Key}\".")
-            : properties;
+        if (UndeclaredMembers.Fields(actual).FirstOrDefault(field => field.IsPublic && !IsIgnored(field) && !IsJsonIgnored(field)) is { } member)
+        {
+            throw new ArgumentException($"The member {actual.Name}.{member.Name} must be a property, or have [TsdbIgnore].");
+        }
+
+        List<PropertyInfo> infos = [.. UndeclaredMembers.Properties(declared)];
+        foreach (PropertyInfo info in UndeclaredMembers.BaseInterfaceProperties(declared).Concat(UndeclaredMembers.Properties(actual)))
+        {
+            if (infos.Find(known => UndeclaredMembers.AreSame(known, info)) is not { } inherited)
+            {
+                infos.Add(info);
+            }
+            else if (!IsIgnored(inherited) && MappingAttributes(info).Except(MappingAttributes(inherited)).Any())
+            {
+                throw new ArgumentException(
+                    $"The property {RecordProperty.NameOf(info)} is written as {RecordProperty.NameOf(inherited)}, so that needs the same attributes.");
+            }
+        }
+
+        RecordProperty[] properties = [.. infos.Where(info => !IsIgnored(info)).Select(Map).OfType<RecordProperty>()];
+        TimeOf([.. properties.Where(property => property.CanBeTime)])?.IsTime = true;
+        if (properties.GroupBy(property => property.Column).FirstOrDefault(same => same.Count() > 1) is { } clash)
+        {
+            throw new ArgumentException($"The properties {string.Join(" and ", clash)} all map to \"{clash.Key}\".");
+        }
+
+        return properties is [] ? throw new ArgumentException($"The record type {actual.Name} has no public properties.") : properties;
     }
 
-    private static bool IsMapped(MemberInfo member) => !Attribute.IsDefined(member, typeof(TsdbIgnoreAttribute));
+    private static RecordProperty? Map(PropertyInfo info)
+    {
+        string subject = $"property {RecordProperty.NameOf(info)}";
+        if (ValueMapping.Of(info.PropertyType, subject, info) is { } values)
+        {
+            return new RecordProperty(info, values);
+        }
+
+        return IsJsonIgnored(info) && !MappingAttributes(info).Any()
+            ? null
+            : throw new ArgumentException($"The {subject} has a type that cannot be stored, so it needs [TsdbConverter] or [TsdbIgnore].");
+    }
+
+    private static RecordProperty? TimeOf(RecordProperty[] dates) => dates.Length <= 1
+        ? dates.FirstOrDefault()
+        : dates.FirstOrDefault(date => date.Column == RecordProperty.TimeColumn)
+            ?? dates.FirstOrDefault(date => date.Name.Equals("Timestamp", StringComparison.OrdinalIgnoreCase))
+            ?? throw new ArgumentException(
+                $"The properties {string.Join(" and ", dates.AsEnumerable())} all map to \"time\". Choose the time with [TsdbField(\"time\")].");
+
+    private static IEnumerable<Attribute> MappingAttributes(PropertyInfo info) =>
+        new[] { typeof(TsdbTagAttribute), typeof(TsdbFieldAttribute), typeof(TsdbConverterAttribute) }.SelectMany(info.GetCustomAttributes);
+
+    private static bool IsIgnored(MemberInfo member) => Attribute.IsDefined(member, typeof(TsdbIgnoreAttribute));
+
+    private static bool IsJsonIgnored(MemberInfo member) => member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Tsdb.Model.Schema;
@@ -6,25 +6,44 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>Encodes records as line protocol, without allocating unless a string needs escapes. Immutable.</summary>
-/// <remarks>Every delegate type is named here, for a closed list of property types, so Native AOT has compiled them all.</remarks>
+/// <summary>Encodes records of one type, which is or derives from <typeparamref name="T"/>, as line protocol. Thread-safe.</summary>
+/// <remarks>
+/// The most common property types are read without allocating, by delegates whose types are all named here, so that Native AOT has compiled them.
+/// Other values are boxed.
+/// </remarks>
 internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
     private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
+
+    private static readonly ConcurrentDictionary<Type, RecordWriter<T>> Derived = new();
 
     private static RecordWriter<T>? _cached; // not from a static constructor, which would wrap the error of an invalid type
 
     private readonly Column[] _tags;
     private readonly Column[] _fields;
     private readonly Func<T, DateTimeOffset?> _time;
+    private readonly RecordProperty? _timeProperty;
+    private readonly Type _measurementType;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
 
-    private RecordWriter()
+    private RecordWriter(Type actual)
     {
-        RecordProperty[] properties = RecordType.PropertiesOf(typeof(T));
+        // What a generated proxy adds, as for lazy loading, is not data.
+        while (actual != typeof(T) && actual.Assembly.IsDynamic)
+        {
+            actual = actual.BaseType!.IsAssignableTo(typeof(T)) ? actual.BaseType : typeof(T);
+        }
+
+        RecordProperty[] properties = RecordType.PropertiesOf(typeof(T), actual);
+        _measurementType = typeof(T) == typeof(object) ? actual : typeof(T);
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
-        _fields = [.. properties.Where(property => property is { IsTag: false, IsTime: false }).Select(ColumnOf)];
-        _time = TimeOf(properties.SingleOrDefault(property => property.IsTime));
+        _fields = [.. properties.Where(property => property.IsField).Select(ColumnOf)];
+        _timeProperty = properties.SingleOrDefault(property => property.IsTime);
+        _time = _timeProperty is null ? _ => null : TimeOf(_timeProperty);
+        if (_timeProperty is not null && !IsDeclared(_timeProperty) && properties.FirstOrDefault(each => each.CanBeTime && IsDeclared(each)) is { } date)
+        {
+            throw new ArgumentException($"The properties {date} and {_timeProperty} are each the time of their type. Name one with [TsdbField].");
+        }
     }
 
     private delegate TValue StructGetter<TValue>(ref T record);
@@ -41,11 +60,13 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
             ArgumentNullException.ThrowIfNull(record);
         }
 
-        RecordWriter<T> writer = _cached ??= new RecordWriter<T>();
+        RecordWriter<T> writer = typeof(T).IsValueType || record!.GetType() == typeof(T)
+            ? _cached ??= new RecordWriter<T>(typeof(T))
+            : Derived.GetOrAdd(record.GetType(), static actual => new RecordWriter<T>(actual));
         var line = RecordLine.Rent();
         if (measurement is null)
         {
-            line.Append(writer._measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(typeof(T)))));
+            line.Append(writer._measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(writer._measurementType))));
         }
         else if (!line.Measurement(measurement))
         {
@@ -62,7 +83,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         }
 
         line.StartFieldsAt(fieldsAt);
-        line.End(writer._time(record) is { } time ? Timestamps.FromDateTimeOffset(time) : clock.NextNs());
+        line.End(writer._time(record) is { } time ? writer.TimestampOf(time) : clock.NextNs());
 
         // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
         return line.Text.Length <= MaxMultilineBytes || !line.Text[..^1].Contains((byte)'\n') ? line : throw new ArgumentException(
@@ -85,28 +106,63 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         byte[] key = LineSyntax.IsKey(property.Column)
             ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(property.Column)}=")
             : throw new ArgumentException($"The name of {property} must not be empty, contain a control character, or end with a backslash.");
-        return new Column(property, Type.GetTypeCode(property.Type) switch
-        {
-            TypeCode.String when Getter<string?>(property) is var get =>
-                property.IsTag ? (line, record) => line.Tag(key, get(record)) : (line, record) => line.Field(key, get(record)),
-            TypeCode.Double when Optional<double>(property) is var get => (line, record) => line.Field(key, get(record)),
-            TypeCode.Single when Optional<float>(property) is var get => (line, record) => line.Field(key, get(record)),
-            TypeCode.Int64 when Optional<long>(property) is var get => (line, record) => line.Field(key, get(record)),
-            TypeCode.Int32 when Optional<int>(property) is var get => (line, record) => line.Field(key, (long?)get(record)),
-            TypeCode.UInt64 when Optional<ulong>(property) is var get => (line, record) => line.Field(key, get(record)),
-            TypeCode.Boolean when Optional<bool>(property) is var get => (line, record) => line.Field(key, get(record)),
-            _ => throw new UnreachableException(),
-        });
+        return new Column(property, TypedAppender(property, key) ?? ((line, record) => AppendBoxed(line, key, property, property.GetValue(record!))));
     }
 
-    private static Func<T, DateTimeOffset?> TimeOf(RecordProperty? property)
+    private static bool IsDeclared(RecordProperty property) => typeof(T).IsAssignableTo(property.Info.DeclaringType);
+
+    private static Func<RecordLine, T, bool>? TypedAppender(RecordProperty property, byte[] key) => Type.GetTypeCode(property.Type) switch
     {
-        if (property?.Type != typeof(DateTime))
+        _ when !IsDeclared(property) || property.Values.HasConverter || property.Type.IsEnum => null,
+        TypeCode.String when Getter<string?>(property) is var get =>
+            property.IsTag ? (line, record) => line.Tag(key, get(record)) : (line, record) => line.Field(key, get(record)),
+        _ when property.IsTag => null,
+        TypeCode.Double when Optional<double>(property) is var get => (line, record) => line.Field(key, get(record)),
+        TypeCode.Single when Optional<float>(property) is var get =>
+            (line, record) => get(record) is not { } value || line.Field(key, NumberCodecs.Widen(value)),
+        TypeCode.Int64 when Optional<long>(property) is var get => (line, record) => line.Field(key, get(record)),
+        TypeCode.Int32 when Optional<int>(property) is var get => (line, record) => line.Field(key, (long?)get(record)),
+        TypeCode.UInt64 when Optional<ulong>(property) is var get => (line, record) => line.Field(key, get(record)),
+        TypeCode.Boolean when Optional<bool>(property) is var get => (line, record) => line.Field(key, get(record)),
+        _ => null,
+    };
+
+    private static bool AppendBoxed(RecordLine line, byte[] key, RecordProperty property, object? value)
+    {
+        if (value is null)
         {
-            return property is null ? _ => null : Optional<DateTimeOffset>(property);
+            return property.IsNullable || property.IsString ? true : throw new ArgumentException($"The property {property} is null, but not nullable.");
         }
 
-        (Func<T, DateTime?> get, string name) = (Optional<DateTime>(property), $"{property}");
+        if (!property.IsTag)
+        {
+            return line.Field(key, property.Values.ToField(value));
+        }
+
+        string text = property.Values.ToTag(value);
+        return text is not "" || property.IsString
+            ? line.Tag(key, text)
+            : throw new ArgumentException($"The value of {property} cannot be stored: its text is empty, which means that a tag is absent.");
+    }
+
+    private static Func<T, DateTimeOffset?> TimeOf(RecordProperty property)
+    {
+        string name = $"{property}";
+        if (!IsDeclared(property) || property.Values.HasConverter)
+        {
+            return record =>
+            {
+                object? stored = property.GetValue(record!) is { } value ? property.Values.ToStored(value) : null;
+                return stored is DateTime time ? ApiArguments.Time(time, name) : (DateTimeOffset?)stored;
+            };
+        }
+
+        if (property.Type == typeof(DateTimeOffset))
+        {
+            return Optional<DateTimeOffset>(property);
+        }
+
+        Func<T, DateTime?> get = Optional<DateTime>(property);
         return record => get(record) is { } time ? ApiArguments.Time(time, name) : null;
     }
 
@@ -131,6 +187,18 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
         StructGetter<TValue> get = property.Info.GetMethod!.CreateDelegate<StructGetter<TValue>>();
         return record => get(ref record);
+    }
+
+    private long TimestampOf(DateTimeOffset time)
+    {
+        try
+        {
+            return Timestamps.FromDateTimeOffset(time);
+        }
+        catch (OverflowException error)
+        {
+            throw new OverflowException($"The value of {_timeProperty} cannot be stored. {error.Message}", error);
+        }
     }
 
     private sealed record Column(RecordProperty Property, Func<RecordLine, T, bool> TryAppend);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
@@ -11,17 +10,25 @@ internal static class StoredValues
     /// <param name="name">What an error calls the value, such as <c>$room</c>.</param>
     /// <param name="property">The property that the value is compared with, if it is known.</param>
     /// <exception cref="ArgumentException">The value cannot be stored.</exception>
-    public static FieldValue Field(object? value, string name, RecordProperty? property = null) => value switch
-    {
-        null => default,
-        string text => FieldValue.From(text),
-        bool flag => FieldValue.From(flag),
-        ulong number => FieldValue.From(number),
-        int or long => FieldValue.From(Convert.ToInt64(value, CultureInfo.InvariantCulture)),
-        float or double when Convert.ToDouble(value, CultureInfo.InvariantCulture) is var number && double.IsFinite(number) => FieldValue.From(number),
-        _ => throw new ArgumentException($"The value of {property?.ToString() ?? name} cannot be stored."),
-    };
+    public static FieldValue Field(object? value, string name, RecordProperty? property = null) =>
+        value is null ? default : MappingOf(value, name, property).ToField(value);
 
     /// <summary>Returns a value as a tag stores it, which is empty for null; see <see cref="Field"/>.</summary>
-    public static string Tag(object? value, string name, RecordProperty? property = null) => Field(value, name, property).ToString();
+    public static string Tag(object? value, string name, RecordProperty? property = null)
+    {
+        if (value is null)
+        {
+            return "";
+        }
+
+        string text = MappingOf(value, name, property).ToTag(value);
+        return property is null || text is "" || property.Type.IsInstanceOfType(value)
+            ? text
+            : property.Values.NormalizeTag(text) ?? throw new ArgumentException($"The value of {name} does not fit the {property.Type.Name} tag {property}.");
+    }
+
+    private static ValueMapping MappingOf(object value, string name, RecordProperty? property) => property?.Type.IsInstanceOfType(value) == true
+        ? property.Values
+        : ValueMapping.Of(value.GetType(), name)
+            ?? throw new ArgumentException($"The value of {name} is a {value.GetType().Name}, which has no [TsdbConverter].");
 }

@@ -22,6 +22,27 @@ public sealed class NativeAotTests
         Console.WriteLine(System.Text.Json.JsonSerializer.Deserialize(
             System.Text.Json.JsonSerializer.Serialize(result, Json.Default.TsdbResult), Json.Default.TsdbResult)!.ToString() == result.ToString());
 
+        var roundTrips = new Tsdb.EndToEnd.Tests.Clients.Api.RecordRoundTrips(db, "native", 100);
+        await roundTrips.ValuesAsync();
+        await roundTrips.ClassesAsync();
+
+        // Members that only the attribute keeps, and those that nothing keeps.
+        api.WriteRecord<Device>(new Fan(), "native");
+        Console.WriteLine(await db.QueryRecordsAsync<int>("SELECT speed FROM device", database: "native").SingleAsync());
+        try { api.WriteRecord<Device>(new Lamp(), "native"); }
+        catch (ArgumentException error) { Console.WriteLine(error.Message.Contains("[TsdbPreserve(typeof(Lamp))]")); }
+        try { await db.QueryRecordsAsync<Fixed>("SELECT speed FROM device", database: "native").SingleAsync(); }
+        catch (Tsdb.TsdbRecordException error) { Console.WriteLine(error.Message.Contains("[TsdbPreserve(typeof(Fixed))]")); }
+        try { await db.QueryRecordsAsync<Strict>("SELECT speed FROM device", database: "native").SingleAsync(); }
+        catch (Tsdb.TsdbRecordException error) { Console.WriteLine(error.Message.Contains("Strict.Blades")); }
+
+        [Tsdb.TsdbPreserve(typeof(Fan))]
+        class Fan : Device { public int Speed { get; } = 9; }
+
+        class Fixed { public int Speed { get; } }
+
+        record Strict(int Speed) { public required int Blades { get; init; } }
+
         record Door([property: Tsdb.TsdbTag] string Room, DateTimeOffset Time, double Angle, long? Count, bool IsOpen, string? Note);
 
         record struct Step(DateTime Time, int Count) { public float? Ratio { get; init; } }
@@ -62,6 +83,7 @@ public sealed class NativeAotTests
                 <Reference Include="{typeof(ITsdb).Assembly.Location}" />
                 {Package("Microsoft.Extensions.Diagnostics.HealthChecks")}
                 {Package("Microsoft.Extensions.Http.Resilience")}
+                <Compile Include="{RepositoryPaths.Root}/tests/Tsdb.EndToEnd.Tests/Clients/Api/RecordRoundTrips.cs" />
                 <TrimmerRootAssembly Include="Tsdb.Client" />
               </ItemGroup>
             </Project>
@@ -69,7 +91,7 @@ public sealed class NativeAotTests
         await DotnetCommand.RunAsync(directory.Path, "publish", "-r", RuntimeInformation.RuntimeIdentifier, "-o", directory["out"]);
 
         using Process native = Process.Start(new ProcessStartInfo(Path.Combine(directory["out"], "native")) { RedirectStandardOutput = true })!;
-        Assert.That((await native.StandardOutput.ReadToEndAsync()).Trim().ReplaceLineEndings(" "), Is.EqualTo("{} 21.5 True True True True"));
+        Assert.That((await native.StandardOutput.ReadToEndAsync()).Trim().ReplaceLineEndings(" "), Is.EqualTo("{} 21.5 True True True True 9 True True True"));
         await native.WaitForExitAsync();
         Assert.That(native.ExitCode, Is.Zero);
     }

@@ -178,7 +178,7 @@ public sealed class RecordContractTests(string implementation)
         Rejects(new Position(Time.DateTime, 1, 1, 1), "Position.Time");
         Rejects(new LevelName(Time, null!), "no field with a value");
         Rejects(new One<double>(1), "[TsdbMeasurement]");
-        Rejects(new One<decimal>(1), "One`1.Value must be a double");
+        Rejects(new One<int[]>([]), "One`1.Value has a type that cannot be stored");
         Rejects(new[] { valid }, "collection");
         Rejects((1, 2), "must be a property");
         Rejects(new { Start = Time, End = Time }, "all map to \"time\"");

@@ -1,0 +1,60 @@
+namespace Tsdb.Model.Records;
+
+/// <summary>Matches the columns and tags of a table with the properties of a record type, which are given by their index.</summary>
+internal sealed class RecordColumns
+{
+    private readonly RecordTable _table;
+    private readonly RecordProperty[] _properties;
+    private readonly string[] _names; // the columns, followed by the tags
+    private readonly int[] _positions; // of each property among the names, or -1
+    private readonly string[] _unused;
+    private readonly bool _hasUnusedColumn;
+
+    public RecordColumns(RecordTable table, RecordProperty[] properties)
+    {
+        _table = table;
+        _properties = properties;
+        _names = [.. table.Columns, .. table.Tags.Select(tag => tag.Name)];
+        _positions = [.. properties.Select(property => Array.IndexOf(_names, _names.Contains(property.Column) ? property.Column : property.Name))];
+        _unused = [.. _names.Where((name, position) => name != RecordProperty.TimeColumn && !_positions.Contains(position))];
+        _hasUnusedColumn = _unused.Any(table.Columns.Contains);
+    }
+
+    /// <summary>Returns false if a row has no value for a property that is not nullable.</summary>
+    /// <exception cref="TsdbRecordException">The value does not fit.</exception>
+    public bool TryRead(object?[] row, int index, out object? value)
+    {
+        value = _positions[index] < 0 ? null : _properties[index].ValueOf(CellOf(row, index));
+        return value is not null || _properties[index].IsNullable;
+    }
+
+    public bool HasValue(object?[] row, int index) => CellOf(row, index) is not null;
+
+    /// <summary>Returns true if a row looks like a record from before a property was added.</summary>
+    public bool MayPredate(object?[] row, int index) => (_positions[index] >= 0 || !_hasUnusedColumn)
+        && Enumerable.Range(0, _properties.Length).Any(other => _properties[other].IsField && _positions[other] < row.Length && HasValue(row, other));
+
+    /// <summary>Returns true if a property has no column, and a name differs only in case or no selected value maps to any property.</summary>
+    public bool IsMisnamed(int index) => _positions[index] < 0 && (SimilarName(index) is not null
+        || (_properties[index].IsField && _hasUnusedColumn && _table.Columns.All(name => name == RecordProperty.TimeColumn || _unused.Contains(name))));
+
+    public string DescribeAbsence(int index) =>
+        $"The result has no column \"{_properties[index].Column}\" for {_properties[index]}, only {string.Join(", ", _names)}. " +
+        (SimilarName(index) is { } similar
+            ? $"\"{similar}\" differs only in case: rename it with AS, or name it in the property's attribute."
+            : "Select it, or name a column with AS.");
+
+    public TsdbRecordException Missing(int index) => _positions[index] < 0
+        ? new TsdbRecordException($"{DescribeAbsence(index)} If it is optional, make the property nullable.")
+        : _properties[index].Values.Mismatch(null, _properties[index].Column);
+
+    private string? SimilarName(int index) => _unused.FirstOrDefault(name =>
+        name.Equals(_properties[index].Column, StringComparison.OrdinalIgnoreCase) || name.Equals(_properties[index].Name, StringComparison.OrdinalIgnoreCase));
+
+    private object? CellOf(object?[] row, int index) => _positions[index] switch
+    {
+        < 0 => null,
+        var position when position < _table.Columns.Count => TsdbTable.CellOf(row[position], _table.Columns, position),
+        var position => _table.Tags[position - _table.Columns.Count].Value,
+    };
+}

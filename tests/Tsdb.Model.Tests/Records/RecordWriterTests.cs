@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Reflection;
+using Tsdb.Model.Records;
+
+namespace Tsdb.Model.Tests.Records;
+
+public sealed class RecordWriterTests
+{
+    private static readonly DateTimeOffset Time = DateTimeOffset.UnixEpoch;
+    private static readonly WriteClock Clock = new(TimeProvider.System);
+
+    public interface ILevel
+    {
+        int Level { get; }
+    }
+
+    [Test]
+    public void Encode_EachKindOfValue_KeepsItsStoredForm()
+    {
+        Stores(19.90m, "19.9", "19.9");
+        Stores(21.1f, "21.1", "21.1");
+        Stores(7u, "7", "7i");
+        Stores(7UL, "7", "7u");
+        Stores(true, "true", "t");
+        Stores(DayOfWeek.Monday, "Monday", "\"Monday\"");
+        Stores(TimeSpan.FromSeconds(2), "00:00:02", "2000000000i");
+        Stores(Time, "1970-01-01T00:00:00Z", "\"1970-01-01T00:00:00Z\"");
+        Stores(new DateOnly(2026, 1, 2), "2026-01-02", "\"2026-01-02\"");
+
+        static void Stores<T>(T value, string tag, string field) =>
+            Assert.That(Line(new Pair<T>(value, Time, value)), Is.EqualTo($"m,key={tag} value={field} 0\n"));
+    }
+
+    [Test]
+    public void Encode_WhatWouldNotReadBack_NamesTheProperty()
+    {
+        Rejects(new { Price = 1m / 3 }, ".Price");
+        Rejects(new { Price = decimal.MaxValue }, ".Price");
+        Rejects(new { Big = Int128.MinValue }, ".Big");
+        Rejects(new { Big = UInt128.MaxValue }, ".Big");
+        Rejects(new { Wait = TimeSpan.MaxValue }, ".Wait");
+        Rejects(new { Ratio = Half.NaN }, ".Ratio");
+        Rejects(new { Ratio = float.NegativeInfinity }, ".Ratio");
+        Rejects(new { Letter = '\ud800' }, ".Letter");
+        Rejects(new Pair<byte[]>([], Time, []), ".Key");
+        Rejects(new Link(null!, 1), "Link.Target");
+        Rejects(new Converted<int>(300), ".Value cannot be stored");
+        Rejects(new Converted<long>(1), ".Value must be a TsdbConverter<Int64");
+        Rejects<Tank>(new HidingTank(), "HidingTank.Level");
+        Rejects<Tank>(new TimedTank(Time), "TimedTank.Time");
+        Rejects<ILevel>(new TaggedLevel(1, 2), "TaggedLevel.Level");
+        Assert.That(() => Line(new Tank()), Throws.InstanceOf<OverflowException>().With.Message.Contains("Tank.At"));
+
+        static void Rejects<T>(T record, string reason) => Assert.That(() => Line(record), Throws.ArgumentException.With.Message.Contains(reason));
+    }
+
+    [Test]
+    public void Encode_GeneratedProxy_HasTheDeclaredProperties() => Assert.That(Line(DispatchProxy.Create<ILevel, Proxy>()), Does.StartWith("m level=3i "));
+
+    [Test]
+    public void Encode_CommonTypes_AllocatesNothing()
+    {
+        var record = new Common("a", Time, 0.1, 21.1f, 1e-20f, 1, 2, 3, true, "text");
+        Allocated(record);
+        Assert.That(Allocated(record), Is.LessThan(1000), "bytes for 1,000 records");
+
+        static long Allocated<T>(T record)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < 1000; i++)
+            {
+                RecordWriter<T>.Encode(record, Clock).Dispose();
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Test]
+    public void Widen_AnyFloat_HasTheDigitsThatItPrints()
+    {
+        var random = new Random(1);
+        IEnumerable<float> values = Enumerable.Range(0, 100_000).Select(i => (float)((random.NextDouble() - 0.5) * Math.Pow(10, (i % 14) - 4)));
+        CultureInfo culture = CultureInfo.InvariantCulture;
+        Assert.That(values.Where(value => NumberCodecs.Widen(value) != double.Parse(value.ToString(culture), culture)), Is.Empty);
+    }
+
+    [Test]
+    public void Tag_ValueOfAnotherType_IsNormalizedOrRejected()
+    {
+        RecordProperty key = RecordType.PropertiesOf(typeof(Pair<DayOfWeek>)).Single(property => property.IsTag);
+        Assert.That(StoredValues.Tag(1, "key", key), Is.EqualTo("Monday"));
+        Assert.That(() => StoredValues.Tag("Moonday", "key", key), Throws.ArgumentException);
+    }
+
+    private static string Line<T>(T record)
+    {
+        using RecordLine line = RecordWriter<T>.Encode(record, Clock, "m");
+        return System.Text.Encoding.UTF8.GetString(line.Text);
+    }
+
+    public class Proxy : DispatchProxy
+    {
+        public object? Loader { get; set; }
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) => 3;
+    }
+
+    internal sealed record Pair<T>([property: TsdbTag] T Key, DateTimeOffset Time, T Value);
+
+    internal sealed record Common([property: TsdbTag] string Key, DateTimeOffset Time, double A, float B, float C, int D, long? E, ulong F, bool G, string H);
+
+    internal sealed record Link(Uri Target, int Hits);
+
+    internal sealed record Converted<T>([property: TsdbConverter(typeof(AsByte))] T Value);
+
+    internal sealed class AsByte : TsdbConverter<int, byte>
+    {
+        public override byte Write(int value) => checked((byte)value);
+
+        public override int Read(byte stored) => stored;
+    }
+
+    internal record Tank(DateTimeOffset At = default, int Level = 0);
+
+    internal sealed record HidingTank : Tank
+    {
+        public new int Level { get; init; }
+    }
+
+    internal sealed record TimedTank(DateTimeOffset Time) : Tank;
+
+    internal sealed record TaggedLevel([property: TsdbTag] int Level, int Value) : ILevel;
+}
