@@ -75,6 +75,16 @@ public sealed class BatchTests
         Assert.That((await _large.StreamAsync("SELECT difference(f) FROM m")).Split(", "), Has.Length.EqualTo(Seconds - 1));
 
     [Test]
+    public async Task Select_ARareValueAmongHeldFields_ReadsOnlyItsRowOfTheOthers()
+    {
+        var progress = new QueryProgress();
+        string result = await _large.RunAsync("SELECT sum(g), count(s) FROM m WHERE f = 7", new() { Database = "d", Progress = progress });
+
+        Assert.That(result, Is.EqualTo("m: 0 2 1i"));
+        Assert.That(progress.SamplesRead, Is.AtMost(Seconds + 3));
+    }
+
+    [Test]
     public async Task Select_ATransformationWithALimit_StopsEarly()
     {
         var progress = new QueryProgress();

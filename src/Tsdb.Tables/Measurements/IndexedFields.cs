@@ -8,7 +8,7 @@ namespace Tsdb.Tables.Measurements;
 /// <summary>Reads the fields of local selections in place, with a cursor for each. Not thread-safe.</summary>
 internal sealed class IndexedFields : IFieldSet
 {
-    private const int MaxFields = 64;
+    private const int MaxFields = 512;
     private const int ChunkBytes = 128 << 10;
     private const int SeriesBytes = 80;
 

@@ -1,5 +1,4 @@
 using Tsdb.Model.Reading;
-using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
 using Tsdb.Tables.Scanning;
@@ -14,7 +13,6 @@ namespace Tsdb.Tables.Measurements;
 internal sealed class MeasurementScan : SeriesScan
 {
     private const int MaxEndRows = 4096;
-    private const int MaxRareMatches = 1 << 14;
 
     private readonly MeasurementTable _table;
     private readonly StoredField[] _fields;
@@ -125,30 +123,17 @@ internal sealed class MeasurementScan : SeriesScan
         }
     }
 
-    // Shard groups filter a field that is selected alone. If it has few matches, as in the search for an ID, the rows are needed only between those.
-    private TimeRange RangeOfMatches(StoredField tested, ScanRequest request)
-    {
-        (long firstNs, long lastNs, int count) = (long.MaxValue, long.MinValue, 0);
-        foreach ((_, Batch matches, _) in new ColumnScan(_table, [tested], Context).Read(request))
-        {
-            (firstNs, lastNs) = (Math.Min(firstNs, matches.TimesNs[0]), Math.Max(lastNs, matches.TimesNs[^1]));
-            if ((count += matches.Count) > MaxRareMatches)
-            {
-                return request.Range;
-            }
-        }
-
-        return new TimeRange(firstNs, lastNs);
-    }
-
     private IEnumerable<IFieldSet> HoldSlices(ScanRequest request, FieldSelection[] ofWholeRange, BatchMemory memory)
     {
         (var held, var scan) = (new HeldFields(Columns.Fields.Length, memory), new ColumnScan(_table, _fields, Context));
         FieldSelection[]? unread = ofWholeRange;
+        RareMatches? matches = null;
         if (Array.Find(_fields, field => field.Needed is not null) is { } tested)
         {
             Array.ForEach(ofWholeRange, selection => selection.Dispose());
-            (request, unread) = (request with { Range = RangeOfMatches(tested, request) }, null);
+            unread = null;
+            matches = RareMatches.Find(new ColumnScan(_table, [tested], Context).Read(request), tested.Needed!);
+            request = matches?.Narrow(request) ?? request;
         }
 
         if (request.Allowance is not null)
@@ -162,8 +147,9 @@ internal sealed class MeasurementScan : SeriesScan
 
         long Load(ScanRequest slice)
         {
-            (FieldSelection[]? selections, unread) = (unread, null);
-            return held.Load(scan.Read(slice, selections), slice.Allowance);
+            IEnumerable<SeriesRows> values = scan.Read(slice, unread);
+            unread = null;
+            return held.Load(matches?.Filter(values, Context.Budget) ?? values, slice.Allowance);
         }
     }
 }
