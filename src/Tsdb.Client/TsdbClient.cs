@@ -4,12 +4,14 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Reading;
 using Tsdb.Client.Transport;
 using Tsdb.Client.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -34,6 +36,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private readonly ClientTelemetry _telemetry;
     private readonly Connection _connection;
     private readonly SampleBuffer _buffer;
+    private readonly BatchSender _sender;
+    private readonly Notices _notices;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sending; // started by the constructor, awaited by CloseAsync
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -45,7 +49,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     {
     }
 
-    /// <summary>Creates a client from a URL, or from <c>Endpoint=URL[,URL];Token=...;Tenant=...</c>.</summary>
+    /// <summary>Creates a client from a URL, or from <c>Endpoint=URL[,URL];Token=...;Tenant=...;Database=...</c>.</summary>
     public TsdbClient(string connectionString)
         : this(TsdbClientOptions.Parse(connectionString))
     {
@@ -62,12 +66,14 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _telemetry = new ClientTelemetry(_options.TimeProvider);
         _connection = new Connection(_options, _telemetry, _logger);
         _buffer = new SampleBuffer(_options, _connection);
+        _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
+        _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? null : _logger.Notice);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
 
         // Otherwise all batches would belong to the trace of the request that happened to create the client.
         using (ExecutionContext.SuppressFlow())
         {
-            _sending = Task.Run(() => new BatchSender(_options, _buffer, _connection, _telemetry, _logger).RunAsync(_stop.Token));
+            _sending = Task.Run(() => _sender.RunAsync(_stop.Token));
         }
     }
 
@@ -90,8 +96,29 @@ public sealed class TsdbClient : ITsdb, IDisposable
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
     {
         using RecordLine line = RecordWriter<T>.Encode(record, _clock);
-        _buffer.Add(ApiArguments.Database(database), line.Text);
+        _buffer.Add(DatabaseOf(database), line.Text);
     }
+
+    /// <inheritdoc/>
+    [OverloadResolutionPriority(1)]
+    public async Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ObjectDisposedException.ThrowIf(_isClosing, this);
+        string database = DatabaseOf(options?.Database);
+        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), _clock, _options.MaxBatchBytes, SendAsync);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellationToken);
+        await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
+        await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
+
+        Task SendAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken stop) =>
+            ReportLongWaitAsync(_sender.WriteDirectlyAsync(database, lines, count, stop));
+    }
+
+    /// <inheritdoc/>
+    public Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        WriteRecordsAsync(records.ToAsyncEnumerable(), options, cancellationToken);
 
     /// <summary>Flushes the buffer, and completes when the server has acknowledged every earlier write.</summary>
     /// <exception cref="PartialWriteException">The server rejected samples since the last call, of any thread.</exception>
@@ -170,12 +197,18 @@ public sealed class TsdbClient : ITsdb, IDisposable
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        Dictionary<string, FieldValue>? values = ApiArguments.Values(parameters);
+        Dictionary<string, BoundValue>? values = ParameterValues.Bind(parameters);
         return ReadAsync(
-            InfluxStatements.Request(query, values, database, isStreamed: false),
+            InfluxStatements.Request(query, values, database ?? _options.Database, isStreamed: false),
             (response, warnings) => response.Read(body => InfluxStatements.Result(body, warnings)),
             cancellationToken);
     }
+
+    /// <inheritdoc/>
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    public Task<TsdbTableResult> QueryInfluxQLAsync(
+        string query, object parameters, string? database = null, CancellationToken cancellationToken = default) =>
+        QueryInfluxQLAsync(query, TsdbParameters.FromObject(parameters), database, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
@@ -183,8 +216,9 @@ public sealed class TsdbClient : ITsdb, IDisposable
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        ApiRequest request = InfluxStatements.Request(query, ApiArguments.Values(parameters), ApiArguments.Database(database), isStreamed: true);
-        return RecordReader<T>.ReadAsync(StreamAsync(request, CancellationToken.None), onWarning, cancellationToken); // canceled through its enumerator
+        ApiRequest request = InfluxStatements.Request(query, ParameterValues.Bind(parameters), DatabaseOf(database), isStreamed: true);
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(request, CancellationToken.None); // canceled through its enumerator
+        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? _notices.Report), onWarning, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -212,6 +246,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
         {
             throw response.ToError();
         }
+
+        await Hints.CheckDeletionAsync(this, selector, _notices, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sends the buffered samples and closes the client. Only the first call throws.</summary>
@@ -287,8 +323,29 @@ public sealed class TsdbClient : ITsdb, IDisposable
 
     private static string Escaped(Rune rune) => rune.IsAscii && Rune.IsLetterOrDigit(rune) ? $"{rune}" : rune.Value == '_' ? "__" : $"_{rune.Value:x}_";
 
-    private Task<PartialWriteException?> DrainAsync(bool reports, CancellationToken cancellationToken) => _buffer.DrainAsync(
-        _options.SyncTimeout, minWait: _options.StallTimeout < _options.SyncTimeout ? _options.StallTimeout : _options.SyncTimeout, reports, cancellationToken);
+    private string DatabaseOf(string? database) => ApiArguments.Database(database ?? _options.Database);
+
+    private async Task<PartialWriteException?> DrainAsync(bool reports, CancellationToken cancellationToken)
+    {
+        TimeSpan minWait = _options.StallTimeout < _options.SyncTimeout ? _options.StallTimeout : _options.SyncTimeout;
+        Task<PartialWriteException?> draining = _buffer.DrainAsync(_options.SyncTimeout, minWait, reports, cancellationToken);
+        await ReportLongWaitAsync(draining).ConfigureAwait(false);
+        return await draining.ConfigureAwait(false);
+    }
+
+    // A program without a server would seem to hang. Failing early is no option, because the server may be starting.
+    private async Task ReportLongWaitAsync(Task writing)
+    {
+        await writing.WaitAsync(_options.StallTimeout, _options.TimeProvider).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!writing.IsCompleted)
+        {
+            _notices.Report(
+                $"Still waiting for the server ({_connection.WriteFailure ?? "no response yet"}). " +
+                $"A write is retried for {_options.SyncTimeout.TotalSeconds} s (setting {nameof(_options.SyncTimeout)}).");
+        }
+
+        await writing.ConfigureAwait(false);
+    }
 
     private Task<TsdbResult> EvaluateAsync(ApiRequest request, CancellationToken cancellationToken) =>
         ReadAsync(request, (response, warnings) => response.ReadJson(root => PromJson.Result(root, warnings)), cancellationToken);

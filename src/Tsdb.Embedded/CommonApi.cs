@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Operations;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query;
@@ -43,13 +44,13 @@ internal static class CommonApi
     public static async Task<TsdbTableResult> QueryInfluxQLAsync(
         TimeSeriesDatabase database, string query, IReadOnlyDictionary<string, object>? values, string? name, CancellationToken cancellationToken)
     {
-        var parameters = new InfluxQueryParameters { Database = name, Values = ApiArguments.Values(values) };
+        var parameters = new InfluxQueryParameters { Database = name, BoundValues = ParameterValues.Bind(values), WantsHints = true };
         using InfluxResult result = await database.QueryInfluxQLAsync(query, parameters, cancellationToken).ConfigureAwait(false);
         using MemoryAccount memory = OpenCopyAccount(database);
         memory.Take(result.Statements.SelectMany(statement => statement.Series).Sum(series => series.RowCount * (series.Columns.Count + 1L)) * CopyBytes);
         return result.Statements.FirstOrDefault(statement => statement.Error is not null) is { } failed
             ? throw new QueryExecutionException(failed.Error!)
-            : new TsdbTableResult(
+            : TsdbTableResult.Of(
                 [.. result.Statements.SelectMany((statement, index) => statement.Series.Select(series => TableOf(index, series)))],
                 [.. result.Statements.SelectMany(statement => statement.Warnings)]);
     }
@@ -72,6 +73,7 @@ internal static class CommonApi
         ApiArguments.CheckRange(start, end);
         var range = TimeRange.Between(start ?? DateTimeOffset.MinValue, end ?? DateTimeOffset.MaxValue);
         await database.DeleteAsync([SelectorText.Parse(selector, mayMatchAll: true)], range, cancellationToken).ConfigureAwait(false);
+        await Hints.CheckDeletionAsync(database, selector, database.Notices, cancellationToken).ConfigureAwait(false);
     }
 
     // A copy is several times as large as its result, so it counts toward the memory of all queries while it is made.

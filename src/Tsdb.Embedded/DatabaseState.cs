@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Operations;
 using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Storage;
@@ -24,6 +25,8 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
 
     /// <summary>The current time of writes and queries that specify none.</summary>
     public WriteClock Clock { get; } = new(options.TimeProvider);
+
+    public Notices Notices { get; } = NoticeLog.For(options.LoggerFactory);
 
     /// <summary>True between opening and disposing.</summary>
     public bool IsOpen => _open is not null;

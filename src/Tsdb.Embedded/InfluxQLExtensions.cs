@@ -24,7 +24,7 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        return Task.Run(() => engine.Execute(engine.Parse(query, parameters.Values), parameters, cancellationToken), cancellationToken);
+        return Task.Run(() => engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken), cancellationToken);
     }
 
     /// <summary>Executes InfluxQL statements, and returns their results in parts that are computed as they are taken, on pool threads.</summary>
@@ -45,7 +45,7 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        using IEnumerator<ResultPart> parts = engine.Stream(engine.Parse(query, parameters.Values), parameters, cancellationToken).GetEnumerator();
+        using IEnumerator<ResultPart> parts = engine.Stream(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken).GetEnumerator();
         while (await Task.Run(parts.MoveNext, cancellationToken).ConfigureAwait(false))
         {
             yield return parts.Current.Result.Error is { } error ? throw new StatementException(error) : parts.Current.Result;

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
+using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
 
 namespace Tsdb.Embedded;
@@ -24,10 +25,10 @@ internal static class RecordApi
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
-        var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), Values = ApiArguments.Values(values) };
+        var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
         IAsyncEnumerable<RecordPart> parts = database.StreamInfluxQLAsync(query, parameters, CancellationToken.None) // canceled through its enumerator
             .Select(part => new RecordPart(part.Series.Select(TableOf), part.Warnings));
-        return RecordReader<T>.ReadAsync(parts, onWarning, cancellationToken);
+        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? database.Notices.Report), onWarning, cancellationToken);
     }
 
     private static RecordTable TableOf(InfluxSeries series) =>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.IO.Pipelines;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
@@ -86,6 +87,8 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <summary>Like <see cref="SeriesSource"/>, for samples that a client asks for: their metrics count as read.</summary>
     internal ISeriesSource RecordedSource => RecordingSource.Of(SeriesSource, _tenant?.Tenant.Id ?? TenantId.Default, _options);
 
+    internal Model.Operations.Notices Notices => _state.Notices;
+
     /// <summary>The storage engine, exposed for replication.</summary>
     internal StorageEngine Storage => Open.Storage;
 
@@ -148,6 +151,17 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <inheritdoc/>
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
         RecordApi.Write(Open, _state.Clock, record, database);
+
+    /// <inheritdoc/>
+    [OverloadResolutionPriority(1)]
+    public Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        RecordBatches.WriteAsync(this, _state.Clock, records, options ?? new TsdbWriteOptions(), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        WriteRecordsAsync(records.ToAsyncEnumerable(), options, cancellationToken);
 
     /// <summary>Writes one native histogram, with the same guarantees and exceptions as <see cref="Write(LabelSet, long, double)"/>.</summary>
     /// <param name="labels">The series. It may also contain floats; at equal timestamps the histogram takes precedence.</param>

@@ -28,7 +28,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     private const int PartBytes = 1 << 20;
 
     /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
-    public InfluxScript Parse(string text, IReadOnlyDictionary<string, FieldValue>? values) => new(InfluxParser.Parse(text, values, limits.Syntax));
+    public InfluxScript Parse(string text, Func<string, BoundValue?>? values) => new(InfluxParser.Parse(text, values, limits.Syntax));
 
     /// <summary>Executes the statements in order. An invalid statement, an exceeded limit and the timeout become that statement's error.</summary>
     /// <exception cref="UnavailableException">The storage, a shard group or the memory that all queries share is unavailable.</exception>
@@ -89,7 +89,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
 
         IEnumerable<InfluxSeries> Deferred(Statement statement, StatementContext context)
         {
-            foreach (InfluxSeries piece in Run(statement, context, parameters.Running, isStreamed: true))
+            foreach (InfluxSeries piece in Run(statement, context, parameters, isStreamed: true))
             {
                 yield return piece;
             }
@@ -189,7 +189,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     {
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
-        TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters.Running, isStreamed: false)]);
+        TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters, isStreamed: false)]);
 
         // Only the result stays in memory. Its buffers may be half empty.
         long cells = tables.Sum(table => (long)table.RowCount * table.Columns.Count);
@@ -197,15 +197,15 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         return ResultOf(statement, context, tables, error);
     }
 
-    private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, IRunningQueries? running, bool isStreamed) => statement switch
+    private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, InfluxQueryParameters request, bool isStreamed) => statement switch
     {
-        SelectStatement select => Selection.Execute(select, context, isStreamed),
+        SelectStatement select => Selection.Execute(select, context, isStreamed, request.WantsHints),
         ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context).ShowDatabases()],
         ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context).Show(show.Database)],
         ShowStatement { Subject: ShowSubject.ContinuousQueries } => new ContinuousQueries(context).Show(),
-        ShowStatement { Subject: ShowSubject.Queries } => [ShowQueries(running)],
+        ShowStatement { Subject: ShowSubject.Queries } => [ShowQueries(request.Running)],
         ShowStatement show => new SchemaListing(show, context).Execute(),
-        KillStatement kill => running?.Cancel(kill.QueryId) == true ? [] : throw new StatementException($"no such query id: {kill.QueryId}"),
+        KillStatement kill => request.Running?.Cancel(kill.QueryId) == true ? [] : throw new StatementException($"no such query id: {kill.QueryId}"),
         UnsupportedStatement unsupported => throw new StatementException(unsupported.Message),
         _ => Change(statement, context),
     };

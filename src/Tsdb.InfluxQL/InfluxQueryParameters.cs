@@ -32,8 +32,18 @@ public sealed record InfluxQueryParameters
     /// <inheritdoc cref="QueryParameters.GiveWay"/>
     internal Action<CancellationToken>? GiveWay { get; init; }
 
+    /// <summary>Further bound parameters, of any kind.</summary>
+    internal IReadOnlyDictionary<string, BoundValue>? BoundValues { get; init; }
+
+    /// <summary>True to add <see cref="QueryHint"/> messages. They are optional, because a client may take any message for missing data.</summary>
+    internal bool WantsHints { get; init; }
+
     internal IRunningQueries? Running { get; init; }
 
     /// <inheritdoc cref="StatementContext.RequireAdmin"/>
     internal Action RequireAdmin { get; init; } = () => { };
+
+    /// <summary>Returns the value of a bound parameter; null if there is none.</summary>
+    internal BoundValue? ValueOf(string name) =>
+        Values?.GetValueOrDefault(name) is { IsNull: false } value ? new BoundScalar(value) : BoundValues?.GetValueOrDefault(name);
 }

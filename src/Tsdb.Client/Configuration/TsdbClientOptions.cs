@@ -8,7 +8,7 @@ namespace Tsdb.Client;
 /// <summary>The settings of a client. They are validated and copied when it is created.</summary>
 public sealed class TsdbClientOptions
 {
-    private const string ConnectionStringForm = "a URL, or Endpoint=URL[,URL];Token=...;Tenant=...";
+    private const string ConnectionStringForm = "a URL, or Endpoint=URL[,URL];Token=...;Tenant=...;Database=...";
 
     /// <summary>The URLs of one server or of the nodes of one cluster, with any path prefix. The client stays with one until it fails.</summary>
     public IReadOnlyList<Uri> Endpoints { get; set; } = [];
@@ -18,6 +18,10 @@ public sealed class TsdbClientOptions
 
     /// <summary>The tenant; null for that of the token.</summary>
     public string? Tenant { get; set; }
+
+    /// <summary>The database of samples, and of the records and InfluxQL of calls that name none; null for <c>tsdb</c>.</summary>
+    /// <remarks>PromQL and selectors, also those of deletions, span all databases unless they match the label <c>db</c>.</remarks>
+    public string? Database { get; set; }
 
     /// <summary>How long a sample may wait for others before it is sent. Default: 1 s.</summary>
     public TimeSpan FlushInterval { get; set; } = TimeSpan.FromSeconds(1);
@@ -50,13 +54,13 @@ public sealed class TsdbClientOptions
     /// <summary>Sends the requests, for custom TLS settings, proxies or Unix sockets; null for the default. The client does not dispose it.</summary>
     public HttpMessageHandler? Handler { get; set; }
 
-    /// <summary>Receives reports of failed nodes and of rejected or lost samples.</summary>
+    /// <summary>Receives reports of failed nodes and of rejected or lost samples. Without one, hints and a long wait go to standard error.</summary>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 
     /// <summary>The clock for timestamps, timeouts and retry delays.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
-    /// <summary>Parses a connection string: a URL, or <c>Endpoint=URL[,URL];Token=...;Tenant=...</c>.</summary>
+    /// <summary>Parses a connection string: a URL, or <c>Endpoint=URL[,URL];Token=...;Tenant=...;Database=...</c>.</summary>
     /// <exception cref="ArgumentException">The string is malformed, has an unknown key, or has no endpoint.</exception>
     public static TsdbClientOptions Parse(string connectionString)
     {
@@ -74,7 +78,7 @@ public sealed class TsdbClientOptions
 
         // No message quotes the string, because it may contain the token.
         Uri[] endpoints = [.. Take("Endpoint")?.Split(',').Select(UrlOf) ?? []];
-        var options = new TsdbClientOptions { Endpoints = endpoints, Token = Take("Token"), Tenant = Take("Tenant") };
+        var options = new TsdbClientOptions { Endpoints = endpoints, Token = Take("Token"), Tenant = Take("Tenant"), Database = Take("Database") };
         return values.Count == 0 && options.Endpoints.Count > 0 ? options : throw new ArgumentException(
             $"The connection string has {(values.Count > 0 ? $"the unknown key \"{values.Keys.Cast<string>().First()}\"" : "no endpoint")}; " +
             $"it must be {ConnectionStringForm}",
@@ -94,6 +98,7 @@ public sealed class TsdbClientOptions
             Endpoints is { Count: > 0 } && Endpoints.All(url => url is { IsAbsoluteUri: true, Scheme: "http" or "https", UserInfo: "", Query: "" }),
             "Endpoints must be one or more http or https URLs without credentials or a query, such as http://127.0.0.1:9201.");
         Require(!$"{Token}{Tenant}".AsSpan().ContainsAnyExceptInRange('!', '~'), "Token and Tenant must be printable ASCII without spaces or line breaks.");
+        Require(Database is not "", "Database must not be empty.");
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(MaxBufferedSamples);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxBatchBytes, 1 << 10);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(MaxBatchBytes, 16 << 20);

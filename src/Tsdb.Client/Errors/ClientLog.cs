@@ -13,4 +13,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(3, LogLevel.Error, "Samples are lost. {Reason}")]
     public static partial void Lost(this ILogger logger, string reason);
+
+    [LoggerMessage(4, LogLevel.Warning, "{Notice}")]
+    public static partial void Notice(this ILogger logger, string notice);
 }

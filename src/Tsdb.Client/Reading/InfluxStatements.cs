@@ -12,12 +12,13 @@ namespace Tsdb.Client.Reading;
 /// <summary>The request and response of <c>/query</c>. The response is MessagePack, because in JSON the float 2 looks like an integer.</summary>
 internal static class InfluxStatements
 {
-    public static ApiRequest Request(string query, Dictionary<string, FieldValue>? values, string? database, bool isStreamed)
+    public static ApiRequest Request(string query, Dictionary<string, BoundValue>? values, string? database, bool isStreamed)
     {
         string? json = values is null ? null : $"{{{string.Join(',', values.Select(value => $"{Quoted(value.Key)}:{Json(value.Value)}"))}}}";
         var request = ApiRequest.Post(
             "influxql", "query",
-            ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json), ("chunked", isStreamed ? "true" : null));
+            ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json), ("chunked", isStreamed ? "true" : null),
+            ("hints", "true"));
         return request with { Accept = "application/x-msgpack", IsInflux = true, IsStreamed = isStreamed };
     }
 
@@ -26,7 +27,7 @@ internal static class InfluxStatements
     public static TsdbTableResult Result(byte[] body, IReadOnlyList<string> warnings)
     {
         Map[] statements = Statements(body);
-        return new TsdbTableResult(
+        return TsdbTableResult.Of(
             [.. statements.SelectMany((statement, index) => Items<Map>(statement, "series").Select(series => Table(index, series)))],
             [.. warnings, .. Warnings(statements)]);
     }
@@ -68,6 +69,14 @@ internal static class InfluxStatements
     }
 
     private static IEnumerable<T> Items<T>(Map parent, string name) => (parent.GetValueOrDefault(name) as object?[] ?? []).Cast<T>();
+
+    private static string Json(BoundValue value) => value switch
+    {
+        BoundDuration duration => $"{{\"duration\":{Quoted(duration.Text)}}}",
+        BoundRegex regex => $"{{\"regex\":{Quoted(regex.Pattern)}}}",
+        BoundList list => $"[{string.Join(',', list.Items.Select(Json))}]",
+        _ => Json(((BoundScalar)value).Value),
+    };
 
     // With an exponent, a whole float stays a float.
     private static string Json(FieldValue value) => value.Type switch

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Client.Writing;
 
@@ -15,6 +16,9 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
 
     private readonly ArrayBufferWriter<byte> _body = new();
+    private readonly string _importPath =
+        $"api/v1/import?precision=ns{(options.Database is null or SchemaNames.DefaultDatabase ? "" : $"&db={Uri.EscapeDataString(options.Database)}")}";
+
     private readonly bool _compresses = options.CompressWrites ?? !options.Endpoints.All(endpoint => endpoint.IsLoopback);
 
     /// <summary>Runs until it is canceled.</summary>
@@ -28,19 +32,38 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
             {
                 _body.ResetWrittenCount();
                 samples.Encode(_body);
-                ApiRequest request = Request("api/v1/import?precision=ns", "application/stream+json", _body.WrittenMemory);
+                ApiRequest request = Request(_importPath, "application/stream+json", _body.WrittenMemory);
                 rejected = await WriteAsync(request, samples.Count, response => Rejections.Of(samples, response), stop).ConfigureAwait(false);
             }
 
             foreach (LineBatch lines in batch.Lines)
             {
-                string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(lines.Database)}";
-                ApiRequest request = Request(path, "text/plain", lines.Body) with { IsInflux = true };
-                rejected = PartialWriteException.Combine(
-                    rejected, await WriteAsync(request, lines.Count, response => Rejections.Of(lines, response), stop).ConfigureAwait(false));
+                rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(lines.Database, lines.Body, lines.Count, stop).ConfigureAwait(false));
             }
 
             buffer.Complete(batch, rejected);
+        }
+    }
+
+    /// <summary>Sends records past the buffer, so that no other caller can take their rejections. Thread-safe.</summary>
+    /// <exception cref="PartialWriteException">The server rejected records.</exception>
+    /// <exception cref="UnavailableException">They were unacknowledged for <see cref="TsdbClientOptions.SyncTimeout"/>.</exception>
+    public async Task WriteDirectlyAsync(string database, ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+    {
+        using var timeout = new CancellationTokenSource(options.SyncTimeout, options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
+        try
+        {
+            if (await WriteLinesAsync(database, lines, count, either.Token).ConfigureAwait(false) is { } rejected)
+            {
+                throw rejected;
+            }
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new UnavailableException(
+                $"{count} records are unacknowledged ({connection.WriteFailure ?? "no response"}). They are not retried, and later ones were not sent.",
+                options.StallTimeout);
         }
     }
 
@@ -64,6 +87,12 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         IsWrite = true,
         HasNoResult = true,
     };
+
+    private Task<PartialWriteException?> WriteLinesAsync(string database, ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+    {
+        ApiRequest request = Request($"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}", "text/plain", lines) with { IsInflux = true };
+        return WriteAsync(request, count, response => Rejections.OfLines(count, response), stop);
+    }
 
     private async Task<PartialWriteException?> WriteAsync(
         ApiRequest request, int count, Func<ApiResponse, PartialWriteException> rejectionOf, CancellationToken stop)

@@ -12,8 +12,8 @@ internal static partial class Rejections
         Of(batch.Count, response, root => batch.Count - root.GetProperty("written").GetInt64(), line => batch.SeriesOf(line)?.Labels.ToString());
 
     // The member "written" counts numeric fields and the list of errors is truncated, so only the message has the number of lines.
-    public static PartialWriteException Of(LineBatch batch, ApiResponse response) => Of(
-        batch.Count,
+    public static PartialWriteException OfLines(int count, ApiResponse response) => Of(
+        count,
         response,
         root => RejectedLines().Match($"{root.GetProperty("error")}") is { Success: true } match
             ? long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture)

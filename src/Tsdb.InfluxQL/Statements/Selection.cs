@@ -5,6 +5,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
+using Tsdb.Tables.Ordering;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
@@ -17,7 +18,7 @@ internal static class Selection
 {
     /// <summary>Returns the series of the result; if it is streamed, in pieces that are computed as they are taken.</summary>
     /// <remarks>A streamed result without rows has a placeholder.</remarks>
-    public static IEnumerable<InfluxSeries> Execute(SelectStatement statement, StatementContext context, bool isStreamed)
+    public static IEnumerable<InfluxSeries> Execute(SelectStatement statement, StatementContext context, bool isStreamed, bool wantsHints)
     {
         SelectPlan plan = new SelectPlanner(context).Plan(statement);
         if (statement.Target is { } target)
@@ -28,7 +29,22 @@ internal static class Selection
         string[] columns = [plan.TimeColumn, .. plan.Columns.Select(column => column.Name)];
         FieldType[] types = [FieldType.Signed64, .. plan.Columns.Select(column => column.Type)];
         int[] tags = [.. Enumerable.Range(1, plan.Columns.Count).Where(column => plan.Columns[column - 1].Kind != ColumnKind.Field)];
-        return isStreamed ? Stream() : SelectExecutor.Execute(plan, context).Select(series => SeriesOf(series.Group, series.Rows, continues: false));
+        if (isStreamed)
+        {
+            return Stream();
+        }
+
+        List<GroupRows> result = SelectExecutor.Execute(plan, context);
+        AddHintsIf(result is []);
+        return result.Select(series => SeriesOf(series.Group, series.Rows, continues: false));
+
+        void AddHintsIf(bool isEmpty)
+        {
+            if (isEmpty && wantsHints)
+            {
+                EmptyResultHints.Add(statement, plan, context);
+            }
+        }
 
         InfluxSeries SeriesOf(Group group, Batch rows, bool continues) => new(group.Name, group.Tags, columns, rows.Times, rows.Columns, rows.Count)
         {
@@ -50,6 +66,7 @@ internal static class Selection
                 previous = group;
             }
 
+            AddHintsIf(previous is null);
             if (previous is null)
             {
                 var none = new Group("", [.. plan.GroupTags.Select(tag => new Label(tag, ""))]);

@@ -12,7 +12,7 @@ internal static class InfluxParser
     private static readonly SyntaxLimits Widest = new() { MaxLength = int.MaxValue, MaxNesting = SyntaxLimits.DeepestNesting };
 
     /// <exception cref="QuerySyntaxException">The text is invalid or exceeds a limit.</exception>
-    public static List<Statement> Parse(string text, IReadOnlyDictionary<string, FieldValue>? parameters, SyntaxLimits limits)
+    public static List<Statement> Parse(string text, Func<string, BoundValue?>? parameters, SyntaxLimits limits)
     {
         List<Statement> statements = Requests.ParseAll(new TokenInput(new Lexer(text, parameters, limits).Read(), limits));
         foreach (CreateContinuousQueryStatement query in statements.OfType<CreateContinuousQueryStatement>())

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
@@ -53,20 +52,4 @@ internal static class ApiArguments
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(step, TimeSpan.FromDays(1));
     }
-
-    public static Dictionary<string, FieldValue>? Values(IReadOnlyDictionary<string, object>? parameters) => parameters?.ToDictionary(
-        parameter => parameter.Key,
-        parameter => parameter.Value switch
-        {
-            string text => FieldValue.From(text),
-            bool flag => FieldValue.From(flag),
-            DateTimeOffset time => FieldValue.From(ResultText.Time(time)),
-            DateTime time => FieldValue.From(ResultText.Time(Time(time, $"${parameter.Key}"))),
-            ulong number and > long.MaxValue => FieldValue.From(number),
-            sbyte or byte or short or ushort or int or uint or long or ulong => FieldValue.From(Convert.ToInt64(parameter.Value, CultureInfo.InvariantCulture)),
-            float or double or decimal when Convert.ToDouble(parameter.Value, CultureInfo.InvariantCulture) is var number && double.IsFinite(number) =>
-                FieldValue.From(number),
-            _ => throw new ArgumentException(
-                $"The parameter \"{parameter.Key}\" must be a string, a finite number, a Boolean, a DateTimeOffset or a DateTime.", nameof(parameters)),
-        });
 }

@@ -1,3 +1,5 @@
+using Tsdb.Model.Schema;
+
 namespace Tsdb;
 
 /// <summary>The result of InfluxQL statements. Immutable; it needs no disposal.</summary>
@@ -11,6 +13,13 @@ public sealed class TsdbTableResult(IReadOnlyList<TsdbTable> tables, IReadOnlyLi
     /// <summary>Notices that data is missing or may be stale.</summary>
     public IReadOnlyList<string> Warnings { get; } = warnings;
 
-    /// <summary>Formats the first tables and the warnings.</summary>
-    public override string ToString() => ResultText.Lines(Tables, "(no tables)", Warnings);
+    /// <summary>Suggestions why a statement has no rows, such as a name that differs only in case.</summary>
+    public IReadOnlyList<string> Hints { get; private init; } = [];
+
+    /// <summary>Formats the first tables, the warnings and the hints.</summary>
+    public override string ToString() => string.Join(Environment.NewLine, Hints.Prepend(ResultText.Lines(Tables, "(no tables)", Warnings)));
+
+    /// <summary>Returns a result with the messages of its statements, which are warnings or hints.</summary>
+    internal static TsdbTableResult Of(IReadOnlyList<TsdbTable> tables, IReadOnlyList<string> messages) =>
+        new(tables, [.. messages.Where(message => !QueryHint.Is(message))]) { Hints = [.. messages.Where(QueryHint.Is)] };
 }

@@ -25,6 +25,14 @@ public static class PromQlParser
         if (tokens[0].Kind == TokenKind.EndOfInput)
             throw new QuerySyntaxException(query, default, "no expression found in input");
         IResult<Expression> result = Expressions.Query(tokens.At(0));
-        return result.WasSuccessful ? result.Value : throw tokens.Error();
+        return result.WasSuccessful ? result.Value : throw WithLanguageHint(query, tokens.Error());
+    }
+
+    private static QuerySyntaxException WithLanguageHint(string query, QuerySyntaxException error)
+    {
+        string[] words = query.Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries);
+        return words is [var first, _] && first.ToUpperInvariant() is "SELECT" or "SHOW" or "DELETE" or "DROP" or "CREATE"
+            ? new QuerySyntaxException(query, error.Span, $"{error.Reason}; this looks like InfluxQL, not PromQL: use /query, or QueryInfluxQLAsync in .NET")
+            : error;
     }
 }

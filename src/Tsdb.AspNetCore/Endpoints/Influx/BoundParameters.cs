@@ -7,9 +7,12 @@ namespace Tsdb.AspNetCore.Endpoints.Influx;
 /// <summary>Reads <c>params</c>, the JSON object with the values of a query's <c>$name</c> placeholders.</summary>
 internal static class BoundParameters
 {
-    /// <summary>Returns the values; null if there is no text.</summary>
-    /// <exception cref="RequestException">The text is not an object of strings, numbers and Booleans.</exception>
-    public static Dictionary<string, FieldValue>? Parse(string? json)
+    public const string Description = "A JSON object with the values of placeholders such as $host: strings, numbers, Booleans, arrays of those for IN, " +
+        """{"duration":"5m"} or {"regex":"^web"}.""";
+
+    /// <summary>Returns the lookup of the values; null if there is no text.</summary>
+    /// <exception cref="RequestException">The text is not an object of valid values.</exception>
+    public static Func<string, BoundValue?>? Parse(string? json)
     {
         if (json is null)
         {
@@ -19,7 +22,7 @@ internal static class BoundParameters
         try
         {
             using var document = JsonDocument.Parse(json);
-            var values = new Dictionary<string, FieldValue>();
+            var values = new Dictionary<string, BoundValue>();
             if (document.RootElement.ValueKind is not (JsonValueKind.Object or JsonValueKind.Null))
             {
                 throw Invalid("expected a JSON object");
@@ -34,7 +37,7 @@ internal static class BoundParameters
                 }
             }
 
-            return values;
+            return values.GetValueOrDefault;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException) // the latter for a lone surrogate
         {
@@ -42,14 +45,30 @@ internal static class BoundParameters
         }
     }
 
-    private static FieldValue ValueOf(JsonProperty member) => member.Value switch
+    private static BoundValue ValueOf(JsonProperty member) => member.Value.ValueKind switch
+    {
+        JsonValueKind.Array => new BoundList([.. member.Value.EnumerateArray().Select(item => ScalarOf(item, $"each item of {member.Name}"))]),
+        JsonValueKind.Object => TypedValueOf(member),
+        _ => new BoundScalar(ScalarOf(member.Value, member.Name)),
+    };
+
+    // As in InfluxDB, the only key of an object is the type of its value.
+    private static BoundValue TypedValueOf(JsonProperty member) => member.Value.EnumerateObject().ToArray() switch
+    {
+        [{ Name: "regex", Value: { ValueKind: JsonValueKind.String } pattern }] => new BoundRegex(pattern.GetString()!),
+        [{ Name: "duration", Value: { ValueKind: JsonValueKind.String } text }] => new BoundDuration(text.GetString()!),
+        [{ Name: "duration", Value: { ValueKind: JsonValueKind.Number } number }] when number.TryGetInt64(out long lengthNs) => BoundDuration.Of(lengthNs),
+        _ => throw Invalid($$"""the object {{member.Name}} must have the form {"duration":"5m"} or {"regex":"^web"}"""),
+    };
+
+    private static FieldValue ScalarOf(JsonElement value, string name) => value switch
     {
         { ValueKind: JsonValueKind.String } text => FieldValue.From(text.GetString()),
         { ValueKind: JsonValueKind.True or JsonValueKind.False } flag => FieldValue.From(flag.GetBoolean()),
         { ValueKind: JsonValueKind.Number } number when number.TryGetInt64(out long integer) => FieldValue.From(integer),
         { ValueKind: JsonValueKind.Number } number when number.TryGetUInt64(out ulong integer) => FieldValue.From(integer),
         { ValueKind: JsonValueKind.Number } number when number.TryGetDouble(out double real) && double.IsFinite(real) => FieldValue.From(real),
-        _ => throw Invalid($"{member.Name} must be a string, a finite number or a Boolean"),
+        _ => throw Invalid($"{name} must be a string, a finite number or a Boolean"),
     };
 
     private static RequestException Invalid(string reason) => new(StatusCodes.Status400BadRequest, $"error parsing query parameters: {reason}");

@@ -73,13 +73,23 @@ internal static class Expressions
                 continue;
             }
 
+            if (at.Token.Is("IN"))
+            {
+                left = Membership.After(left.Value, at);
+                continue;
+            }
+
             at.CountOperator();
             IResult<Expression> right = op is BinaryOperator.Matches or BinaryOperator.NotMatches ? Regex(at.Next) : Chain(at.Next, op.Precedence + 1);
-            left = Result.Success<Expression>(new Binary(op, left.Value, right.Value), right.Remainder);
+            left = Result.Success<Expression>(new Binary(op, AsOperand(left.Value), AsOperand(right.Value)), right.Remainder);
         }
 
         return left;
     }
+
+    // Records store a duration as nanoseconds. In an expression of time, that integer means the same.
+    private static Expression AsOperand(Expression operand) =>
+        operand is DurationLiteral { IsParameter: true, Months: 0 } duration ? new Literal(FieldValue.From(duration.Nanoseconds)) : operand;
 
     private static IResult<Expression> Logical(BinaryOperator op, Expression first, TokenInput at)
     {
@@ -103,7 +113,7 @@ internal static class Expressions
     {
         "OR" => BinaryOperator.Or,
         "AND" => BinaryOperator.And,
-        "=" => BinaryOperator.Equal,
+        "=" or "IN" => BinaryOperator.Equal,
         "!=" or "<>" => BinaryOperator.NotEqual,
         "<" => BinaryOperator.Less,
         "<=" => BinaryOperator.LessOrEqual,
@@ -139,7 +149,7 @@ internal static class Expressions
         Literal { Value: { Type: FieldType.Signed64 } value } => new Literal(FieldValue.From(unchecked(-value.AsInt64()))),
         Literal { Value: { Type: FieldType.Unsigned64 } value } when value.AsUInt64() == 1UL << 63 => new Literal(FieldValue.From(long.MinValue)),
         Literal { Value: { IsNumber: true } value } => new Literal(FieldValue.From(-value.AsDouble())),
-        DurationLiteral duration => new DurationLiteral(-duration.Nanoseconds, -duration.Months),
+        DurationLiteral duration => duration with { Nanoseconds = -duration.Nanoseconds, Months = -duration.Months },
         _ => new Binary(BinaryOperator.Multiply, new Literal(FieldValue.From(-1L)), operand),
     };
 }

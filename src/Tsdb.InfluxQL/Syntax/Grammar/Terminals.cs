@@ -25,7 +25,7 @@ internal static class Terminals
     public static readonly Parser<int> Count = Natural.Select(int.CreateSaturating);
 
     public static readonly Parser<long> Duration = AnyToken.Select(token =>
-        token.Value is DurationLiteral { Months: 0 } duration ? duration.Nanoseconds : throw token.Unexpected("a duration"));
+        token.Value is DurationLiteral { Months: 0, Nanoseconds: >= 0 } duration ? duration.Nanoseconds : throw token.Unexpected("a duration"));
 
     /// <summary>A database name. Unlike in InfluxDB it needs no quotes if it is a keyword, starts with a digit or contains hyphens or dots.</summary>
     public static readonly Parser<string> DatabaseName = UnquotedName(alsoDots: true);

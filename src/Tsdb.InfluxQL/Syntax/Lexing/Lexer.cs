@@ -8,9 +8,9 @@ namespace Tsdb.InfluxQL.Syntax.Lexing;
 
 /// <summary>Splits a query into tokens, and enforces the limits on length and nesting that bound the recursion of all later stages.</summary>
 /// <param name="source">The query.</param>
-/// <param name="parameters">The bound parameters. Each becomes one constant, so a value can never change the query's structure.</param>
+/// <param name="parameters">Looks up the bound parameters. Each becomes one constant, so a value can never change the query's structure.</param>
 /// <param name="limits">The limits.</param>
-internal sealed class Lexer(string source, IReadOnlyDictionary<string, FieldValue>? parameters, SyntaxLimits limits)
+internal sealed class Lexer(string source, Func<string, BoundValue?>? parameters, SyntaxLimits limits)
 {
     private static readonly FrozenSet<string>.AlternateLookup<ReadOnlySpan<char>> Keywords =
         ("ALL ALTER ANALYZE AND ANY AS ASC BEGIN BY CARDINALITY CONTINUOUS CREATE DATABASE DATABASES DEFAULT DELETE DESC DESTINATIONS DIAGNOSTICS DISTINCT " +
@@ -58,6 +58,13 @@ internal sealed class Lexer(string source, IReadOnlyDictionary<string, FieldValu
     }
 
     private static bool IsWordPart(char c) => char.IsLetterOrDigit(c) || c == '_';
+
+    private static DurationLiteral? DurationOf(ReadOnlySpan<char> text) => text switch
+    {
+        [] or ['-'] => null,
+        ['-', .. var rest] => NumberText.TryParse(rest) is DurationLiteral length ? new DurationLiteral(-length.Nanoseconds, -length.Months) : null,
+        _ => NumberText.TryParse(text) as DurationLiteral,
+    };
 
     private char Peek(int ahead = 0) => _at + ahead < source.Length ? source[_at + ahead] : '\0';
 
@@ -140,7 +147,16 @@ internal sealed class Lexer(string source, IReadOnlyDictionary<string, FieldValu
     {
         _at++;
         string name = Peek() == '"' ? Quoted() : TakeWhile(IsWordPart).ToString();
-        return parameters?.GetValueOrDefault(name) is { IsNull: false } value ? Constant(new Literal(value)) : throw Error($"missing parameter: {name}");
+        return parameters?.Invoke(name) switch
+        {
+            BoundScalar scalar => Constant(new Literal(scalar.Value)),
+            BoundDuration bound when DurationOf(bound.Text) is { } duration => Constant(duration with { IsParameter = true }),
+            BoundDuration => throw Error($"the parameter {name} is not a duration, such as 5m"),
+            BoundRegex regex => Regex(regex.Pattern),
+            BoundList list when _tokens is [.., var last] && last.Is("IN") => Finish(TokenKind.Constant) with { Items = list.Items },
+            BoundList => throw Error($"the parameter {name} must be a string or another single value here: a list is used as in room IN ${name}"),
+            _ => throw Error($"missing parameter: {name}"),
+        };
     }
 
     private string Quoted()
@@ -187,9 +203,14 @@ internal sealed class Lexer(string source, IReadOnlyDictionary<string, FieldValu
         }
 
         _at++;
+        return Regex(text.ToString());
+    }
+
+    private Token Regex(string pattern)
+    {
         try
         {
-            return Constant(new RegexLiteral(UnanchoredRegex.Compile(text.ToString())));
+            return Constant(new RegexLiteral(UnanchoredRegex.Compile(pattern)));
         }
         catch (ArgumentException invalid)
         {

@@ -1,4 +1,5 @@
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
 using TextSpan = Tsdb.Query.Syntax.Tree.TextSpan;
 
@@ -21,6 +22,9 @@ internal enum TokenKind
 /// <summary>A token, with its position in the query.</summary>
 internal sealed record Token(TokenKind Kind, string Source, int Start, int End, string Text = "", Expression? Value = null)
 {
+    /// <summary>The items of a bound list; null for any other token.</summary>
+    public IReadOnlyList<FieldValue>? Items { get; init; }
+
     /// <summary>The token as it was written.</summary>
     public string Spelling => Source[Start..End];
 

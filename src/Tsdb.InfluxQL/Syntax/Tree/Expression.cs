@@ -52,6 +52,8 @@ internal sealed record Literal(FieldValue Value) : Expression;
 internal sealed record DurationLiteral(long Nanoseconds, int Months = 0) : Expression
 {
     public WindowLength Length => new(Nanoseconds, Months);
+
+    public bool IsParameter { get; init; }
 }
 
 /// <summary>A regular expression, with an anchored pattern that matches the same strings.</summary>

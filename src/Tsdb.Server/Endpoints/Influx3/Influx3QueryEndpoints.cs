@@ -37,7 +37,7 @@ internal sealed class Influx3QueryEndpoints(
                 new("q", "One SELECT or SHOW statement.") { IsRequired = true },
                 new("db", "The database, unless the statement names it."),
                 new("rp", "The retention policy, unless the statement names it."),
-                new("params", "A JSON object with the values of placeholders such as $host: strings, numbers or Booleans."),
+                new("params", BoundParameters.Description),
                 new("format", "json, jsonl, csv, pretty or arrow (an IPC stream). Default: the Accept header, or json."),
                 DocumentedParameters.Timeout,
                 DocumentedParameters.Partial);

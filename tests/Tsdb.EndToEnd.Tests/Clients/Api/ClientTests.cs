@@ -62,6 +62,40 @@ public sealed class ClientTests
     }
 
     [Test]
+    public async Task WriteRecords_NoServer_FailsWithoutBuffering()
+    {
+        await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Closed], SyncTimeout = Short });
+        Assert.That((await CatchAsync<UnavailableException>(client.WriteRecordsAsync([new Note("a", "b")]))).Message, Does.Contain("not retried"));
+    }
+
+    [Test]
+    public async Task WriteRecords_LongWait_IsReportedAndEndsAtDisposal()
+    {
+        using var logs = new Testing.Logging.ListLoggerFactory();
+        var client = new TsdbClient(new TsdbClientOptions { Endpoints = [Closed], StallTimeout = Short, LoggerFactory = logs });
+        Task writing = client.WriteRecordsAsync([new Note("a", "b")]);
+        await Eventually.HoldsAsync(
+            async () => logs.Logger.Messages.Any(entry => entry.Message.Contains("Still waiting", StringComparison.Ordinal)),
+            Eventually.MaxWait,
+            () => "No notice.");
+        await client.DisposeAsync();
+        await Assert.ThatAsync(() => writing, Throws.InstanceOf<OperationCanceledException>());
+    }
+
+    [Test]
+    public async Task ConnectionString_Database_IsTheDefaultOfWritesAndStatements()
+    {
+        await using var client = new TsdbClient($"{Server};Database=my home");
+        client.Write("client_home", 1);
+        client.WriteRecord(new Note("a", "1"));
+        client.WriteRecord(new Note("a", "2"), "my office");
+        await client.WriteRecordsAsync([new Note("a", "3")]);
+        Assert.That(await client.ReadRecordsAsync<Note>().ToListAsync(), Is.EqualTo([new Note("a", "1"), new Note("a", "3")]));
+        Assert.That((await client.QueryInfluxQLAsync("SELECT * FROM client_home WHERE value = $v", new { v = 1 })).Tables, Has.Count.EqualTo(1));
+        Assert.That(await client.LabelValuesAsync("db", "client_home"), Is.EqualTo(["my home"]));
+    }
+
+    [Test]
     public async Task Dispose_WrongPath_KeepsTheBatchAndReportsItsLoss()
     {
         var client = new TsdbClient(new TsdbClientOptions { Endpoints = [new($"{Server}elsewhere")], SyncTimeout = Short });

@@ -222,7 +222,7 @@ public sealed class ContractTests(string implementation)
         Assert.That(() => Db.Write("api_bad", 1, ("room", null!)), Throws.ArgumentNullException.With.Message.Contains("\"room\""));
         Assert.That(() => Db.Write("api_bad", DateTimeOffset.MinValue, 1), Throws.InstanceOf<OverflowException>().With.Message.Contains("0001-01-01"));
         await Assert.ThatAsync(() => Db.QueryRangeAsync("1", Time, Time.AddDays(-1), TimeSpan.FromHours(1)), Throws.ArgumentException);
-        await Assert.ThatAsync(() => Db.QueryInfluxQLAsync("", new Dictionary<string, object> { ["x"] = Guid.Empty }), Throws.ArgumentException);
+        await Assert.ThatAsync(() => Db.QueryInfluxQLAsync("", new Dictionary<string, object> { ["x"] = new object() }), Throws.ArgumentException);
         await FailsAsync(() => Db.QueryAsync("sum("), "1:5: parse error");
         await FailsAsync(() => Db.WatchAsync("sum(", TimeSpan.FromSeconds(1)).FirstAsync().AsTask(), "1:5: parse error");
         await FailsAsync(() => Db.DeleteAsync("sum(api_bad)"), "is not a series selector");

@@ -137,6 +137,9 @@ public sealed class InfluxResponseTests
     [TestCase("""{"u":[1]}""", 400, "u must be a string")]
     [TestCase("""{"u":1e999}""", 400, "u must be a string")]
     [TestCase("""{"u":"\ud83d"}""", 400, "error parsing query parameters")]
+    [TestCase("""{"u":{"duration":"soon"}}""", 400, "u is not a duration")]
+    [TestCase("""{"u":{"identifier":"s"}}""", 400, "must have the form")]
+    [TestCase("""{"u":[[1]]}""", 400, "each item of u")]
     [TestCase("[]", 400, "expected a JSON object")]
     public async Task Params_AreBoundOrRejected(string json, int status, string text)
     {

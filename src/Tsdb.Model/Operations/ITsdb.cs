@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Operations;
 
 namespace Tsdb;
 
@@ -8,6 +10,7 @@ namespace Tsdb;
 /// <remarks>
 /// A query sees the earlier writes of the same instance. An invalid argument throws <see cref="ArgumentException"/>; an invalid query, a rejected write or an
 /// unavailable database throws a <see cref="TsdbException"/>. A selector is written as in PromQL: <c>temperature{room="kitchen"}</c>.
+/// The default database is <c>tsdb</c>, unless a client's options name another.
 /// </remarks>
 public interface ITsdb : IAsyncDisposable
 {
@@ -31,12 +34,31 @@ public interface ITsdb : IAsyncDisposable
     /// one <see cref="DateTimeOffset"/> or <see cref="DateTime"/>, which is the time. Names are converted to snake case.
     /// </typeparam>
     /// <param name="record">The record. Null values are omitted. Without a time, it gets the current one.</param>
-    /// <param name="database">The database; null for <c>tsdb</c>.</param>
+    /// <param name="database">The database; null for the default one.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped, or a value cannot be stored; the message names the property.</exception>
     /// <exception cref="TsdbException">The record was not accepted. A client reports the rejections of its server in <see cref="SyncAsync"/>.</exception>
     /// <exception cref="NotSupportedException">The implementation has no records.</exception>
     void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecord)}.");
+
+    /// <summary>Writes records in batches, and completes when they are durable. The sequence is read only as fast as they are stored.</summary>
+    /// <typeparam name="T">As for <see cref="WriteRecord"/>.</typeparam>
+    /// <param name="records">The records. The sequence may be endless: whenever it waits, the records so far are written.</param>
+    /// <param name="options">The database, the measurement, and what happens to records with equal tags and times.</param>
+    /// <param name="cancellationToken">Cancels the call. Some records may have been written.</param>
+    /// <exception cref="ArgumentException">A record cannot be stored. Those before it have been written.</exception>
+    /// <exception cref="TsdbRecordException">A record would overwrite an earlier one. Those before it have been written.</exception>
+    /// <exception cref="TsdbException">Records were rejected, or cannot be stored now. No later batch has been written.</exception>
+    /// <exception cref="NotSupportedException">The implementation has no batches.</exception>
+    [OverloadResolutionPriority(1)] // for a source that is both kinds of sequence
+    Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecordsAsync)}.");
+
+    /// <summary>Writes records in batches, and completes when they are durable; see the overload for an asynchronous sequence.</summary>
+    Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        IEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
+        WriteRecordsAsync(records.ToAsyncEnumerable(), options, cancellationToken);
 
     /// <summary>Completes when every earlier write is durable.</summary>
     /// <exception cref="TsdbException">A write was rejected, or cannot be stored now.</exception>
@@ -56,19 +78,26 @@ public interface ITsdb : IAsyncDisposable
 
     /// <summary>Executes InfluxQL statements in order. They may also change and delete data.</summary>
     /// <param name="query">One or more statements, separated by semicolons.</param>
-    /// <param name="parameters">The values of placeholders such as <c>$room</c>: strings, finite numbers, Booleans or times.</param>
-    /// <param name="database">The database of the statements that name none; null for <c>tsdb</c>, which holds what <c>Write</c> writes.</param>
+    /// <param name="parameters">The values of placeholders such as <c>$room</c>: field values, times, durations, a <c>Regex</c> or lists.</param>
+    /// <param name="database">The database of the statements that name none; null for the default one, which holds what <c>Write</c> writes.</param>
     /// <param name="cancellationToken">Cancels the statements.</param>
     /// <exception cref="TsdbException">A statement failed. Those before it have been executed.</exception>
     Task<TsdbTableResult> QueryInfluxQLAsync(
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default);
 
+    /// <summary>Executes InfluxQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    Task<TsdbTableResult> QueryInfluxQLAsync(string query, object parameters, string? database = null, CancellationToken cancellationToken = default) =>
+        QueryInfluxQLAsync(query, TsdbParameters.FromObject(parameters), database, cancellationToken);
+
     /// <summary>Executes InfluxQL when it is enumerated, and returns a record for each row. Raw rows are streamed in bounded memory.</summary>
     /// <typeparam name="T">As for <see cref="WriteRecord"/>. Each property that is not nullable needs a column or a tag of <c>GROUP BY</c>.</typeparam>
     /// <param name="query">One or more statements, separated by semicolons.</param>
-    /// <param name="parameters">As for <see cref="QueryInfluxQLAsync"/>.</param>
-    /// <param name="database">The database of the statements that name none; null for <c>tsdb</c>.</param>
-    /// <param name="onWarning">Receives notices that data is missing or may be stale. If it is null, they end the enumeration with an exception.</param>
+    /// <param name="parameters">As for <c>QueryInfluxQLAsync</c>.</param>
+    /// <param name="database">The database of the statements that name none; null for the default one.</param>
+    /// <param name="onWarning">
+    /// Receives notices that data is missing or may be stale, and hints why there are no rows. If it is null, the former throw and the latter are logged.
+    /// </param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <exception cref="TsdbRecordException">A row does not fit the type, or there is a warning.</exception>
     /// <exception cref="TsdbException">A statement or the connection failed, possibly after some records.</exception>
@@ -78,6 +107,41 @@ public interface ITsdb : IAsyncDisposable
         CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QueryRecordsAsync)}.");
 
+    /// <summary>Returns the records of InfluxQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, object parameters, string? database = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
+        QueryRecordsAsync<T>(query, TsdbParameters.FromObject(parameters), database, onWarning, cancellationToken);
+
+    /// <summary>Streams the records that match a filter, or all, oldest first. Warnings and errors are those of <c>QueryRecordsAsync</c>.</summary>
+    /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
+    IAsyncEnumerable<T> ReadRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default)
+    {
+        var selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
+        return QueryRecordsAsync<T>(selection.Select, selection.Parameters, filter?.Database, onWarning, cancellationToken);
+    }
+
+    /// <summary>Returns the newest record of <see cref="ReadRecordsAsync"/>. If there is none, it returns null, or the default value of a struct.</summary>
+    Task<T?> ReadLatestRecordAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default)
+    {
+        var selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
+        string query = $"{selection.Select} ORDER BY time DESC LIMIT 1";
+
+        // The result is read to its end, because a warning may follow the row.
+        return QueryRecordsAsync<T>(query, selection.Parameters, filter?.Database, onWarning, cancellationToken).LastOrDefaultAsync(cancellationToken).AsTask();
+    }
+
+    /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
+    /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
+    async Task DeleteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(TsdbFilter filter, CancellationToken cancellationToken = default)
+    {
+        var selection = new RecordSelection(typeof(T), filter);
+        await SyncAsync(cancellationToken).ConfigureAwait(false); // a buffered record would survive the deletion
+        await QueryInfluxQLAsync(selection.Delete, selection.Parameters, filter.Database, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Lists the label names of the series that match a selector, or of all series, in order.</summary>
     Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default);
 
@@ -85,6 +149,7 @@ public interface ITsdb : IAsyncDisposable
     Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default);
 
     /// <summary>Durably deletes the samples of the series that match a selector. Later writes are unaffected.</summary>
+    /// <remarks>A selector names metrics, not measurements: for records, use <see cref="DeleteRecordsAsync"/>.</remarks>
     /// <param name="selector">The selector. Unlike in a query, it may match every series, as <c>{room=~".*"}</c> does.</param>
     /// <param name="start">The inclusive start; null for none.</param>
     /// <param name="end">The inclusive end; null for none.</param>

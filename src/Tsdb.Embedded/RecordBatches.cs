@@ -1,0 +1,50 @@
+using System.Diagnostics.CodeAnalysis;
+using Tsdb.Ingest;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Operations;
+
+namespace Tsdb.Embedded;
+
+/// <summary>Writes sequences of records, on pool threads.</summary>
+internal static class RecordBatches
+{
+    private const int BatchBytes = 256 << 10;
+
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(60); // as for a client
+
+    public static async Task WriteAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        TimeSeriesDatabase database, WriteClock clock, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
+    {
+        string name = ApiArguments.Database(options.Database);
+        var batcher = new RecordBatcher<T>(options, clock, BatchBytes, StoreAsync);
+        await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
+        await database.SyncAsync(cancellationToken).ConfigureAwait(false);
+
+        async Task StoreAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+        {
+            WriteReport report = await WriteWithRetriesAsync(database.Open, name, lines, stop).ConfigureAwait(false);
+            if (!report.IsComplete)
+            {
+                throw new TsdbRecordException($"Records in a batch of {count} were rejected, and no later batch was written: {report.Message}");
+            }
+        }
+    }
+
+    // The storage rejects writes that outrun the disk. The lines have their timestamps, so a retry stores no duplicate.
+    private static async Task<WriteReport> WriteWithRetriesAsync(OpenDatabase open, string name, ReadOnlyMemory<byte> lines, CancellationToken stop)
+    {
+        TimeProvider time = open.Options.TimeProvider;
+        long started = time.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await Task.Run(() => open.WriteLinesTo(name, lines.Span), stop).ConfigureAwait(false);
+            }
+            catch (UnavailableException busy) when (!busy.NeedsRestart && time.GetElapsedTime(started) + busy.RetryAfter < RetryTimeout)
+            {
+                await Task.Delay(busy.RetryAfter, time, stop).ConfigureAwait(false);
+            }
+        }
+    }
+}
