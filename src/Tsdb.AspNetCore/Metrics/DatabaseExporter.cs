@@ -14,6 +14,7 @@ internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILog
     private readonly OtlpRequestWriter _request = new(database.Options.Otlp);
     private readonly LogThrottle _failures = new(database.Options.TimeProvider, LogInterval);
     private readonly LogThrottle _rejections = new(database.Options.TimeProvider, LogInterval);
+    private readonly HashSet<(string Meter, string Name)> _overflowed = [];
 
     /// <inheritdoc/>
     public override ExportResult Export(in Batch<Metric> batch)
@@ -30,6 +31,7 @@ internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILog
             ReadOnlyMemory<byte> request = _request.Write(ParentProvider.GetResource(), batch, database.Open.OpenedAt);
             OtlpReport report = database.WriteOtlpAsync(request).AsTask().GetAwaiter().GetResult();
             _request.ForgetVanished();
+            LogOverflows(batch);
             if (report.Message.Length > 0 && _rejections.IsDue())
             {
                 LogRejected(logger, report.RejectedPoints, report.Message);
@@ -48,9 +50,39 @@ internal sealed partial class DatabaseExporter(TimeSeriesDatabase database, ILog
         }
     }
 
+    private static bool HasOverflowed(Metric metric)
+    {
+        foreach (ref readonly MetricPoint point in metric.GetMetricPoints())
+        {
+            ReadOnlyTagCollection.Enumerator tags = point.Tags.GetEnumerator();
+            if (tags.MoveNext() && tags.Current.Key == "otel.metric.overflow")
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void LogOverflows(in Batch<Metric> batch)
+    {
+        foreach (Metric metric in batch)
+        {
+            if (HasOverflowed(metric) && _overflowed.Add((metric.MeterName, metric.Name)))
+            {
+                LogOverflow(logger, metric.Name, metric.MeterName);
+            }
+        }
+    }
+
     [LoggerMessage(1, LogLevel.Error, "Cannot store the application's metrics; the next interval retries. Logged at most once per minute")]
     private static partial void LogFailed(ILogger logger, Exception error);
 
     [LoggerMessage(2, LogLevel.Warning, "The application's metrics were stored with {Count} data points rejected: {Reason}. Logged at most once per minute")]
     private static partial void LogRejected(ILogger logger, long count, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning,
+        "The instrument {Instrument} of {Meter} has reached its limit of tag sets, so further ones share one series with the label otel_metric_overflow. " +
+        "Use fewer tags, or add a view with a higher CardinalityLimit in TsdbMetricsOptions.ConfigureProvider. Logged once per instrument")]
+    private static partial void LogOverflow(ILogger logger, string instrument, string meter);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using OpenTelemetry.Metrics;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Storage.Records;
@@ -12,7 +11,7 @@ namespace Tsdb.AspNetCore.Metrics;
 internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[] tags, OtlpOptions options)
 {
     private readonly Dictionary<byte[], TagSet> _tagSets = new(BytesComparer.Instance); // by encoded attributes; the SDK limits their number
-    private readonly Dictionary<ulong, int> _countsByLabels = [];
+    private readonly HashSet<(ulong LabelHash, int Number)> _usedNumbers = [];
 
     public Metric Metric => metric;
 
@@ -40,8 +39,14 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
     {
         if (!_tagSets.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(attributes, out TagSet? known))
         {
-            int number = ++CollectionsMarshal.GetValueRefOrAddDefault(_countsByLabels, HashOfLabels(attributes, field), out _);
-            _tagSets.Add(attributes.ToArray(), known = new TagSet(number, start));
+            ulong hash = HashOfLabels(attributes, field);
+            int number = 1;
+            while (!_usedNumbers.Add((hash, number)))
+            {
+                number++;
+            }
+
+            _tagSets.Add(attributes.ToArray(), known = new TagSet(hash, number, start));
         }
 
         known.LastExport = export;
@@ -54,9 +59,14 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
 
     public void ForgetVanishedIn(long export)
     {
-        foreach (TagSet set in _tagSets.Values.Where(set => set.LastExport != export))
+        foreach ((byte[] attributes, TagSet set) in _tagSets.Where(entry => entry.Value.LastExport != export))
         {
             set.LastExport = null;
+            if (metric.Temporality == AggregationTemporality.Delta) // the SDK releases these too, so nothing else would limit them
+            {
+                _tagSets.Remove(attributes);
+                _usedNumbers.Remove((set.LabelHash, set.Number));
+            }
         }
     }
 
@@ -65,7 +75,7 @@ internal sealed class MetricStream(Metric metric, KeyValuePair<string, object?>[
         .Where(tag => tag.Value.Length > 0)
         .Aggregate(0UL, (sum, tag) => unchecked(sum + AttributeReader.Hash([(options.LabelOf(tag.Name), tag.Value)], seed: 0)));
 
-    private sealed record TagSet(int Number, DateTimeOffset Start)
+    private sealed record TagSet(ulong LabelHash, int Number, DateTimeOffset Start)
     {
         /// <summary>Null once it is marked as stale.</summary>
         public long? LastExport { get; set; }

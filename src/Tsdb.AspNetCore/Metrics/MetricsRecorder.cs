@@ -27,10 +27,12 @@ internal sealed class MetricsRecorder(
             .AddService(environment.ApplicationName, serviceInstanceId: Environment.MachineName) // a generated ID would create new series at each start
             .AddTelemetrySdk()
             .AddEnvironmentVariableDetector();
+        var reader = new PeriodicExportingMetricReader(new DatabaseExporter(database, logger), (int)settings.Interval.TotalMilliseconds);
+        GaugeTemporality.Apply(reader);
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .SetResourceBuilder(resource)
             .AddMeter([.. settings.Meters])
-            .AddReader(new PeriodicExportingMetricReader(new DatabaseExporter(database, logger), (int)settings.Interval.TotalMilliseconds));
+            .AddReader(reader);
         new MetricViews([.. settings.Excluded], meters).AddTo(builder, settings.ConfigureProvider);
         _provider = builder.Build();
         return Task.CompletedTask;

@@ -93,6 +93,23 @@ public sealed class MetricValuesTests
     }
 
     [Test]
+    public async Task TagSets_BeyondTheLimitOverTime_AreReleasedByAGaugeAndLoggedForACounter()
+    {
+        await using TestApplication app = await StartAsync(
+            "Shop.Jobs", options => options.ConfigureProvider = sdk => sdk.AddView("*", new MetricStreamConfiguration { CardinalityLimit = 20 }));
+        using var meter = new Meter("Shop.Jobs");
+        int calls = 0;
+        meter.CreateObservableCounter("started", () => Jobs(0, 21));
+        meter.CreateObservableGauge("running", () => Jobs(Math.Min(calls++, 8) * 5, 5));
+
+        await ExpectAsync(app, "sum(running) and on () running{id='44'}", 5, 5);
+        Assert.That(app.Messages.Where(message => message.Contains("limit of tag sets", StringComparison.Ordinal)), Has.One.Items.And.All.Contain("started"));
+
+        static IEnumerable<Measurement<int>> Jobs(int first, int count) =>
+            Enumerable.Range(first, count).Select(id => new Measurement<int>(1, KeyValuePair.Create("id", (object?)id)));
+    }
+
+    [Test]
     public async Task Requests_OfAnotherHostInTheProcess_AreNotRecorded()
     {
         await using TestApplication app = await StartAsync("Microsoft.AspNetCore.Hosting"), other = await StartAsync("Microsoft.AspNetCore.Hosting");
