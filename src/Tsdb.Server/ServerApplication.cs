@@ -269,7 +269,7 @@ internal static class ServerApplication
             services.AddHostedService(provider => provider.GetRequiredService<UdpListener>());
         }
 
-        services.AddSingleton(new QueryMemory(options.Query.MaxTotalBytes));
+        services.AddSingleton(new QueryMemory(options.Query.Engine.Memory.MaxBytes));
         services.AddSingleton<IDatabaseHost>(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<IClusterView>(provider => provider.GetRequiredService<IClusterHost>());
         services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());

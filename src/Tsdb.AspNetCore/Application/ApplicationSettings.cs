@@ -2,7 +2,6 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Placement;
-using Tsdb.Query;
 
 namespace Tsdb.AspNetCore.Application;
 
@@ -21,7 +20,6 @@ internal static class ApplicationSettings
             throw new InvalidOperationException($"{ConfigurationReader.KeyOf(setting)} has no effect in an application. Configure its web server instead.");
         }
 
-        QueryEngineOptions engine = database.Query;
         HttpOptions http = HttpOptions.Read(reader);
         return new EndpointOptions
         {
@@ -31,18 +29,8 @@ internal static class ApplicationSettings
             Http = reader.IsSet(MemorySettings.MaxTotalRequestBytes) ? http : http with { MaxTotalRequestBytes = TotalRequestBytes(reader) },
             Stream = StreamOptions.Read(reader),
             DashboardsDirectory = DashboardSettings.ReadDirectory(reader),
-            Write = WriteOptions.Read(reader) with { Durability = database.Durability, Lines = database.LineProtocol },
-            Query = QueryOptions.Read(reader) with
-            {
-                Timeout = engine.Timeout,
-                LookbackDelta = engine.Lookback,
-                MaxSamples = engine.MaxSamplesPerQuery,
-                MaxPointsPerSeries = engine.MaxPointsPerSeries,
-                MaxBytes = engine.MaxBytesPerQuery,
-                CacheBytes = engine.CacheBytes,
-                Features = engine.Features,
-                Syntax = engine.Syntax,
-            },
+            Write = WriteOptions.Read(reader, database),
+            Query = QueryOptions.Read(reader, database),
         };
     }
 

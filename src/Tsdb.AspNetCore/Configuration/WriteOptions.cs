@@ -1,6 +1,6 @@
+using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.AspNetCore.Configuration;
@@ -27,23 +27,15 @@ internal sealed record WriteOptions(
     /// <summary>The maximum OTLP request, decompressed.</summary>
     public long MaxOtlpBytes { get; init; }
 
-    public static WriteOptions Read(ISettingReader reader) => new(
-        reader.Get(WriteSettings.Durability),
+    /// <inheritdoc cref="QueryOptions.Read"/>
+    public static WriteOptions Read(ISettingReader reader, TimeSeriesDatabaseOptions database) => new(
+        database.Durability,
         reader.Get(WriteSettings.AllowWeakerDurability),
         reader.Get(WriteSettings.MaxLineProtocolBytes),
         reader.Get(WriteSettings.MaxRemoteWriteBytes),
-        new LineProtocolOptions
-        {
-            MaxLineBytes = (int)reader.Get(WriteSettings.MaxLineBytes),
-            MaxLabels = (int)reader.Get(WriteSettings.MaxLabels),
-            MaxLabelNameBytes = (int)reader.Get(WriteSettings.MaxLabelNameBytes),
-            MaxLabelValueBytes = (int)reader.Get(WriteSettings.MaxLabelValueBytes),
-            MaxStringBytes = (int)reader.Get(WriteSettings.MaxStringBytes),
-            StoreStrings = reader.Get(WriteSettings.StoreStrings),
-            SeriesCacheBytes = MemoryBudget.Server.SeriesCacheBytes,
-        },
+        database.LineProtocol,
         reader.Get(WriteSettings.DetectPrecision),
-        reader.Get(WriteSettings.AddDatabaseLabel))
+        database.AddDatabaseLabel)
     {
         MaxOtlpBytes = reader.Get(WriteSettings.MaxOtlpBytes),
     };

@@ -48,7 +48,8 @@ internal sealed partial class ActiveQueries(
     public RunningQuery Add(QueryDescription description)
     {
         QueryMemory share = description.Tenant?.QueryMemory ?? memory;
-        var query = new RunningQuery(Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => share.Open(options.MaxBytes));
+        var query = new RunningQuery(
+            Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => share.Open(options.Engine.MaxBytesPerQuery));
         _queries[query.Id] = query;
         return query;
     }

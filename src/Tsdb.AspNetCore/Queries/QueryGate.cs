@@ -49,7 +49,7 @@ internal sealed class QueryGate(
         CancellationToken clientDisconnected)
     {
         long start = time.GetTimestamp();
-        TimeSpan allowed = timeout < options.Timeout ? timeout.Value : options.Timeout;
+        TimeSpan allowed = timeout < options.Engine.Timeout ? timeout.Value : options.Engine.Timeout;
         using var stop = new CancellationTokenSource(description.HasOwnTimeouts ? Timeout.InfiniteTimeSpan : allowed, time);
         using CancellationTokenRegistration onDisconnect = clientDisconnected.UnsafeRegister(Cancel, stop);
         using RunningQuery query = active.Add(description);

@@ -16,7 +16,7 @@ internal static class PrometheusFile
         Environment = Environment.GetEnvironmentVariable,
         ExpandsEnvironment = options.Monitoring.ExpandsEnvironment,
         Ignored = options.Monitoring.Ignored,
-        Features = options.Query.Features,
+        Features = options.Query.Engine.Features,
         AppliesRetention = options.Monitoring.AppliesRetention,
         Defaults = new ScrapeSettings
         {

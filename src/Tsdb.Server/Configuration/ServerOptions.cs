@@ -109,10 +109,10 @@ internal sealed record ServerOptions : EndpointOptions
             Tls = new TlsFiles(reader.Get(AccessSettings.TlsCertificate), reader.Get(AccessSettings.TlsKey), reader.Get(AccessSettings.TlsClientAuthority)),
             Cluster = ClusterOptions.Read(reader),
             Http = HttpOptions.Read(reader),
-            Write = WriteOptions.Read(reader),
+            Write = WriteOptions.Read(reader, database),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
             Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
-            Query = QueryOptions.Read(reader) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
+            Query = QueryOptions.Read(reader, database) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
             Push = PushOptions.Read(reader),
             Ingest = IngestOptions.Read(reader),
             Monitoring = MonitoringOptions.Read(reader),
@@ -130,6 +130,13 @@ internal sealed record ServerOptions : EndpointOptions
     {
         var database = new TimeSeriesDatabaseOptions
         {
+            LineProtocol = new() { SeriesCacheBytes = MemoryBudget.Server.SeriesCacheBytes },
+            Query = new()
+            {
+                Memory = new(QuerySettings.MaxTotalBytes.Default),
+                CacheBytes = QuerySettings.CacheBytes.Default,
+                MaxPointsPerSeries = (int)QuerySettings.MaxPointsPerSeries.Default + 1, // the setting counts intervals, and Grafana requests that many
+            },
             Storage = new()
             {
                 Budget = MemtableBudget.Of(MemoryBudget.Server),

@@ -216,7 +216,7 @@ internal sealed partial class DatabaseHost(
         Storage = cluster.Options.Storage is { Tier: { } tier } storage
             ? storage with { Tier = tier with { Role = cluster.TierRole } }
             : cluster.Options.Storage,
-        Query = options.Query.ToEngineOptions(queryMemory) with { Reads = reads },
+        Query = options.Query.Engine with { Memory = queryMemory, Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
         ListsWrittenDatabases = true,

@@ -27,7 +27,7 @@ internal sealed partial class RuleService(
 
     private readonly Lock _gate = new(); // guards the fields below, except reads of _tenants and of their parsed groups
     private readonly ConcurrentDictionary<string, TenantRules> _tenants = [];
-    private readonly AlertMemory _memory = new(options.Query.MaxTotalBytes, $"setting {QuerySettings.MaxTotalBytes.Key}");
+    private readonly AlertMemory _memory = new(options.Query.Engine.Memory.MaxBytes, $"setting {QuerySettings.MaxTotalBytes.Key}");
     private readonly CancellationTokenSource _stop = new();
     private LoadedConfig? _config;
     private Task _refreshing = Task.CompletedTask;
@@ -116,7 +116,7 @@ internal sealed partial class RuleService(
         OutageTolerance = options.Monitoring.OutageTolerance,
         CatchUp = options.Monitoring.CatchUp,
         CatchUpDelay = options.Monitoring.CatchUpDelay,
-        Lookback = options.Query.LookbackDelta,
+        Lookback = options.Query.Engine.Lookback,
         Time = services.Time,
         Logger = services.Logging.CreateLogger(LabelOf(tenant) is null ? "Tsdb.Rules" : $"Tsdb.Rules.{tenant}"),
     }));
@@ -136,7 +136,7 @@ internal sealed partial class RuleService(
     // A group that was valid can become invalid when a feature of PromQL is disabled.
     private RuleGroup? Parse(StoredGroup stored)
     {
-        var reader = new RuleFileReader(stored.Namespace, options.Query.Features);
+        var reader = new RuleFileReader(stored.Namespace, options.Query.Engine.Features);
         RuleGroup? group = reader.ReadGroup(stored.Yaml, stored.Tenant);
         foreach (string error in reader.Errors)
         {

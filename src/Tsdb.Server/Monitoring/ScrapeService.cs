@@ -32,7 +32,7 @@ internal sealed partial class ScrapeService : IMonitoringPart
             MaxBodyBytes = options.Monitoring.MaxBodyBytes,
             KeepsPartial = options.Monitoring.KeepsPartial,
             Limits = LabelLimits.Of(options.Write.Lines),
-            Lookback = options.Query.LookbackDelta,
+            Lookback = options.Query.Engine.Lookback,
         });
     }
 

@@ -117,7 +117,7 @@ internal sealed class TenantTable
     private long DefaultOf(TenantLimit limit) =>
         _registry.Find(TenantScope.Any).Limits.TryGetValue(limit.Name, out long value) ? value
         : limit == TenantLimit.Queries ? Math.Max(limit.Min, _queries.MaxConcurrency / 2)
-        : limit == TenantLimit.QueryBytes ? Math.Max(limit.Min, _queries.MaxTotalBytes / 2)
+        : limit == TenantLimit.QueryBytes ? Math.Max(limit.Min, _queries.Engine.Memory.MaxBytes / 2)
         : limit == TenantLimit.RuleGroups || limit == TenantLimit.RulesPerGroup ? 100
         : limit == TenantLimit.RuleInterval ? 10
         : TenantEntry.Unlimited;

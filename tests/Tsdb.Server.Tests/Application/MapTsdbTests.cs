@@ -110,6 +110,16 @@ public sealed class MapTsdbTests
     }
 
     [Test]
+    public async Task RangeQuery_ConfiguredResolution_HasTheLimitOfTheServer()
+    {
+        await using TestApplication app = await TestApplication.StartAsync(
+            builder => builder.Configuration["Tsdb:Query:MaxPointsPerSeries"] = "10", host => host.MapTsdb());
+
+        Assert.That(await app.SendAsync("GET /tsdb/api/v1/query_range?query=1&start=0&end=10&step=1"), Does.StartWith("200"));
+        Assert.That(await app.SendAsync("GET /tsdb/api/v1/query_range?query=1&start=0&end=11&step=1"), Does.StartWith("400").And.Contain("of 10 points"));
+    }
+
+    [Test]
     public async Task Read_NotLocalInDevelopment_IsServed()
     {
         await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb(), "Development");

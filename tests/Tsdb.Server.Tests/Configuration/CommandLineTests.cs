@@ -16,7 +16,7 @@ public sealed class CommandLineTests
         Assert.That(exitCode, Is.Zero);
         Assert.That(seen!.DataDirectory, Is.EqualTo("somewhere"));
         Assert.That(seen.Listen.Select(address => address.Port), Is.EqualTo(new[] { 1, 2 }));
-        Assert.That(seen.Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(5)));
+        Assert.That(seen.Query.Engine.Timeout, Is.EqualTo(TimeSpan.FromSeconds(5)));
     }
 
     [TestCase("--no-such-thing 5", "--no-such-thing")]
@@ -47,7 +47,8 @@ public sealed class CommandLineTests
         using var errors = new StringWriter();
         await RunAsync([.. arguments.Split(' '), "--data-dir", "somewhere"], options => seen = options, errors);
         Assert.That(seen, Is.Not.Null, errors.ToString());
-        Assert.That((seen!.Write.AddDatabaseLabel, seen.Query.Features.FillModifiers, seen.DataDirectory), Is.EqualTo((addsLabel, hasFill, "somewhere")));
+        Assert.That(
+            (seen!.Write.AddDatabaseLabel, seen.Query.Engine.Features.FillModifiers, seen.DataDirectory), Is.EqualTo((addsLabel, hasFill, "somewhere")));
     }
 
     [TestCase("""{ "Tsdb": { "Query": { "MaxSampels": 5 } } }""", "MaxSampels")]
@@ -79,8 +80,8 @@ public sealed class CommandLineTests
         {
             ServerOptions? seen = null;
             await RunAsync(["--config", path, "--query-timeout", "9s"], options => seen = options, TextWriter.Null);
-            Assert.That(seen!.Query.MaxSamples, Is.EqualTo(5));
-            Assert.That(seen.Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(9)));
+            Assert.That(seen!.Query.Engine.MaxSamplesPerQuery, Is.EqualTo(5));
+            Assert.That(seen.Query.Engine.Timeout, Is.EqualTo(TimeSpan.FromSeconds(9)));
         }
         finally
         {

@@ -10,7 +10,7 @@ public sealed class EnvironmentTests
     [TestCase("tsdb_query_max_samples", "5")]
     [TestCase("TSDB__Query__MaxSamples", "\"5\"")]
     [TestCase("TSDB__Query__MaxSamples", "5\r")]
-    public void Read_AnySpelling_SetsValue(string name, string value) => Assert.That(Read((name, value)).Query.MaxSamples, Is.EqualTo(5));
+    public void Read_AnySpelling_SetsValue(string name, string value) => Assert.That(Read((name, value)).Query.Engine.MaxSamplesPerQuery, Is.EqualTo(5));
 
     [Test]
     public void Read_NumberedVariables_AreOneList()

@@ -170,9 +170,10 @@ public sealed partial class EverySettingTests
     {
         null => "",
         string text => text,
+        Query.QueryMemory memory => TextOf(memory.MaxBytes),
         IEnumerable items => string.Join(',', items.Cast<object?>().Select(TextOf)),
         ServerOptions or ClusterOptions or HttpOptions or WriteOptions or OtlpReceiverOptions or Ingest.Otlp.OtlpOptions or QueryOptions
-            or MonitoringOptions or Storage.StorageOptions => string.Join(
+            or MonitoringOptions or Storage.StorageOptions or Query.QueryEngineOptions or InfluxQL.InfluxQLOptions => string.Join(
             ';',
             value.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
                 .Where(property => property.Name != nameof(ServerOptions.InEffect)).Select(property => TextOf(property.GetValue(value)))),

@@ -30,7 +30,7 @@ public sealed partial class PrometheusCommandLineTests
             Assert.That(options!.DataDirectory, Is.EqualTo("/data"));
             Assert.That(options.Listen.Select(address => (address.Port, address.IsLoopback)), Is.EqualTo(new[] { (9090, false) }));
             Assert.That((options.Storage.Retention, options.Storage.RetentionBytes), Is.EqualTo((TimeSpan.FromDays(15), 1536L << 20)));
-            Assert.That((options.Query.MaxSamples, options.Query.Timeout), Is.EqualTo((5_000_000, TimeSpan.FromMinutes(1))));
+            Assert.That((options.Query.Engine.MaxSamplesPerQuery, options.Query.Engine.Timeout), Is.EqualTo((5_000_000, TimeSpan.FromMinutes(1))));
             Assert.That((options.LogLevel, options.LogsJson), Is.EqualTo((LogLevel.Warning, true)));
             Assert.That(options.Monitoring is { AllowsLocalReload: true, ScrapesNativeHistograms: true, ReloadInterval.TotalSeconds: 5 });
             Assert.That(options is { Monitoring.KeepsStartTimes: true, Otlp.Translation.KeepStartTimes: true });

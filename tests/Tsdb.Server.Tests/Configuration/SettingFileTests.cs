@@ -30,7 +30,7 @@ public sealed class SettingFileTests
     public void Read_AnyFormat_ReturnsSettings(byte[] content)
     {
         ServerOptions options = Read(content);
-        Assert.That((options.DataDirectory, options.Query.Timeout), Is.EqualTo(("Zähler", TimeSpan.FromSeconds(7))));
+        Assert.That((options.DataDirectory, options.Query.Engine.Timeout), Is.EqualTo(("Zähler", TimeSpan.FromSeconds(7))));
     }
 
     [TestCase("""{ "Tsdb": { "Query": { "Timeout": "7s" """, "invalid JSON (line 1)")]

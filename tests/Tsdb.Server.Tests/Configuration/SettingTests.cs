@@ -86,13 +86,15 @@ public sealed class SettingTests
     [TestCase("1m\u00A030s")]
     [TestCase("00:01:30")]
     public void Duration_AnyFormat_IsParsed(string text) =>
-        Assert.That(Read((QuerySettings.Timeout.Key, text)).Query.Timeout, Is.EqualTo(TimeSpan.FromSeconds(90)));
+        Assert.That(Read((QuerySettings.Timeout.Key, text)).Query.Engine.Timeout, Is.EqualTo(TimeSpan.FromSeconds(90)));
 
     [TestCase("5000.0", true)]
     [TestCase("5000.5", false)]
     [TestCase("5,000", false)]
     public void Count_DecimalPoint_IsAcceptedOnlyForIntegers(string text, bool isAccepted) =>
-        Assert.That(() => Read((QuerySettings.MaxSamples.Key, text)).Query.MaxSamples, isAccepted ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
+        Assert.That(
+            () => Read((QuerySettings.MaxSamples.Key, text)).Query.Engine.MaxSamplesPerQuery,
+            isAccepted ? Is.EqualTo(5000) : Throws.TypeOf<SettingException>());
 
     [Test]
     public void Read_Choice_IgnoresCase() =>

@@ -33,7 +33,6 @@ internal sealed class QueryHarness(TimeProvider time) : IDisposable
         {
             MaxConcurrency = concurrency,
             QueueLength = queue,
-            Timeout = TimeSpan.FromMinutes(2),
             LogFile = LogFile,
         };
         Files.CreateDirectory(DirectoryPath);

@@ -107,7 +107,8 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         foreach (ISeriesCursor cursor in metrics.Count == 0 ? [] : SelectedSeries.Of(database.Data.Series, listings, cancellationToken))
         {
             var labels = LabelSet.FromTrusted(cursor.Labels);
-            metrics.GetValueOrDefault(database.IsLabel(labels[SchemaNames.DatabaseLabel]) ? labels[SchemaNames.DatabaseLabel] : "")?.Add(labels[LabelNames.MetricName]);
+            string name = labels[SchemaNames.DatabaseLabel];
+            metrics.GetValueOrDefault(database.IsLabel(name) ? name : "")?.Add(labels[LabelNames.MetricName]);
         }
 
         return metrics;

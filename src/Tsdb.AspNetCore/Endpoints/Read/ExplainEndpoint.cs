@@ -45,7 +45,7 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
         long timestampMs = isInstant ? QueryRequest.InstantMs(parameters, time) : 0;
         var grid = isInstant
             ? (timestampMs, timestampMs, 0)
-            : QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
+            : QueryRequest.Grid(parameters, options.Query.MaxIntervals);
         string query = parameters.Find("query") ?? "";
         await gate.RunPromQlAsync(
             context, host.ReadableFor(context), query, grid, queryParameters,

@@ -44,7 +44,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
-        var range = new TimeRange(Timestamps.AddSaturating(nowNs, -options.Query.LookbackDelta.Ticks * 100), nowNs);
+        var range = new TimeRange(Timestamps.AddSaturating(nowNs, -options.Query.Engine.Lookback.Ticks * 100), nowNs);
         var notes = new ReadingNotes();
         SeriesSelection[] selections =
         [

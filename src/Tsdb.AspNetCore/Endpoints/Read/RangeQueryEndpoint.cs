@@ -13,7 +13,7 @@ namespace Tsdb.AspNetCore.Endpoints.Read;
 /// <summary><c>/api/v1/query_range</c>: a PromQL expression at each step of a time range.</summary>
 internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, EndpointOptions options) : IEndpoint
 {
-    private readonly FragmentCache _fragments = new(options.Query.CacheBytes);
+    private readonly FragmentCache _fragments = new(options.Query.Engine.CacheBytes);
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -42,7 +42,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
             BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
             AllowsPartial = host.AllowsPartial(context),
         };
-        var grid = QueryRequest.Grid(parameters, options.Query.MaxPointsPerSeries);
+        var grid = QueryRequest.Grid(parameters, options.Query.MaxIntervals);
         string query = parameters.Find("query") ?? "";
         await gate.RunPromQlAsync(
             context, host.ReadableFor(context), query, grid, queryParameters,

@@ -108,9 +108,9 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
 
     private RemoteReadBudget Budget(RemoteReadForm form)
     {
-        long maxBytes = options.Query.MaxBytes;
+        long maxBytes = options.Query.Engine.MaxBytesPerQuery;
         return new RemoteReadBudget(
-            options.Query.MaxSamples,
+            options.Query.Engine.MaxSamplesPerQuery,
             QuerySettings.MaxSamples.Key,
             form == RemoteReadForm.Samples ? Math.Min(maxBytes, MaxMessageBytes) : maxBytes,
             QuerySettings.MaxBytes.Key);

@@ -37,7 +37,7 @@ internal static class EndpointServices
     {
         services.AddSingleton(options);
         services.AddSingleton(options.Query);
-        services.AddSingleton(new ParsedQueries(options.Query.Features, options.Query.Syntax));
+        services.AddSingleton(new ParsedQueries(options.Query.Engine.Features, options.Query.Engine.Syntax));
         services.AddSingleton<ActiveQueries>();
         services.AddSingleton<QueryMetrics>();
         services.AddSingleton(provider => OpenQueryLog(options.Query.LogFile, provider));

@@ -118,7 +118,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private async Task PostAsync(HttpContext context)
     {
         (Tenant tenant, string space) = (context.Tenant(), RouteValue(context, "namespace")!);
-        var reader = new RuleFileReader(space, options.Query.Features);
+        var reader = new RuleFileReader(space, options.Query.Engine.Features);
         RuleGroup group = reader.ReadGroup(await ReadBodyAsync(context), tenant.Name) is { } read && reader.Errors.Count == 0
             ? read
             : throw Invalid(string.Join('\n', reader.Errors));
