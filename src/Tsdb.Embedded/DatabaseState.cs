@@ -38,6 +38,9 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
         set => _opensOnUse = value;
     }
 
+    /// <summary>Whether disposal deletes the data directory. Set before opening.</summary>
+    public bool DeletesDirectory { get; set; }
+
     /// <summary>Completes when the database has opened, which may be never.</summary>
     public Task Opened => _opened.Task;
 
@@ -123,6 +126,11 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
             {
                 _closed = open;
                 await open.DisposeAsync().ConfigureAwait(false);
+            }
+
+            if (DeletesDirectory)
+            {
+                options.FileSystem.DeleteDirectory(options.DataDirectory);
             }
         }
         finally
