@@ -153,7 +153,7 @@ public sealed partial class AspireTests
         Assert.That((string?)variables[$"{Metrics}ENDPOINT"], Is.EqualTo("{metrics.bindings.http.url}/v1/metrics"));
     }
 
-    private static IDistributedApplicationBuilder CreateBuilder(params string[] arguments) =>
+    internal static IDistributedApplicationBuilder CreateBuilder(params string[] arguments) =>
         DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = arguments, DisableDashboard = true });
 
     private static async Task<Dictionary<string, object>> MetricsVariablesAsync(IResource resource, string prefix = Metrics)
