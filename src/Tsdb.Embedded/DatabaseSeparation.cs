@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Tsdb.Embedded.Configuration;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -38,7 +37,7 @@ internal static partial class DatabaseSeparation
         // A server's other clients may have used the name for years, and would lose sight of their history.
         if (open.Options.ListsWrittenDatabases || open.Options.AddDatabaseLabel is false)
         {
-            throw Rejection(database, $"this data directory does not separate databases (setting {WriteSettings.AddDatabaseLabel.Key})");
+            throw Rejection(database, "this data directory does not separate databases (setting Write:AddDatabaseLabel)");
         }
 
         ITenantData data = open.Data;
