@@ -149,11 +149,11 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     /// <summary>Writes the lines of records, with nanosecond timestamps, to a database, which it creates if necessary. Does not wait for fsync.</summary>
     /// <exception cref="TsdbRecordException">The database cannot have its own series; nothing was written.</exception>
-    public WriteReport WriteLinesTo(string database, ReadOnlySpan<byte> text, bool keepsDuplicates = false)
+    public WriteReport WriteLinesTo(string database, ReadOnlySpan<byte> text)
     {
         DatabaseSeparation.Ensure(this, database);
         string? label = DatabasesAreLabels || database != SchemaNames.DefaultDatabase ? database : null;
-        WriteReport report = WriteLines(text, LineProtocolPrecision.Nanoseconds, label, keepsDuplicates);
+        WriteReport report = WriteLines(text, LineProtocolPrecision.Nanoseconds, label);
         if (label is not null && report.WrittenLines > 0 && !Data.Databases.Contains(label))
         {
             Data.Databases.AddAsync(label).AsTask().GetAwaiter().GetResult();
@@ -162,9 +162,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
         return report;
     }
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null, bool keepsDuplicates = false)
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null)
     {
-        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel, KeepsDuplicates = keepsDuplicates });
+        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return Rejections.Log(report);
     }

@@ -118,16 +118,12 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
         return database;
     }
 
-    /// <summary>Opens an empty database for a test, in a new temporary directory that disposal deletes.</summary>
-    /// <param name="options">The settings, whose data directory is ignored; null for the defaults with one shard.</param>
-    /// <param name="cancellationToken">Cancels opening.</param>
+    /// <summary>Opens an empty database for a test, in a new temporary directory that disposal deletes. Without options, it has one shard.</summary>
     public static Task<TimeSeriesDatabase> OpenTemporaryAsync(TimeSeriesDatabaseOptions? options = null, CancellationToken cancellationToken = default) =>
         TemporaryDatabase.OpenAsync(options, cancellationToken);
 
-    /// <summary>
-    /// Returns a handle that writes, reads and deletes only the series of one tenant. Database-wide operations, such as snapshots, throw
-    /// <see cref="InvalidOperationException"/> on this handle. Disposing it has no effect.
-    /// </summary>
+    /// <summary>Returns a handle that writes, reads and deletes only the series of one tenant. Disposing it has no effect.</summary>
+    /// <remarks>Database-wide operations, such as snapshots, throw <see cref="InvalidOperationException"/> on this handle.</remarks>
     public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, Root.For(tenant));
 
     /// <inheritdoc cref="StorageEngine.DeleteTenantAsync"/>
