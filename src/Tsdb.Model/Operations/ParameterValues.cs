@@ -12,8 +12,25 @@ internal static class ParameterValues
     private const long MaxTicks = long.MaxValue / TimeSpan.NanosecondsPerTick;
 
     /// <exception cref="ArgumentException">A value has no counterpart; the message names it.</exception>
-    public static Dictionary<string, BoundValue>? Bind(IReadOnlyDictionary<string, object>? parameters) =>
-        parameters?.ToDictionary(parameter => parameter.Key, parameter => Bind(parameter.Value, $"${parameter.Key}"));
+    public static Dictionary<string, BoundValue>? Bind(IReadOnlyDictionary<string, object>? parameters)
+    {
+        if (parameters is null)
+        {
+            return null;
+        }
+
+        Dictionary<string, BoundValue> bound = [];
+        foreach ((string name, object value) in parameters)
+        {
+            bound[name] = Bind(value, $"${name}");
+            if (value is float single)
+            {
+                bound.TryAdd(BoundScalar.WidenedName(name), new BoundScalar(FieldValue.From((double)single)));
+            }
+        }
+
+        return bound;
+    }
 
     /// <summary>Returns the items of a list; null for a single value.</summary>
     public static IEnumerable<object?>? ItemsOf(object? value) => value is IEnumerable items and not (string or byte[]) ? items.Cast<object?>() : null;
@@ -23,9 +40,11 @@ internal static class ParameterValues
         TimeSpan { Ticks: < -MaxTicks or > MaxTicks } => throw new ArgumentException($"The duration {name} is longer than 292 years."),
         TimeSpan duration => BoundDuration.Of(duration.Ticks * TimeSpan.NanosecondsPerTick),
         Regex regex => new BoundRegex(PatternOf(regex, name)),
-        _ when ItemsOf(value) is { } items => new BoundList([.. items.Select(item => ScalarOf(item, name))]),
+        _ when ItemsOf(value) is { } items => new BoundList([.. items.SelectMany(StoredForms).Select(item => ScalarOf(item, name))]),
         _ => new BoundScalar(ScalarOf(value, name)),
     };
+
+    private static object?[] StoredForms(object? item) => item is float single ? [single, (double)single] : [item];
 
     // Unlike a stored value, a number may be rounded, and an integer is signed if it can be, as LIMIT requires.
     private static FieldValue ScalarOf(object? value, string name) => value switch

@@ -3,7 +3,12 @@ namespace Tsdb.Model.Schema;
 /// <summary>The value of a placeholder in InfluxQL, such as <c>$room</c>.</summary>
 internal abstract record BoundValue;
 
-internal sealed record BoundScalar(FieldValue Value) : BoundValue;
+internal sealed record BoundScalar(FieldValue Value) : BoundValue
+{
+    /// <summary>Returns the name of the parameter that has a single-precision number as 0.4.0 stored it: 21.100000381469727 for 21.1.</summary>
+    /// <remarks>It is a parameter of its own, so that older servers ignore it.</remarks>
+    public static string WidenedName(string name) => $"{name}:widened";
+}
 
 /// <summary>A duration as a query spells it, such as <c>5m</c>, with an optional minus sign.</summary>
 internal sealed record BoundDuration(string Text) : BoundValue

@@ -81,10 +81,24 @@ internal static class Expressions
 
             at.CountOperator();
             IResult<Expression> right = op is BinaryOperator.Matches or BinaryOperator.NotMatches ? Regex(at.Next) : Chain(at.Next, op.Precedence + 1);
-            left = Result.Success<Expression>(new Binary(op, AsOperand(left.Value), AsOperand(right.Value)), right.Remainder);
+            left = Result.Success<Expression>(ForBothForms(new Binary(op, AsOperand(left.Value), AsOperand(right.Value))), right.Remainder);
         }
 
         return left;
+    }
+
+    // A field equals a single-precision parameter if it has either of its stored forms.
+    private static Binary ForBothForms(Binary binary)
+    {
+        Binary? other = binary switch
+        {
+            { Operator.IsComparison: false } => null,
+            { Left: Variable { IsTime: false }, Right: Literal { Widened: { } widened } } => binary with { Right = new Literal(widened) },
+            { Right: Variable { IsTime: false }, Left: Literal { Widened: { } widened } } => binary with { Left = new Literal(widened) },
+            _ => null,
+        };
+        bool includesEqual = binary.Operator is BinaryOperator.Equal or BinaryOperator.LessOrEqual or BinaryOperator.GreaterOrEqual;
+        return other is null ? binary : new Binary(includesEqual ? BinaryOperator.Or : BinaryOperator.And, binary, other);
     }
 
     // Records store a duration as nanoseconds. In an expression of time, that integer means the same.

@@ -149,7 +149,7 @@ internal sealed class Lexer(string source, Func<string, BoundValue?>? parameters
         string name = Peek() == '"' ? Quoted() : TakeWhile(IsWordPart).ToString();
         return parameters?.Invoke(name) switch
         {
-            BoundScalar scalar => Constant(new Literal(scalar.Value)),
+            BoundScalar scalar => Constant(new Literal(scalar.Value) { Widened = (parameters(BoundScalar.WidenedName(name)) as BoundScalar)?.Value }),
             BoundDuration bound when DurationOf(bound.Text) is { } duration => Constant(duration with { IsParameter = true }),
             BoundDuration => throw Error($"the parameter {name} is not a duration, such as 5m"),
             BoundRegex regex => Regex(regex.Pattern),

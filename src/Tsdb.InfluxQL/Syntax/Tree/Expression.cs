@@ -46,7 +46,11 @@ internal sealed record Variable(string Name, VariableRole Role = VariableRole.An
     public bool IsInferred { get; init; }
 }
 
-internal sealed record Literal(FieldValue Value) : Expression;
+internal sealed record Literal(FieldValue Value) : Expression
+{
+    /// <summary>A second stored form of a parameter; see <see cref="BoundScalar.WidenedName"/>.</summary>
+    public FieldValue? Widened { get; init; }
+}
 
 /// <summary>A fixed length, or a number of calendar months.</summary>
 internal sealed record DurationLiteral(long Nanoseconds, int Months = 0) : Expression

@@ -55,6 +55,12 @@ public sealed class RecordMappingTests(string implementation)
 
         Assert.That((await ReadAsync<Row<float>>("SELECT * FROM row")).Select(row => row.Value), Is.EqualTo([21.1f, 21.1f]));
         Assert.That(await ReadAsync<double>("SELECT value FROM row WHERE value <= 21.1"), Is.EqualTo([21.1]));
+        foreach ((string condition, int count) in new[] { ("= $c", 2), ("<= $c", 2), (">= $c", 2), ("IN $all", 2), ("!= $c", 0), ("< $c", 0), ("> $c", 0) })
+        {
+            var parameters = new { c = 21.1f, all = new List<float> { 21.1f } };
+            IAsyncEnumerable<double> values = _db.QueryRecordsAsync<double>($"SELECT value FROM row WHERE value {condition}", parameters, Database);
+            Assert.That(await values.CountAsync(), Is.EqualTo(count), condition);
+        }
     }
 
     [Test]
