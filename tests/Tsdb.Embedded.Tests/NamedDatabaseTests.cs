@@ -97,6 +97,24 @@ public sealed class NamedDatabaseTests
         Assert.That(() => _db.WriteRecord(Home, "home"), Throws.TypeOf<TsdbRecordException>().With.Message.Contains("policy old"));
     }
 
+    [Test]
+    public async Task Deletion_AfterTheSchemaIsLost_SparesANamedDatabase()
+    {
+        var level = new Level(Shared.Time, 1);
+        _db.WriteRecord(level);
+        _db.WriteRecord(level, "home");
+        await _db.DisposeAsync();
+        File.Delete(_directory["SCHEMA"]);
+        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
+
+        await Assert.ThatAsync(() => _db.DeleteRecordsAsync<Level>(new()), Throws.InstanceOf<TsdbException>().With.Message.Contains("database home"));
+        _db.WriteRecord(Home, "home");
+        await _db.DeleteRecordsAsync<Level>(new());
+
+        Assert.That(await ExecuteAsync("SELECT * FROM level"), Is.Empty);
+        Assert.That(await ExecuteAsync("SELECT * FROM level", "home"), Is.EqualTo([level.Time]));
+    }
+
     private async Task ReopenAsync()
     {
         await _db.DisposeAsync();
@@ -108,6 +126,8 @@ public sealed class NamedDatabaseTests
 
     private ValueTask<List<Sale>> ReadAsync(params string[] databases) =>
         databases.ToAsyncEnumerable().SelectMany(name => _db.QueryRecordsAsync<Sale>("SELECT * FROM sale", database: name)).ToListAsync();
+
+    private sealed record Level(DateTimeOffset Time, double Value);
 
     private sealed record Sale([property: TsdbTag] string Db, DateTimeOffset Time, long Items, string Note);
 }

@@ -34,11 +34,12 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
     public LabelMatcher[][] Confine(IEnumerable<LabelMatcher[]> selectors, TimeRange range)
     {
         LabelMatcher[][] all = [.. selectors];
+        RejectFormerlySeparate(all, range);
         if (In(all, label => OwnerOf(label) is "" && !OwnsShared).Any(selector => _schema.HasSample(selector, range))
             || In(all, label => label is "" && !IsDefault).Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
         {
             throw new StatementException($"all databases share their series in this data directory, so the rows may not be those of {database}: "
-                + "to delete them from all databases, send an InfluxQL statement without a database");
+                + "to delete the shared rows, send an InfluxQL statement without a database");
         }
 
         return Labels.All(Owns) ? all : [.. In(all, Owns)];
@@ -56,6 +57,19 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
         {
             throw new StatementException(
                 $"the retention policy {policy.Name} belongs to the database {(owner is "" ? SchemaNames.DefaultDatabase : owner)}: name that one after ON");
+        }
+    }
+
+    // The catalog says which databases are separate. Once it has lost entries, their series may look like shared ones.
+    private void RejectFormerlySeparate(LabelMatcher[][] selectors, TimeRange range)
+    {
+        foreach (string name in scope.Database is null && context.Store.Schema.LossWarning is not null ? context.Store.Databases : [])
+        {
+            if (selectors.Any(selector => _schema.HasSample([.. selector, LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])], range)))
+            {
+                throw new StatementException($"nothing was deleted: the schema has lost entries, and some of the rows may be those of the database {name}. "
+                    + "Restore a backup, or write a record to that database, which separates it again");
+            }
         }
     }
 

@@ -13,6 +13,9 @@ internal delegate Task LineSink(ReadOnlyMemory<byte> lines, int count, Cancellat
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
     TsdbWriteOptions options, WriteClock clock, int maxBatchBytes, LineSink sink)
 {
+    // The source may be a channel, which cannot give the records back that were taken from it.
+    private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
+
     private readonly TakenTimes? _times = options.Duplicates switch
     {
         TsdbDuplicates.Reject or TsdbDuplicates.Keep => new TakenTimes(),
@@ -24,12 +27,17 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private ArrayBufferWriter<byte> _open = new();
     private ArrayBufferWriter<byte> _inFlight = new();
     private Task _storing = Task.CompletedTask;
+    private CancellationToken _abandoned;
     private int _openCount;
 
-    /// <summary>Completes when all records are stored. If the sequence or one of its records fails, those before it are stored first.</summary>
+    /// <summary>Completes when all records are stored. If it fails or is canceled, the records that it has taken are stored first.</summary>
     public async Task WriteAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(records);
+        cancellationToken.ThrowIfCancellationRequested();
+        using var grace = new CancellationTokenSource();
+        using CancellationTokenRegistration onCancel = cancellationToken.Register(() => grace.CancelAfter(CancellationGrace));
+        _abandoned = grace.Token;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
@@ -38,7 +46,6 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
             {
                 for (long index = 0; await MoveNextAsync(source, stop).ConfigureAwait(false); index++)
                 {
-                    stop.Token.ThrowIfCancellationRequested();
                     Encode(source.Current, index);
                     if (_line.WrittenCount > maxBatchBytes - _open.WrittenCount)
                     {
@@ -47,6 +54,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
 
                     _open.Write(_line.WrittenSpan);
                     _openCount++;
+                    stop.Token.ThrowIfCancellationRequested();
                 }
             }
         }
@@ -91,7 +99,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     {
         try
         {
-            await sink(_inFlight.WrittenMemory, count, stop.Token).ConfigureAwait(false);
+            await sink(_inFlight.WrittenMemory, count, _abandoned).ConfigureAwait(false);
         }
         catch
         {

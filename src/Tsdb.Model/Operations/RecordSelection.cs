@@ -62,7 +62,7 @@ internal sealed class RecordSelection
 
     private void AddTag(RecordProperty tag, object? value)
     {
-        string column = ColumnOf(tag);
+        string column = LineSyntax.Quote(tag.Column); // with ::tag, older rows that have it as a field would count as lacking it
         if (value is Regex)
         {
             Add($"{column} =~", value);

@@ -65,7 +65,8 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     {
         if (typeof(T).IsAbstract)
         {
-            throw new ArgumentException($"The type {typeof(T).Name} is abstract, and a row does not record its type. Read a type that derives from it.");
+            throw new ArgumentException(
+                $"The type {typeof(T).Name} is abstract, and a row does not record its type. Read a type that derives from it, from this type's measurement.");
         }
 
         ConstructorInfo? constructor = UndeclaredMembers.Constructors(typeof(T))

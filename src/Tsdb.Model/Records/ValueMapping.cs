@@ -78,7 +78,13 @@ internal sealed class ValueMapping
 
     public TsdbRecordException Mismatch(object? cell, string column)
     {
-        string found = cell switch { null => "no value", string => "a string", _ => $"the {cell.GetType().Name} {ResultText.Cell(cell)}" };
+        string found = cell switch
+        {
+            null => "no value",
+            string { Length: <= 100 } name when Type.IsEnum => $"a string, \"{name}\"",
+            string => "a string",
+            _ => $"the {cell.GetType().Name} {ResultText.Cell(cell)}",
+        };
         return new($"The column \"{column}\" has {found}, which does not fit the {Type.Name} {_subject}{(cell is null ? ": make it nullable" : "")}.");
     }
 

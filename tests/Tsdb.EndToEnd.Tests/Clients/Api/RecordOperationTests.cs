@@ -104,6 +104,35 @@ public sealed class RecordOperationTests(string implementation)
     }
 
     [Test]
+    public async Task WriteRecords_Canceled_StoresWhatItHasTaken()
+    {
+        await WriteAsync([Sales[0]]);
+        using var stop = new CancellationTokenSource();
+        IEnumerable<Sale> sales = Sales.Select(sale =>
+        {
+            if (sale == Sales[2])
+            {
+                stop.Cancel();
+            }
+
+            return sale;
+        });
+
+        await Assert.ThatAsync(() => _db.WriteRecordsAsync(sales, new() { Database = Database }, stop.Token), Throws.InstanceOf<OperationCanceledException>());
+        await Eventually.HoldsAsync(async () => await ReadAsync() is [0, 1, 2], Eventually.MaxWait, () => "Records were dropped.");
+    }
+
+    [Test]
+    public async Task Filter_TagThatWasAField_ReadsByItAndDeletesNothing()
+    {
+        await _db.WriteRecordsAsync(Sales.Select(old => new { old.ShopName, old.Time, old.UnitCount }), new() { Database = Database, Measurement = "sale" });
+
+        await Assert.ThatAsync(
+            () => _db.DeleteRecordsAsync<Sale>(new() { Database = Database, Tags = { ["ShopName"] = null } }), Throws.InstanceOf<TsdbException>());
+        Assert.That(await ReadAsync(new() { Database = Database, Tags = { ["ShopName"] = "a.b" } }), Is.EqualTo([0, 5]));
+    }
+
+    [Test]
     public async Task Filter_TagsAndTimes_SelectReadsAndDeletions()
     {
         await WriteAsync(Sales);
