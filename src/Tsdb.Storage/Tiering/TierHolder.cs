@@ -255,7 +255,12 @@ internal sealed class TierHolder : IDisposable
             }
         }
 
-        throw _tier.Store.NotThisTier();
+        // If it has lost its file TIER too, only the holder that it once wrote shows the right address.
+        IReadOnlyList<StoredHolder> holders = known.Holder is null ? await StoredHolder.ReadAllAsync(_tier.Store, cancellationToken).ConfigureAwait(false) : [];
+        if (!holders.Any(holder => holder.Error is null && holder.Content.Owner == _tier.Options.Owner))
+        {
+            throw _tier.Store.NotThisTier();
+        }
     }
 
     private sealed class Claim(TierHolder holder, IReadOnlyCollection<BlockId> blocks) : IDisposable

@@ -7,6 +7,7 @@ public sealed class OperatorModelTests
 {
     private const int Steps = 16;
 
+    [TestCase(16199276, TestName = "Actions_RevertedDirectoryLosesItsTierFile_RecognizesItsBucket")]
     [TestCaseSource(nameof(Seeds))]
     public async Task Actions_InAnyOrder_LeaveEverySampleReadableOrRecoverable(int seed)
     {
