@@ -77,7 +77,12 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
             return decided;
         }
 
-        await member.Voter!.RemoveOthersAsync(map.Voters.Select(other => other.Address), context.CancellationToken).ConfigureAwait(false);
+        Task removal = member.Voter!.RemoveOthersAsync(map.Voters.Select(other => other.Address), context.CancellationToken);
+        if (!await StaysLeaderAsync(removal).ConfigureAwait(false))
+        {
+            return RedirectToLeader();
+        }
+
         if (!voter.IsVoter)
         {
             return member.Voter.IsVoter(voter.Address) ? RedirectToLeader() : decided; // the leader itself resigns first
@@ -232,6 +237,20 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         }
     }
 
+    // An election must not reach the caller as a rejection, which would end its startup or its command.
+    private static async Task<bool> StaysLeaderAsync(Task change)
+    {
+        try
+        {
+            await change.ConfigureAwait(false);
+            return true;
+        }
+        catch (NotRaftLeaderException)
+        {
+            return false;
+        }
+    }
+
     private async Task<Decided> RemoveMemberAsync(Member leaving, bool acceptsLoss, CancellationToken cancellationToken)
     {
         if (member.Voter is not { LeadershipToken.IsCancellationRequested: false } voter)
@@ -248,9 +267,9 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         }
 
         // Remove the voter first: with two voters, both must commit the change, and a member that has left the map can no longer connect.
-        if (leaving.IsVoter)
+        if (leaving.IsVoter && !await StaysLeaderAsync(voter.RemoveAsync(leaving.Address, cancellationToken)).ConfigureAwait(false))
         {
-            await voter.RemoveAsync(leaving.Address, cancellationToken).ConfigureAwait(false);
+            return RedirectToLeader();
         }
 
         return await ProposeAsync(map => map.Leave(leaving.Number, acceptsLoss), cancellationToken).ConfigureAwait(false);
