@@ -106,13 +106,19 @@ public sealed class TsdbClient : ITsdb, IDisposable
     {
         ObjectDisposedException.ThrowIf(_isClosing, this);
         string database = DatabaseOf(options?.Database);
+        CancellationToken disposed = _stop.Token;
         var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), _clock, _options.MaxBatchBytes, SendAsync);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(disposed, cancellationToken);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
 
-        Task SendAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken stop) =>
-            ReportLongWaitAsync(_sender.WriteDirectlyAsync(database, lines, count, stop));
+        // A batch outlasts the caller's cancellation, but not the client's connections.
+        async Task SendAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken abandoned)
+        {
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(disposed, abandoned);
+            ended.Token.ThrowIfCancellationRequested();
+            await ReportLongWaitAsync(_sender.WriteDirectlyAsync(database, lines, count, ended.Token)).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
