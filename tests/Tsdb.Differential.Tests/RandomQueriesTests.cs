@@ -12,7 +12,7 @@ public sealed class RandomQueriesTests
     private const int MinUsesInLongRun = 20;
     private const int LongRun = 2000;
     private const double MinNonEmptyFraction = 0.7;
-    private const int QueriesPerAllowedMismatch = 1000; // some queries amplify rounding errors (docs/promql.md)
+    private const int QueriesPerAllowedMismatch = 1000; // some queries amplify rounding errors (docs/using/promql.md)
 
     private static readonly int Count = TestSize.Of(quick: 300, full: 2000, "TSDB_DIFFERENTIAL_QUERIES");
 

@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Runs every console command of docs/cluster.md verbatim, on the machine named in its prompt, and checks the documented behavior.</summary>
+/// <summary>Runs every console command of docs/operating/cluster.md verbatim, on the machine named in its prompt, and checks the documented behavior.</summary>
 /// <remarks>Process startup dominates the run time, so all procedures run in one pass, each on the cluster left by the previous one.</remarks>
 [Platform("Linux")]
 public sealed class ClusterManualTests
@@ -163,7 +163,7 @@ public sealed class ClusterManualTests
     {
         string heading = "";
         bool isConsole = false;
-        foreach (string line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "cluster.md")))
+        foreach (string line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "operating/cluster.md")))
         {
             if (line.StartsWith("```", StringComparison.Ordinal))
             {

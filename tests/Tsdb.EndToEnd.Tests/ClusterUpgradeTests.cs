@@ -3,7 +3,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>The rolling upgrade of docs/cluster.md, from the release in the directory TSDB_OLD_SERVER_DIR, while clients write to every running node.</summary>
+/// <summary>The rolling upgrade of docs/operating/cluster.md, from the release in TSDB_OLD_SERVER_DIR, while clients write to every running node.</summary>
 [Platform("Linux")]
 public sealed class ClusterUpgradeTests
 {

@@ -5,10 +5,10 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Follows docs/aspnetcore.md from <c>dotnet new web</c> to the application's own dashboard, with an empty NuGet cache.</summary>
+/// <summary>Follows docs/dotnet/aspnetcore.md from <c>dotnet new web</c> to the application's own dashboard, with an empty NuGet cache.</summary>
 public sealed class TwoLineTests
 {
-    private const string Page = "docs/aspnetcore.md";
+    private const string Page = "docs/dotnet/aspnetcore.md";
     private const string Project = "src/Tsdb.AspNetCore";
 
     [Test]

@@ -20,8 +20,8 @@ public sealed partial class TroubleshootingPageTests
         where line.Contains('"', StringComparison.Ordinal) && !line.TrimStart().StartsWith("//", StringComparison.Ordinal)
         select line;
 
-    [TestCase("troubleshooting.md", 1, 40)]
-    [TestCase("deletion.md", 4, 15)]
+    [TestCase("operating/troubleshooting.md", 1, 40)]
+    [TestCase("operating/deletion.md", 4, 15)]
     public void QuotedMessages_OccurInTheSource(string page, int column, int minCount)
     {
         string[] messages = [.. QuotedMessages(page, column)];

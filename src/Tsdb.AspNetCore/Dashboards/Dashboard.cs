@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Tsdb.AspNetCore.Dashboards;
 
-/// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/dashboards.md#format.</summary>
+/// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/using/dashboards.md#format.</summary>
 [Description("A dashboard.")]
 internal sealed record Dashboard(
     [property: Description("1 or 2. The server stores the lowest that has all members in use.")] int FormatVersion,

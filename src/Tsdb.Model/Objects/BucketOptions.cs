@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Objects;
 
-/// <summary>How an S3 bucket is addressed, and how it stores new objects (docs/backup.md#s3-configuration). Null selects the default.</summary>
+/// <summary>How an S3 bucket is addressed, and how it stores new objects (docs/operating/backup.md#s3-configuration). Null selects the default.</summary>
 /// <param name="Addressing"><c>path</c> or <c>virtual</c>.</param>
 /// <param name="StorageClass">The storage class of blocks and of backup parts, such as <c>STANDARD_IA</c>.</param>
 /// <param name="Sse">The server-side encryption: <c>AES256</c>, <c>aws:kms</c> or <c>aws:kms:dsse</c>.</param>

@@ -24,7 +24,7 @@ internal static class HelpText
         "Write durations as 30s or 1h30m, and sizes as 64MiB.",
         "Every setting can also be an environment variable (TSDB_QUERY_TIMEOUT) or a JSON key (Tsdb:Query:Timeout).",
         "The command line takes precedence over the environment, and the environment over files.",
-        "The flags of Prometheus, such as --config.file, are accepted too: see docs/from-prometheus.md.",
+        "The flags of Prometheus, such as --config.file, are accepted too: see docs/using/from-prometheus.md.",
         "The full reference is docs/configuration.md.",
         "",
     ]);

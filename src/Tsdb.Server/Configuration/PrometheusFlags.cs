@@ -10,7 +10,7 @@ using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>The flags and features of Prometheus 2 and 3. Each is mapped to settings, ignored with a log line, or rejected (docs/from-prometheus.md).</summary>
+/// <summary>Flags and features of Prometheus 2 and 3. Each is mapped to settings, logged and ignored, or rejected (docs/using/from-prometheus.md).</summary>
 internal static partial class PrometheusFlags
 {
     private const string AlwaysOn = "this is always on";

@@ -11,7 +11,7 @@ internal sealed record Outcome(string? Failure, bool IsUnsupported = false)
         Assert.That(Failure, Is.Null);
         if (IsUnsupported)
         {
-            throw new IgnoreException("Unsupported: the storage engine does not store start timestamps (docs/promql.md).");
+            throw new IgnoreException("Unsupported: the storage engine does not store start timestamps (docs/using/promql.md).");
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Tsdb.Differential.Tests.Data;
 /// between floats and histograms.
 /// </summary>
 /// <remarks>
-/// Bounds never change and counters reset to a high count, because Prometheus 3.5 and later versions disagree otherwise (docs/promql.md). No bucket is ever
+/// Bounds never change and counters reset to a high count, because Prometheus 3.5 and later ones disagree otherwise (docs/using/promql.md). No bucket is ever
 /// empty, because Prometheus' handling of empty buckets depends on its chunk layout.
 /// </remarks>
 internal sealed class HistogramMetrics(Random random)

@@ -9,7 +9,7 @@ internal sealed class HistogramGrammar(Random random)
 {
     private static readonly string[] Selections = ["", "", "{job=\"api\"}", "{instance=\"a:80\"}", "{job=~\"a.*|web\", instance!=\"b:80\"}"];
 
-    // Applied only to stored counters: for gauges and computed values, Prometheus 3.5 and later versions extrapolate differently (docs/promql.md).
+    // Applied only to stored counters: for gauges and computed values, Prometheus 3.5 and later versions extrapolate differently (docs/using/promql.md).
     private static readonly string[] Rates = ["rate", "increase", "irate"];
     private static readonly string[] Differences = ["delta", "idelta"];
 
@@ -79,7 +79,7 @@ internal sealed class HistogramGrammar(Random random)
         _ => $"{Choose(Statistics)}({Stored()})",
     };
 
-    // For these functions Prometheus 3.5 reads only counts and sums, even if an intermediate operator needs the buckets (docs/promql.md).
+    // For these functions Prometheus 3.5 reads only counts and sums, even if an intermediate operator needs the buckets (docs/using/promql.md).
     private string Stored() => random.Next(4) switch
     {
         0 => Selector(),

@@ -67,7 +67,7 @@ internal sealed class QueryGrammar
                 + "\"instance\", \"job\", \"absent\")",
             "sort_by_label" or "sort_by_label_desc" => $"{name}({inner}, {_selectors.Choose(["\"instance\", \"job\"", "\"job\"", "\"absent\""])})",
             "histogram_quantile" => $"histogram_quantile({_selectors.Quantile()}, {Buckets()})",
-            // Prometheus 3.5 returns no fraction if the lower bound is in the first bucket, so use higher bounds (docs/promql.md).
+            // Prometheus 3.5 returns no fraction if the lower bound is in the first bucket, so use higher bounds (docs/using/promql.md).
             "histogram_fraction" => "histogram_fraction("
                 + $"{_selectors.Choose(["1.5", "2", "1.01"])}, {_selectors.Choose(["2.2", "1.7", "1", "Inf"])}, {Buckets()})",
             "info" => $"info({_selectors.Plain(_selectors.MetricOf(MetricKind.Counter, MetricKind.Integer))}"

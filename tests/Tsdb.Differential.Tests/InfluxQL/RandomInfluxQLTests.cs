@@ -11,7 +11,7 @@ public sealed class RandomInfluxQLTests
 {
     private const string Database = "random";
     private const int LongRun = 4000;
-    private const int QueriesPerAllowedMismatch = 200; // some statements amplify rounding errors (docs/influxql.md)
+    private const int QueriesPerAllowedMismatch = 200; // some statements amplify rounding errors (docs/using/influxql.md)
     private const double MinFractionWithRows = 0.8;
 
     private static readonly int Count = TestSize.Of(quick: 200, full: LongRun, "TSDB_DIFFERENTIAL_QUERIES");

@@ -69,7 +69,7 @@ internal static partial class ResponseComparer
     }
 
     // Prometheus 3.5 positions subquery annotations at 1:1, names the metric in histogram annotations differently from later versions, and omits counter reset
-    // annotations when only counts and sums are read (docs/promql.md).
+    // annotations when only counts and sums are read (docs/using/promql.md).
     private static string? DifferenceOfAnnotations(QueryRequest request, QueryResponse ours, QueryResponse theirs)
     {
         var has = ours.Annotations.Select(MetricName).ToHashSet(StringComparer.Ordinal);

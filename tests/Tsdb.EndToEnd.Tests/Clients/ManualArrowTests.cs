@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Runs the commands and the Python program of docs/arrow.md, and compares their output with the page.</summary>
+/// <summary>Runs the commands and the Python program of docs/using/arrow.md, and compares their output with the page.</summary>
 public sealed partial class ManualArrowTests
 {
     [Test]
@@ -11,7 +11,7 @@ public sealed partial class ManualArrowTests
     {
         ClientProgram.Require("bash", "curl", "pyarrow-python");
         using var directory = new TemporaryDirectory();
-        string page = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "arrow.md")))
+        string page = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using/arrow.md")))
             .Replace("127.0.0.1:9201", SharedServer.Server.Client.BaseAddress!.Authority, StringComparison.Ordinal).ReplaceLineEndings("\n");
         ILookup<string, string> blocks = Blocks().Matches(page).ToLookup(match => match.Groups[1].Value, match => match.Groups[2].Value);
         string commands = string.Concat(blocks["sh"]).Replace("curl ", "curl -sS ", StringComparison.Ordinal);

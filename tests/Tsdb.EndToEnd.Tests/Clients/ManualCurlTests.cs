@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Runs the curl commands of docs/import-export.md in order, because later commands read the files that earlier ones write.</summary>
+/// <summary>Runs the curl commands of docs/using/import-export.md in order, because later commands read the files that earlier ones write.</summary>
 public sealed partial class ManualCurlTests
 {
     private readonly TemporaryDirectory _directory = new();
@@ -18,7 +18,7 @@ public sealed partial class ManualCurlTests
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         Assert.That(await SharedServer.Server.WriteAsync($"load,job=node one=0.5 {now}000000000\nup,job=node value=1 {now}000000000\n"), Is.EqualTo(204));
         await File.WriteAllTextAsync(_directory["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");
-        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "import-export.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using/import-export.md"));
         string[] commands = [.. Commands().Matches(page).Select(match => match.Groups["command"].Value.Replace("\\|", "|", StringComparison.Ordinal))];
         Assert.That(commands, Has.Length.EqualTo(7));
         foreach (string command in commands)

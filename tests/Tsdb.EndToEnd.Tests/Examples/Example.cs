@@ -50,7 +50,7 @@ internal sealed partial record Example(string Page, int Index, string Code)
 
     public IEnumerable<string> Routes => Route().Matches(Code).Select(match => match.Groups[1].Value);
 
-    private bool IsAboutLibrary => Page is "docs/embedded.md" or "docs/tenants.md";
+    private bool IsAboutLibrary => Page is "docs/dotnet/embedded.md" or "docs/operating/tenants.md";
 
     private bool IsProgram => ProgramStart().IsMatch(Code);
 

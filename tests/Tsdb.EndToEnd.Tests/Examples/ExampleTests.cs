@@ -48,7 +48,7 @@ public sealed class ExampleTests
 
     [Test]
     public void Examples_OfEachPartOfTheManual_AreFound() =>
-        Assert.That(Example.All.Select(example => example.Page), Is.SupersetOf(["README.md", "docs/client.md", "src/Tsdb.Rules/README.md"]));
+        Assert.That(Example.All.Select(example => example.Page), Is.SupersetOf(["README.md", "docs/dotnet/client.md", "src/Tsdb.Rules/README.md"]));
 
     [TestCaseSource(nameof(Pages))]
     public async Task Examples_OfAPage_RunAndPrintWhatTheySay(string page, bool isRemote)

@@ -4,7 +4,7 @@ using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;
 
-/// <summary>What the columns of a Parquet file mean (docs/import-export.md). Not changed after <see cref="Of"/>.</summary>
+/// <summary>What the columns of a Parquet file mean (docs/using/import-export.md). Not changed after <see cref="Of"/>.</summary>
 internal sealed class ColumnRoles
 {
     private const string Example = "such as --columns time:time,host:label,temperature:metric";

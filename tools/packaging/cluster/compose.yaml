@@ -1,4 +1,4 @@
-# Two shard groups of three nodes on one machine, for evaluation. docs/sharding.md has the commands.
+# Two shard groups of three nodes on one machine, for evaluation. docs/operating/sharding.md has the commands.
 name: tsdb
 
 x-environment: &environment

@@ -1,4 +1,4 @@
-# docs/kubernetes.md has the procedures.
+# docs/operating/kubernetes.md has the procedures.
 image:
   repository: "" # required: where you pushed the container image
   tag: "" # default: the chart's appVersion
@@ -56,7 +56,7 @@ storage:
 
 resources:
   requests: { cpu: "1", memory: 4Gi }
-  limits: { memory: 4Gi } # for about 1 million series per group: see docs/sizing.md
+  limits: { memory: 4Gi } # for about 1 million series per group: see docs/operating/sizing.md
 
 service:
   type: ClusterIP

@@ -2,7 +2,7 @@ using Tsdb.Model.Objects;
 
 namespace Tsdb.Storage.Tiering.Store;
 
-/// <summary>The settings of a storage tier (docs/tiering.md).</summary>
+/// <summary>The settings of a storage tier (docs/operating/tiering.md).</summary>
 /// <param name="Address">Where it is.</param>
 /// <param name="Open">Opens the object store, without making a request.</param>
 internal sealed record TierOptions(TierAddress Address, Func<TierAddress, IObjectStore> Open)

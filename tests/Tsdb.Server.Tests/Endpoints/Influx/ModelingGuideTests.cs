@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints.Influx;
 
-/// <summary>Runs the examples of docs/modeling.md.</summary>
+/// <summary>Runs the examples of docs/using/modeling.md.</summary>
 public sealed partial class ModelingGuideTests
 {
     private const string WritePath = "/write?db=guide&precision=s&duplicates=keep";
@@ -12,7 +12,7 @@ public sealed partial class ModelingGuideTests
     [Test]
     public async Task Run_EveryExample_ReturnsWhatIsShown()
     {
-        string page = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "modeling.md"))).ReplaceLineEndings("\n");
+        string page = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using/modeling.md"))).ReplaceLineEndings("\n");
         ILookup<string, string> blocks = CodeBlock().Matches(page).ToLookup(block => block.Groups["language"].Value, block => block.Groups["code"].Value);
         await using RunningServer server = await RunningServer.StartAsync();
         server.Client.DefaultRequestHeaders.Add("Accept", "text/csv");

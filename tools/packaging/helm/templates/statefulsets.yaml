@@ -13,7 +13,7 @@
 {{- $probe := empty $tls | ternary "httpGet: { path: /-/%s, port: api, scheme: HTTP }" "exec: { command: [/etc/tsdb/node.sh, probe, /-/%s] }" }}
 {{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-%d" .Release.Name $group) }}
 {{- if ne .Values.storage.size (dig "metadata" "annotations" "tsdb/storage-size" .Values.storage.size $existing) }}
-{{- fail "Kubernetes cannot change storage.size in an existing StatefulSet. Follow \"Enlarging the volumes\" in docs/kubernetes.md, which stops no pod." }}
+{{- fail "Kubernetes cannot change storage.size in an existing StatefulSet. Follow \"Enlarging the volumes\" in docs/operating/kubernetes.md, which stops no pod." }}
 {{- end }}
 ---
 apiVersion: apps/v1

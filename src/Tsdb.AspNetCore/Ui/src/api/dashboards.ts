@@ -86,7 +86,7 @@ export interface Variable {
   regex?: string;
 }
 
-/** docs/dashboards.md explains each member. */
+/** docs/using/dashboards.md explains each member. */
 export interface Dashboard {
   /** The server sets it to the lowest version that has all members in use. */
   formatVersion: 1 | 2;

@@ -12,7 +12,7 @@ const switches = ["stack", "zero", "log", "utc", "steps", "noexemplars"] as cons
 const lists = ["off", "hide", "colors"] as const;
 const texts = ["tenant", "db", "tab", "match", "only", "heat", "min", "max"] as const;
 
-/** The state in the URL; docs/web-page.md explains each parameter. */
+/** The state in the URL; docs/using/web-page.md explains each parameter. */
 export interface View
   extends Period,
     Record<(typeof switches)[number], boolean>,
