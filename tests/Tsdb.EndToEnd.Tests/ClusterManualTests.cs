@@ -5,7 +5,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>Runs every console command of docs/operating/cluster.md verbatim, on the machine named in its prompt, and checks the documented behavior.</summary>
+/// <summary>Runs every console command of cluster.md and standby.md verbatim, on the machine named in its prompt, and checks the documented behavior.</summary>
 /// <remarks>Process startup dominates the run time, so all procedures run in one pass, each on the cluster left by the previous one.</remarks>
 [Platform("Linux")]
 public sealed class ClusterManualTests
@@ -42,7 +42,8 @@ public sealed class ClusterManualTests
             throw new IgnoreException($"The machines need curl, and UTS and mount namespaces: {missing}");
         }
 
-        ReadCommands();
+        ReadCommands("cluster.md");
+        ReadCommands("standby.md");
         await CreateAsync();
         await SetAndRestartAsync();
         Assert.That(await TypeAsync("Comparing the replicas"), Does.Contain("No differences.").And.Contain("Never compared: rollups"));
@@ -159,11 +160,11 @@ public sealed class ClusterManualTests
         await CheckSamplesAsync(Second);
     }
 
-    private void ReadCommands()
+    private void ReadCommands(string page)
     {
         string heading = "";
         bool isConsole = false;
-        foreach (string line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "operating/cluster.md")))
+        foreach (string line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "operating", page)))
         {
             if (line.StartsWith("```", StringComparison.Ordinal))
             {

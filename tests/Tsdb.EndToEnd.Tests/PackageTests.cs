@@ -108,7 +108,7 @@ public sealed class PackageTests
     [Test]
     public async Task InstallLines_ToolWithEmptyCache_InstallTsdb()
     {
-        string[] lines = PrintedCommands.InstallLinesOf("docs/operating/operating.md");
+        string[] lines = PrintedCommands.InstallLinesOf("docs/operating/installing.md");
         Assert.That(PrintedCommands.InstallLinesOf("tools/Tsdb.Tool/README.md"), Is.EqualTo(lines));
         using var user = new PrintedCommands(_directory.Path);
         foreach (string line in lines)

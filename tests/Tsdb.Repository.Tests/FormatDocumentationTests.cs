@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>Checks that docs/formats.md documents every value of the on-disk enums and every file's magic bytes.</summary>
+/// <summary>Checks that docs/formats documents every value of the on-disk enums and every file's magic bytes.</summary>
 /// <remarks>The test reads sources instead of assemblies, so each member needs an explicit value that a later insertion cannot shift.</remarks>
 public sealed partial class FormatDocumentationTests
 {
@@ -34,7 +34,8 @@ public sealed partial class FormatDocumentationTests
         ["ChunkFlags"] = (bit, words) => $@"\b{bit}: {words.Replace("has ", "has (a )?", StringComparison.Ordinal)}",
     };
 
-    private static readonly string Formats = File.ReadAllText(Path.Combine(Repository.Root, "docs", "formats.md"));
+    private static readonly string Formats = File.ReadAllText(Path.Combine(Repository.Root, "docs", "formats.md"))
+        + string.Concat(Directory.GetFiles(Path.Combine(Repository.Root, "docs", "formats")).Select(File.ReadAllText));
 
     private static IEnumerable<string> LibraryFiles =>
         Repository.SourceFiles.Where(file => Repository.Relative(file).StartsWith("src/", StringComparison.Ordinal));
@@ -55,7 +56,7 @@ public sealed partial class FormatDocumentationTests
     {
         string text = File.ReadAllText(file);
         string name = Path.GetFileNameWithoutExtension(file);
-        Assert.That(Patterns.Keys, Does.Contain(name), "Add the enum's pattern in docs/formats.md to this test.");
+        Assert.That(Patterns.Keys, Does.Contain(name), "Add the enum's pattern in docs/formats to this test.");
 
         IEnumerable<string> missing =
             from member in Member().Matches(text)

@@ -16,7 +16,7 @@ public sealed class ChunkFormatTests
 
     private const string RawHex = "00 ca 9a 3b 00 00 00 00 00 00 00 00 00 00 f8 3f 00 94 35 77 00 00 00 00 00 00 00 00 00 00 00 80";
 
-    private static string Document => File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+    private static string Document => FormatDocument.Text;
 
     private static readonly Sample[] GorillaSamples =
     [

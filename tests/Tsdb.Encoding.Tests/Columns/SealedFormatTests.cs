@@ -11,7 +11,7 @@ public sealed class SealedFormatTests
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;
 
-    private static string Document => File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+    private static string Document => FormatDocument.Text;
 
     /// <summary>Codes of 2, 1, 3 and 3 bits for the classes 7, 8, 9 and 16.</summary>
     private static CodebookSet Codebooks

@@ -111,7 +111,7 @@ public sealed class ActiveQueryJournalTests
 
     private static string Example()
     {
-        string document = File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+        string document = FormatDocument.Text;
         string fence = "```text QUERIES\n";
         int start = document.IndexOf(fence, StringComparison.Ordinal) + fence.Length;
         IEnumerable<string> lines = document[start..document.IndexOf("```", start, StringComparison.Ordinal)]

@@ -34,7 +34,7 @@ public sealed class RollupFormatTests
 
         Block rollups = harness.RollUp(samples, EveryMinute);
 
-        string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+        string document = FormatDocument.Text;
         Assert.That(
             document, Does.Contain($"```text rollups\n{string.Concat(Enumerable.Range(0, rollups.SeriesCount).Select(row => LineOf(rollups, (uint)row)))}```"));
         Assert.That((rollups.Meta.RollupNs, rollups.Meta.FormatVersion), Is.EqualTo((60 * SecondNs, BlockMeta.RollupFormatVersion)));

@@ -139,9 +139,9 @@ public sealed partial class TombstoneFormatTests
 
     private static byte[] Example(string name = "TOMBSTONES")
     {
-        string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+        string document = FormatDocument.Text;
         int start = document.IndexOf($"```text {name}\n", StringComparison.Ordinal);
-        Assert.That(start, Is.Positive, "docs/formats.md must contain the example");
+        Assert.That(start, Is.Positive, "docs/formats/blocks.md must contain the example");
         int end = document.IndexOf("```", start + 3, StringComparison.Ordinal);
         IEnumerable<string> lines = document[start..end].Split('\n').Skip(1).Select(line => Address().Replace(line, ""));
         return Convert.FromHexString(string.Concat(lines).Replace(" ", "", StringComparison.Ordinal));

@@ -83,7 +83,7 @@ public sealed class BackupCatalogFileTests
 
     private static byte[] ReadExample()
     {
-        string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md"));
+        string document = FormatDocument.Text;
         int start = document.IndexOf(CodeFence, StringComparison.Ordinal) + CodeFence.Length;
         return System.Text.Encoding.UTF8.GetBytes(document[start..document.IndexOf("```", start, StringComparison.Ordinal)]);
     }

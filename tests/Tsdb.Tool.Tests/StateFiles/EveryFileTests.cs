@@ -21,7 +21,7 @@ public sealed partial class EveryFileTests
 {
     private static readonly (string Pattern, string Reported)[] Documented =
     [
-        .. from line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "formats.md"))
+        .. from line in File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", "formats", "state-files.md"))
                .SkipWhile(line => line != "## State files").Skip(1).TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal))
            where line.StartsWith("| `", StringComparison.Ordinal)
            let cells = line.Split('|', StringSplitOptions.TrimEntries)

@@ -129,7 +129,7 @@ public sealed class CheckpointFormatTests
     // The first hex block in the section.
     private static byte[] Example()
     {
-        string document = File.ReadAllText(System.IO.Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+        string document = FormatDocument.Text;
         string section = document[document.IndexOf("\n## Checkpoint\n", StringComparison.Ordinal)..];
         int start = section.IndexOf("```\n", StringComparison.Ordinal) + 4;
         return Parse(section[start..section.IndexOf("\n```", start, StringComparison.Ordinal)]);

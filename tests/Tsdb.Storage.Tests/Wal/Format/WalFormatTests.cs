@@ -57,7 +57,7 @@ internal sealed class WalFormatTests
     // The first hex block in the section; each line may end in a comment.
     private static byte[] Example()
     {
-        string document = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "formats.md")).ReplaceLineEndings("\n");
+        string document = FormatDocument.Text;
         string section = document[document.IndexOf("\n## WAL\n", StringComparison.Ordinal)..];
         int start = section.IndexOf("```\n", StringComparison.Ordinal) + 4;
         string block = section[start..section.IndexOf("\n```", start, StringComparison.Ordinal)];
