@@ -3,10 +3,11 @@ namespace Tsdb.Testing.Files;
 /// <summary>Reads the examples in docs/formats. They are golden data: writers must produce these bytes, and readers must always accept them.</summary>
 public static class FormatDocument
 {
-    /// <summary>The text of all pages.</summary>
-    public static string Text { get; } = string
-        .Concat(Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "docs", "formats")).Order(StringComparer.Ordinal).Select(File.ReadAllText))
-        .ReplaceLineEndings("\n");
+    private static readonly string Folder = Path.Combine(RepositoryPaths.Root, "docs", "formats");
+
+    /// <summary>The text of the index and of all pages.</summary>
+    public static string Text { get; } =
+        string.Concat(Directory.GetFiles(Folder).Order(StringComparer.Ordinal).Prepend($"{Folder}.md").Select(File.ReadAllText)).ReplaceLineEndings("\n");
 
     /// <summary>Returns the content of the code block that starts with the given line.</summary>
     public static string Fenced(string firstLine)
