@@ -5,16 +5,17 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/using/dashboards.md#format.</summary>
 [Description("A dashboard.")]
 internal sealed record Dashboard(
-    [property: Description("1 or 2. The server stores the lowest that has all members in use.")] int FormatVersion,
+    [property: Description("1 to 3. The server stores the lowest that has all members in use.")] int FormatVersion,
     string Title,
     [property: Description("In reading order. They fill rows of 24 columns.")] IReadOnlyList<Panel> Panels,
     string? Description = null,
     [property: Description("The default time range, such as 1h.")] string? Range = null,
     [property: Description("The default refresh interval, such as 30s.")] string? Refresh = null,
     IReadOnlyList<Variable>? Variables = null,
-    [property: Description("The database of the InfluxQL queries. Default: one that has their measurements.")] string? Database = null)
+    [property: Description("The database of the InfluxQL queries. Default: one that has their measurements.")] string? Database = null,
+    [property: Description("The end of the default time range, such as 2026-11-24T10:55:00Z. Default: now.")] string? End = null)
 {
-    public const int CurrentFormat = 2;
+    public const int CurrentFormat = 3;
 }
 
 /// <summary>A panel, or the heading of a section.</summary>

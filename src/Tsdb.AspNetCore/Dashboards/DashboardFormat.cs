@@ -3,9 +3,21 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>A dashboard is stored in the oldest format version that can express it, so that earlier releases read as many as possible.</summary>
 internal static class DashboardFormat
 {
-    public static Dashboard WithOldestVersion(Dashboard dashboard) => dashboard with { FormatVersion = IsVersion1(dashboard) ? 1 : Dashboard.CurrentFormat };
+    public static Dashboard WithOldestVersion(Dashboard dashboard) => dashboard with { FormatVersion = OldestVersion(dashboard) };
 
-    // Each compares a record with a copy of its members of version 1, so a new member needs no change here.
+    private static int OldestVersion(Dashboard dashboard)
+    {
+        if (NeedsVersion3(dashboard))
+        {
+            return 3;
+        }
+
+        return IsVersion1(dashboard) ? 1 : 2;
+    }
+
+    private static bool NeedsVersion3(Dashboard dashboard) => dashboard.End is not null;
+
+    // Each compares a record with a copy of its members of version 1.
     private static bool IsVersion1(Dashboard all) =>
         all == new Dashboard(all.FormatVersion, all.Title, all.Panels, all.Description, all.Range, all.Refresh, all.Variables)
         && all.Panels.All(IsVersion1)

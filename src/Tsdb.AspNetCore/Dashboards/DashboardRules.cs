@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Dashboards;
@@ -14,6 +15,7 @@ internal static class DashboardRules
     private const int MaxPanels = 500;
     private const int MaxVariables = 50;
 
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
     private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Gauge, Panel.BarGauge, Panel.Table, Panel.Heatmap, Panel.Section];
     private static readonly string[] Reductions = ["mean", "min", "max", "sum", "first", "difference", "range"];
     private static readonly string[] Units =
@@ -23,6 +25,11 @@ internal static class DashboardRules
 
     public static bool IsDuration([NotNullWhen(true)] string? text) =>
         text is not null && PrometheusDuration.TryParse(text, out TimeSpan duration) && duration > TimeSpan.Zero;
+
+    /// <summary>Parses a time that names its zone, within the years that the web UI can show.</summary>
+    public static bool TryParseTime([NotNullWhen(true)] string? text, out DateTimeOffset time) =>
+        DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time)
+        && time.Year is > 1000 and < 8999;
 
     public static bool IsInterval([NotNullWhen(true)] string? text) => IsDuration(text) || text is ['$', _, ..] or ['[', '[', _, ..];
 
@@ -35,6 +42,7 @@ internal static class DashboardRules
         Require(dashboard.Title.Trim().Length > 0 && dashboard.Title.Length <= MaxTitleLength, "title", $"must have 1 to {MaxTitleLength} characters");
         Require(dashboard.Description is not { Length: > MaxDescriptionLength }, "description", $"must have at most {MaxDescriptionLength} characters");
         Require(dashboard.Range is null || IsDuration(dashboard.Range), "range", "must be a duration, such as 1h");
+        Require(dashboard.End is null || TryParseTime(dashboard.End, out _), "end", "must be a time with a zone, such as 2026-11-24T10:55:00Z");
         Require(dashboard.Refresh is null || IsDuration(dashboard.Refresh), "refresh", "must be a duration, such as 30s");
         CheckEach(dashboard.Panels, "panels", MaxPanels, Check);
         var names = new HashSet<string>();

@@ -12,7 +12,7 @@ public sealed class DashboardDocumentTests
     private const string Stat = Own + "'panels': [{'type': 'stat', " + Queries + ", ";
 
     [Test]
-    public void GoldenFile_IsReadAndWritten([Values(1, 2)] int version)
+    public void GoldenFile_IsReadAndWritten([Values(1, 2, 3)] int version)
     {
         string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Dashboards", $"dashboard-{version}.json")).TrimEnd();
 
@@ -26,14 +26,14 @@ public sealed class DashboardDocumentTests
     [TestCase("'type': 'stat', 'reduce': 'sum'", 2)]
     [TestCase("'type': 'stat', 'notes': []", 2)]
     [TestCase("'type': 'stat', 'interval': '1m'", 2)]
-    public void Parse_EitherVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
-        Enumerable.Range(1, 2).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
+    public void Parse_AnyVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
+        Enumerable.Range(1, 3).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
         Has.All.StartWith($"{{\"formatVersion\":{stored},"));
 
     [Test]
     public void OfStored_NewerFormat_NamesTheDashboard() => Assert.That(
-        () => DashboardDocument.OfStored("pumps", """{"formatVersion": 3, "new": 1}"""),
-        Throws.TypeOf<DashboardException>().With.Message.StartWith("The dashboard pumps has the format version 3"));
+        () => DashboardDocument.OfStored("pumps", """{"formatVersion": 99, "new": 1}"""),
+        Throws.TypeOf<DashboardException>().With.Message.StartWith("The dashboard pumps has the format version 99"));
 
     [TestCase(Stat + "'unit': 'suffix:'}]}", "panels[0].unit must be one of number")]
     [TestCase(Stat + "'scale': 0}]}", "panels[0].scale must be above 0")]
@@ -45,7 +45,7 @@ public sealed class DashboardDocumentTests
     [TestCase("[]", "This is not a dashboard")]
     [TestCase("{'title': 'a', 'panels': []}", "This is not a dashboard")]
     [TestCase("{'spec': {'elements': {}}}", "Grafana's V2 model")]
-    [TestCase("{'formatVersion': 3}", "reads only 1 to 2")]
+    [TestCase("{'formatVersion': 99}", "reads only 1 to ")]
     [TestCase("{'formatVersion': 1, 'title': ' ', 'panels': []}", "title must have 1 to 200")]
     [TestCase("{'schemaVersion': 1, 'title': '\\ud800'}", "not valid Unicode")]
     [TestCase(Own + "\n'panels': [{'type': 'stat', 'witdh': 1}]}", "line 2, column 37 (panels[0].witdh): ")]
@@ -54,6 +54,7 @@ public sealed class DashboardDocumentTests
     [TestCase(Own + "'panels': [{'type': 'pie'}]}", "panels[0].type must be one of timeseries")]
     [TestCase(Own + "'panels': [{'type': 'stat'}]}", "panels[0].queries must have a query")]
     [TestCase(Own + "'panels': [{'type': 'stat', 'width': 25}]}", "panels[0].width must be 1 to 24")]
+    [TestCase(Own + "'panels': [], 'end': '2026-11-24T10:55:00'}", "end must be a time with a zone")]
     [TestCase(Own + "'panels': [], 'range': 'soon'}", "range must be a duration")]
     [TestCase(Own + "'panels': [], 'variables': [{'name': 'a'}, {'name': 'a'}]}", "variables[1].name is used by another")]
     public void Parse_Invalid_NamesThePosition(string json, string message) =>

@@ -25,10 +25,18 @@ internal sealed record DashboardSummary(
     string Title,
     string? Description,
     string? Range,
+    string? End,
     string? Refresh,
     int PanelCount,
     [property: Description("A built-in dashboard applies if one of these metrics exists.")] IReadOnlyList<string>? Metrics)
 {
     public static DashboardSummary Of(string id, Dashboard dashboard, IReadOnlyList<string>? metrics = null) => new(
-        id, dashboard.Title, dashboard.Description, dashboard.Range, dashboard.Refresh, dashboard.Panels.Count(panel => panel.Type != Panel.Section), metrics);
+        id,
+        dashboard.Title,
+        dashboard.Description,
+        dashboard.Range,
+        dashboard.End,
+        dashboard.Refresh,
+        dashboard.Panels.Count(panel => panel.Type != Panel.Section),
+        metrics);
 }

@@ -89,10 +89,11 @@ export interface Variable {
 /** docs/using/dashboards.md explains each member. */
 export interface Dashboard {
   /** The server sets it to the lowest version that has all members in use. */
-  formatVersion: 1 | 2;
+  formatVersion: 1 | 2 | 3;
   title: string;
   description?: string;
   range?: string;
+  end?: string;
   refresh?: string;
   variables?: Variable[];
   database?: string;
@@ -107,7 +108,7 @@ export interface SavedDashboard {
   skipped: string[];
 }
 
-export interface DashboardSummary extends Pick<Dashboard, "title" | "description" | "range" | "refresh"> {
+export interface DashboardSummary extends Pick<Dashboard, "title" | "description" | "range" | "end" | "refresh"> {
   id: string;
   panelCount: number;
   /** Defined for a built-in dashboard, which applies if one of them exists. */

@@ -4,7 +4,8 @@ import { defaultDatabase, listDatabases } from "../../api/influx";
 import { statementsOf } from "../../dashboards/statementsOf";
 import { isInfluxQL } from "../../influxql/statements";
 import { navigate, view } from "../../state/url";
-import { formatDuration } from "../../text/duration";
+import { minute } from "../../text/duration";
+import { formatPeriod } from "../../text/time";
 import { Button } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { Field, Form } from "../../widgets/Form";
@@ -14,6 +15,7 @@ import { targetsOf } from "../query/model/evaluate";
 import { distribution } from "../query/model/presentation";
 import { Select } from "./editing/inputs";
 import { canEdit } from "./navigation";
+import { periodOf, periodsAfterAdding, storedPeriod } from "./periods";
 
 /** The query page's view as a panel. */
 function currentPanel(title: string): Panel {
@@ -47,13 +49,18 @@ function AddDialog({ onClose }: { onClose: () => void }) {
   const { data, error } = useRequest(listDashboards, []);
   const [id, setId] = useState<string>();
   const stored = data?.data.filter(isStored).map(({ id, title }): [string, string] => [id, title]) ?? [];
-  const add = async ({ title, dashboardTitle }: Record<string, string>) => {
-    const panel = currentPanel(title);
+  const { range, end, utc } = view.value;
+  const selected = data?.data.find((summary) => summary.id === id);
+  const before = selected && periodOf(selected);
+  const periods = periodsAfterAdding({ range, end }, before, Math.ceil(Date.now() / minute) * minute);
+
+  // Others may rely on whether a dashboard follows the clock, so that never changes by default.
+  const mustChoose = before && (before.end === undefined) !== (end === undefined);
+  const add = async ({ title, dashboardTitle, period = "0" }: Record<string, string>) => {
     const present = id === undefined ? undefined : await readDashboard(id);
-    const dashboard = await withPanel(
-      present?.dashboard ?? { formatVersion: 1, title: dashboardTitle, range: formatDuration(view.value.range), panels: [] },
-      panel,
-    );
+    const base: Dashboard = present?.dashboard ?? { formatVersion: 1, title: dashboardTitle, panels: [] };
+    const chosen = periods[Number(period)];
+    const dashboard = await withPanel(chosen === before ? base : { ...base, ...storedPeriod(chosen) }, currentPanel(title));
     const saved = await (present ? replaceDashboard(present, dashboard) : createDashboard(dashboard));
     navigate({ page: "dashboards", tab: saved.id, db: "", queries: [""], variables: [] });
   };
@@ -63,6 +70,20 @@ function AddDialog({ onClose }: { onClose: () => void }) {
         <Field label="Panel title" name="title" required />
         <Select label="Dashboard" value={id} options={[["", "New dashboard"], ...stored]} onChange={setId} />
         {id === undefined && <Field label="Dashboard title" name="dashboardTitle" required />}
+        {periods.length > 1 && (
+          <label class="field" key={id}>
+            The dashboard opens with
+            <select name="period" aria-label="The dashboard opens with" required>
+              {mustChoose && <option value="">Choose a time range</option>}
+              {periods.map((period, index) => (
+                <option key={index} value={index}>
+                  {formatPeriod(period, utc)}
+                  {before && (period === before ? " (unchanged)" : " (includes this graph)")}
+                </option>
+              ))}
+            </select>
+          </label>
+        )}
         <ErrorNotice error={error} />
       </Form>
     </Dialog>

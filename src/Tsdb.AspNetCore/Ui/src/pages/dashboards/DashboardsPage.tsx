@@ -17,8 +17,8 @@ function Loader({ id }: { id: string }) {
     const request = new AbortController();
     const hasRange = new URLSearchParams(location.search).has("range");
     const show = (loaded: SavedDashboard) => {
-      const { range, live } = viewOf(id, loaded.dashboard);
-      if (!hasRange) replaceView({ range, live: view.peek().live ?? live });
+      const { range, end, live } = viewOf(id, loaded.dashboard);
+      if (!hasRange) replaceView({ range, end: view.peek().end ?? end, live: view.peek().live ?? live });
       setSaved({ ...loaded, dashboard: withKeys(loaded.dashboard) });
     };
     if (id) readDashboard(id, request.signal).then(show, setError);

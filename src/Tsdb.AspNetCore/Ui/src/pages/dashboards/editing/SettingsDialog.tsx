@@ -1,21 +1,26 @@
 import { useState } from "preact/hooks";
 import type { Dashboard, Variable } from "../../../api/dashboards";
+import { view } from "../../../state/url";
 import { formatDuration, parseDuration } from "../../../text/duration";
+import { formatPeriod, parsePeriod } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
 import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
+import { periodOf, storedPeriod } from "../periods";
 import { Checkbox, TextInput } from "./inputs";
 
 const listOf = (text: string | undefined) => text?.split(",").map((item) => item.trim());
 
-function normalized(text: string | undefined, label: string): string | undefined {
+function normalizedRefresh(text: string | undefined): string | undefined {
   const duration = text ? parseDuration(text) : undefined;
-  if (text && !duration) throw new Error(`${label} must be a duration, such as 30s or 1h.`);
+  if (text && !duration) throw new Error("The refresh interval must be a duration, such as 30s or 1h.");
   return duration ? formatDuration(duration) : undefined;
 }
 
 export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Dashboard; onApply: (changed: Dashboard) => void; onClose: () => void }) {
   const [settings, setSettings] = useState(dashboard);
+  const { utc } = view.value;
+  const [periodText, setPeriodText] = useState(formatPeriod(periodOf(dashboard), utc));
 
   // The inputs keep their own text, so they are recreated when the positions shift.
   const [removals, setRemovals] = useState(0);
@@ -23,10 +28,13 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
   const { variables = [] } = settings;
   const apply = () => {
     if (new Set(variables.map(({ name }) => name)).size < variables.length) throw new Error("Each variable needs a name of its own.");
+    // A text is parsed only if it was typed: a local time can be ambiguous when clocks change.
+    const period = [periodOf(dashboard), view.value].find((known) => formatPeriod(known, utc) === periodText) ?? parsePeriod(periodText || "1h", utc);
+    if (!period) throw new Error("Enter a time range, such as 1h or 2026-11-01 to 2026-11-08.");
     onApply({
       ...settings,
-      range: normalized(settings.range, "The time range"),
-      refresh: normalized(settings.refresh, "The refresh interval"),
+      ...storedPeriod(period),
+      refresh: normalizedRefresh(settings.refresh),
       variables: variables.map((variable) => ({
         ...variable,
         ...(variable.label ? { values: undefined, query: undefined } : { match: undefined }),
@@ -45,9 +53,23 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
       <Form action="Apply" onSubmit={apply}>
         <div class="fields">
           <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />
-          <TextInput label="Default time range" placeholder="1h" value={settings.range} onChange={(range) => set({ range })} />
           <TextInput label="Default refresh interval" placeholder="off" value={settings.refresh} onChange={(refresh) => set({ refresh })} />
           <TextInput label="InfluxQL database" placeholder="automatic" value={settings.database} onChange={(database) => set({ database })} />
+        </div>
+        <div class="fields">
+          <label class="field">
+            Default time range
+            <input
+              type="text"
+              spellcheck={false}
+              placeholder="1h, or 2026-11-01 to 2026-11-08"
+              value={periodText}
+              onInput={(event) => setPeriodText(event.currentTarget.value)}
+            />
+          </label>
+          <Button icon="clock" onClick={() => setPeriodText(formatPeriod(view.value, utc))}>
+            Use the current time range
+          </Button>
         </div>
         <TextInput label="Description" value={settings.description} onChange={(description) => set({ description })} />
         <h3>Variables</h3>
