@@ -284,6 +284,10 @@ internal static class ServerApplication
         {
             services.AddEndpoint<RulerEndpoints>();
         }
+        else
+        {
+            services.AddEndpoint<DisabledRulerEndpoints>();
+        }
 
         services.AddSingleton<IResponseCompressionProvider, CompressionPolicy>();
         services.AddResponseCompression(compression =>

@@ -1,4 +1,4 @@
-# Alerting rules for TsdbServer, for Prometheus or vmalert. They assume that /metrics is scraped as the job "tsdb".
+# Alerting rules for TsdbServer, for the server itself or Prometheus. They assume that /metrics is scraped as the job "tsdb".
 # A failure counter is created by the first failure, which increase() misses; the "unless" clauses cover that case.
 groups:
   - name: tsdb

@@ -60,6 +60,31 @@ public sealed class RulerApiTests
     }
 
     [Test]
+    public async Task Post_CreateOnly_NeverReplacesAGroup()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync(Api);
+        string editor = await harness.TokenAsync("editor", "read,rules");
+        Response[] responses = await Task.WhenAll(Enumerable.Range(0, 3).Select(number =>
+            PostAsync(harness, editor, "a?create_only=true", $"name: g\nrules:\n- record: r{number}\n  expr: up")));
+
+        Assert.That(responses.Select(response => response.Status), Is.EquivalentTo(new[] { 202, 409, 409 }));
+        int accepted = Array.FindIndex(responses, response => response.Status == 202);
+        Assert.That((await harness.SendAsync(editor, $"GET {Rules}/a/g")).Text, Does.Contain($"r{accepted}"));
+    }
+
+    [Test]
+    public async Task Request_ApiIsOff_NamesTheSetting()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync();
+        foreach (string request in (string[])[$"GET {Rules}", $"POST {Rules}/a", $"DELETE /prometheus{Rules}/a/g"])
+        {
+            Response response = await harness.SendAsync(harness.Admin, request);
+            Assert.That(response.Status, Is.EqualTo(404));
+            Assert.That(response.Text, Does.StartWith("404 page not found").And.Contain("--rules-api"));
+        }
+    }
+
+    [Test]
     public async Task Tenant_HasLimitsAndIsolation_AndItsGroupsAreDeletedWithIt()
     {
         await using TenantHarness harness = await TenantHarness.StartAsync(Api);

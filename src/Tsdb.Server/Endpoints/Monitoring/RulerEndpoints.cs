@@ -27,6 +27,8 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private const string NoGroup = "group does not exist"; // Grafana looks for this text
     private const string ReadOnly = "The groups of a rule file are read-only.";
 
+    private static readonly DocumentedParameter CreateOnly = new("create_only", "true to get 409 instead of replacing a group.");
+
     private static readonly DocumentedBody Body = new(
         ["application/yaml"], "One group of a rule file, regardless of the content type.", "name: example\nrules:\n- record: job:up:sum\n  expr: sum(up)\n");
 
@@ -40,7 +42,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             Reads(routes.MapGet(root, get), "Lists the groups of the ruler API", isAsEvaluated);
             Reads(routes.MapGet(root + "/{namespace}", get), "Lists the groups of a namespace", isAsEvaluated);
             Reads(routes.MapGet(root + "/{namespace}/{group}", get), "Returns a group", isAsEvaluated);
-            Changes(routes.MapPost(root + "/{namespace}", PostAsync), "Creates or replaces a group").WithBody(Body);
+            Changes(routes.MapPost(root + "/{namespace}", PostAsync), "Creates or replaces a group", CreateOnly).WithBody(Body);
             Changes(routes.MapDelete(root + "/{namespace}", DeleteAsync), "Deletes a namespace");
             Changes(routes.MapDelete(root + "/{namespace}/{group}", DeleteAsync), "Deletes a group");
         }
@@ -51,9 +53,9 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
                 ? "As YAML, in agreement with /api/v1/rules: with the groups of rule files, and with the labels of a group on its rules."
                 : "As YAML, as they were posted. The groups of rule files are not included.");
 
-        static IEndpointConventionBuilder Changes(IEndpointConventionBuilder endpoint, string summary) => endpoint
+        static IEndpointConventionBuilder Changes(IEndpointConventionBuilder endpoint, string summary, params DocumentedParameter[] parameters) => endpoint
             .WithMetadata(RoutePolicy.TenantRules, ErrorForm.Plain, MutatingEndpoint.Instance)
-            .Documented("Monitoring", summary, "The change is durable and replicated before the response. The alerts of a removed rule expire.");
+            .Documented("Monitoring", summary, "The change is durable and replicated before the response. The alerts of a removed rule expire.", parameters);
     }
 
     // The server decodes everything in a path but the slash.
@@ -118,6 +120,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private async Task PostAsync(HttpContext context)
     {
         (Tenant tenant, string space) = (context.Tenant(), RouteValue(context, "namespace")!);
+        bool isCreateOnly = RequestParameters.Of(context).Flag(CreateOnly.Name);
         var reader = new RuleFileReader(space, options.Query.Engine.Features);
         RuleGroup group = reader.ReadGroup(await ReadBodyAsync(context), tenant.Name) is { } read && reader.Errors.Count == 0
             ? read
@@ -130,6 +133,10 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             if (others.Length == present.Length)
             {
                 CheckLimit(tenant, TenantLimit.RuleGroups, others.Length + 1, "groups");
+            }
+            else if (isCreateOnly)
+            {
+                throw new RequestException(StatusCodes.Status409Conflict, $"The group {group.Name} exists. Choose another name.");
             }
 
             long maxBytes = Math.Min(MaxTenantBytes, (tenant.QueryMemory?.MaxBytes ?? long.MaxValue) / MemoryPerByte);

@@ -72,5 +72,5 @@ export async function call<T>(method: string, path: string, parameters?: Paramet
 export const get = <T>(path: string, signal?: AbortSignal, parameters?: Parameters) => call<T>("GET", path, parameters, signal);
 
 /** Like `get`, but keeps the warnings. */
-export const getEnvelope = async <T>(path: string, signal: AbortSignal, parameters?: Parameters): Promise<Envelope<T>> =>
+export const getEnvelope = async <T>(path: string, signal?: AbortSignal, parameters?: Parameters): Promise<Envelope<T>> =>
   (await send("GET", `api/v1/${path}`, parameters, signal)).json();

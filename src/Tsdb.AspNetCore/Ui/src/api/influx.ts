@@ -7,7 +7,7 @@ import { ApiError, type Parameters, send, serverUnreachable } from "./client";
 import { createTimeSlicer } from "./pacing";
 
 /** The database of the series that were written without one. */
-const builtInDatabase = "tsdb";
+export const builtInDatabase = "tsdb";
 const maxCells = 1_000_000;
 
 export const readTables = async (statements: string, db: string | undefined, signal?: AbortSignal) =>

@@ -67,10 +67,23 @@ export const readTargets = (signal: AbortSignal) => getEnvelope<TargetList>("tar
 export const readRelabelSteps = ({ scrapePool, discoveredLabels }: DroppedTarget, signal: AbortSignal) =>
   call<{ steps: RelabelStep[] }>("POST", "targets/relabel_steps", { scrapePool, labels: JSON.stringify(discoveredLabels) }, signal);
 
-export const readRules = (signal: AbortSignal) => getEnvelope<{ groups: RuleGroup[] }>("rules", signal, { exclude_alerts: "true" });
+export const readRules = (signal?: AbortSignal) => getEnvelope<{ groups: RuleGroup[] }>("rules", signal, { exclude_alerts: "true" });
 
 /** Unlike `/api/v1/alerts`, this includes inactive rules and the expression of each alert. */
 export const readAlertingRules = (signal: AbortSignal) => getEnvelope<{ groups: RuleGroup[] }>("rules", signal, { type: "alert" });
 
 export const readAlertmanagers = (signal: AbortSignal) =>
   get<Record<"activeAlertmanagers" | "droppedAlertmanagers", { url: string }[]>>("alertmanagers", signal);
+
+/** Its URL is a secret, which the server never returns. */
+export interface Webhook {
+  name: string;
+  format: string;
+  queued: number;
+  /** Set if the last attempt failed. */
+  error?: string;
+}
+
+export const readWebhooks = async (signal: AbortSignal) => (await get<{ webhooks: Webhook[] }>("webhooks", signal)).webhooks;
+
+export const testWebhooks = async () => (await call<{ webhooks: Webhook[] }>("POST", "webhooks/test")).webhooks;

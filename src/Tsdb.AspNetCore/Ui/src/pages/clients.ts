@@ -28,10 +28,10 @@ export function curlLine(): string {
 export function clients(): Record<string, Client> {
   const { token, tenant } = clientRequirements();
   const command = (...parts: (string | false)[]) => parts.filter(Boolean).join(" \\\n  ");
-  const flags = (prefix: string, path = "") => [
-    `-${prefix}.url=${serverUrl}${path}`,
-    token && `-${prefix}.bearerToken=TOKEN`,
-    tenant && `-${prefix}.headers=X-Scope-OrgID:${tenant}`,
+  const vmagentFlags = [
+    `-remoteWrite.url=${serverUrl}/api/v1/write`,
+    token && "-remoteWrite.bearerToken=TOKEN",
+    tenant && `-remoteWrite.headers=X-Scope-OrgID:${tenant}`,
   ];
   const otlpHeaders = [token && "Authorization=Bearer TOKEN", tenant && `X-Scope-OrgID=${tenant}`].filter(Boolean).join(",");
   return {
@@ -74,7 +74,7 @@ export function clients(): Record<string, Client> {
     vmagent: {
       name: "vmagent",
       description: "vmagent scrapes the targets in a Prometheus configuration file, and lists them at /targets on port 8429.",
-      snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...flags("remoteWrite", "/api/v1/write")) },
+      snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...vmagentFlags) },
       selectors: ["scrape_series_added"],
     },
     client: {
@@ -140,11 +140,12 @@ export function clients(): Record<string, Client> {
         ),
       },
     },
-    vmalert: {
+    alerts: {
       name: "Alerts and rules",
-      description: "vmalert evaluates Prometheus rule files against this server, writes the results back and notifies Alertmanager. Its UI is on port 8880.",
+      description: "The server evaluates rules and sends notifications itself. To create an alert, graph a series and select the bell above the chart.",
       snippets: {
-        Shell: command("vmalert -rule=rules.yml -notifier.url=http://localhost:9093", ...flags("datasource"), ...flags("remoteWrite"), ...flags("remoteRead")),
+        "Server options for alerts from charts, sent to ntfy": "--rules-api --webhook-url https://ntfy.sh/TOPIC",
+        "Server options for Prometheus rule files": "--prometheus-config prometheus.yml",
       },
       selectors: ["ALERTS"],
     },

@@ -7,6 +7,8 @@ const paths = {
   check: "m3 8.5 3.5 3.5L13 4.5",
   menu: "M2 4h12M2 8h12M2 12h12",
   side: "M2 3h12v10H2zM6 3v10",
+  bell: "M2.5 11.5 4 9.5V6a4 4 0 0 1 8 0v3.5l1.5 2zM6.5 14h3",
+  trash: "M2.5 4h11M6 4V2h4v2M4 4l.5 10h7L12 4",
   clock: "M8 2a6 6 0 1 0 .01 0M8 5v3l2 2",
   zoomOut: "M7 2.5a4.5 4.5 0 1 0 .01 0M10.5 10.5 14 14M5 7h4",
   moon: "M13.5 9.5a6 6 0 1 1-7-7 5 5 0 0 0 7 7",

@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
-import { readAlertingRules, readAlertmanagers } from "../../api/monitoring";
+import { type RuleGroup, readAlertingRules } from "../../api/monitoring";
+import { chartNamespace } from "../../api/ruler";
 import { formatValue, parseValue } from "../../text/numbers";
 import { Card } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
@@ -7,14 +8,21 @@ import { ErrorNotice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
 import { Ago, Expression, LabelChips, LastError, RuleDefinition, State } from "./cells";
+import { DeleteGroup } from "./DeleteGroup";
+import { Destinations } from "./Destinations";
 import { ListPage } from "./ListPage";
 import { filterEntries, refreshInterval } from "./listing";
+import { RulesHint } from "./RulesHint";
 import { type AlertEntry, listAlerts, type RuleEntry } from "./rules";
 
 const alertsPerPage = 25;
 
 export function AlertsPage() {
-  const { data: response, error } = useRequest(readAlertingRules, [], {
+  const {
+    data: response,
+    error,
+    reload,
+  } = useRequest(readAlertingRules, [], {
     every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).reduce((sum, { alerts }) => sum + (alerts?.length || 1), 0)),
   });
   const { active, inactive } = useMemo(() => listAlerts(response?.data.groups ?? []), [response]);
@@ -24,26 +32,26 @@ export function AlertsPage() {
   const tabs = [tabOf("", "All"), tabOf("firing", "Firing"), tabOf("pending", "Pending"), tabOf("inactive", "Inactive")];
   return (
     <>
-      <ListPage name="alerts" error={error} warnings={response.warnings} isConfigured={all.length > 0} tabs={tabs}>
+      <ListPage name="alerts" error={error} warnings={response.warnings} isConfigured={all.length > 0} hint={<RulesHint />} tabs={tabs}>
         {(state, search) => {
           const [alerts, rules] = [filterEntries(active, state, search), filterEntries(inactive, state, search)];
           return (
             alerts.length + rules.length > 0 && (
               <>
-                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} />
-                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} />
-                <InactiveAlerts entries={rules} />
+                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} onDeleted={reload} />
+                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} onDeleted={reload} />
+                <InactiveAlerts entries={rules} onDeleted={reload} />
               </>
             )
           );
         }}
       </ListPage>
-      {all.length > 0 && <Alertmanagers />}
+      <Destinations />
     </>
   );
 }
 
-const ActiveAlerts = ({ title, entries }: { title: string; entries: AlertEntry[] }) =>
+const ActiveAlerts = ({ title, entries, onDeleted }: { title: string; entries: AlertEntry[]; onDeleted: () => void }) =>
   entries.length > 0 && (
     <Card title={title}>
       <Paged name="alerts" items={entries} size={alertsPerPage}>
@@ -53,7 +61,7 @@ const ActiveAlerts = ({ title, entries }: { title: string; entries: AlertEntry[]
             rows={rows}
             keyOf={(row) => row.key}
             columns={[
-              ["Alert", alertCell, "main"],
+              ["Alert", (entry) => alertCell(entry, onDeleted), "main"],
               ["State", ({ state }) => <State of={state} />, "number"],
               ["Active since", ({ alert }) => <Ago time={alert.activeAt} />, "number"],
               ["Value", ({ alert }) => <span title={alert.value}>{alert.value === "NaN" ? "NaN" : formatValue(parseValue(alert.value))}</span>, "number"],
@@ -64,14 +72,14 @@ const ActiveAlerts = ({ title, entries }: { title: string; entries: AlertEntry[]
     </Card>
   );
 
-const alertCell = ({ group, rule, alert }: AlertEntry) => (
+const alertCell = ({ group, rule, alert }: AlertEntry, onDeleted: () => void) => (
   <>
-    <p>
+    <div>
       <strong>
         <bdi>{rule.name}</bdi>
       </strong>{" "}
-      <bdi class="muted">{group.name}</bdi>
-    </p>
+      <GroupName group={group} onDeleted={onDeleted} />
+    </div>
     <Expression rule={rule} />
     <LabelChips labels={alert.labels} omit="alertname" />
     {Object.entries(alert.annotations).map(([name, text]) => (
@@ -83,7 +91,11 @@ const alertCell = ({ group, rule, alert }: AlertEntry) => (
   </>
 );
 
-const InactiveAlerts = ({ entries }: { entries: RuleEntry[] }) =>
+/** The group of an alert from a chart only repeats its name. */
+const GroupName = ({ group, onDeleted }: { group: RuleGroup; onDeleted: () => void }) =>
+  group.file === chartNamespace ? <DeleteGroup group={group} onDeleted={onDeleted} /> : <bdi class="muted">{group.name}</bdi>;
+
+const InactiveAlerts = ({ entries, onDeleted }: { entries: RuleEntry[]; onDeleted: () => void }) =>
   entries.length > 0 && (
     <Card title="Inactive">
       <Paged name="rules" items={entries} size={alertsPerPage}>
@@ -94,28 +106,10 @@ const InactiveAlerts = ({ entries }: { entries: RuleEntry[] }) =>
             keyOf={(row) => row.key}
             columns={[
               ["Rule", ({ rule }) => <RuleDefinition rule={rule} />, "main"],
-              ["Group", ({ group }) => <bdi>{group.name}</bdi>],
+              ["Group", ({ group }) => <GroupName group={group} onDeleted={onDeleted} />],
             ]}
           />
         )}
       </Paged>
     </Card>
   );
-
-function Alertmanagers() {
-  const { data, error } = useRequest(readAlertmanagers, [], { every: refreshInterval(0) });
-  return (
-    <Card title="Alertmanagers">
-      <ErrorNotice error={error} />
-      {data?.activeAlertmanagers.length === 0 && <p class="muted">No Alertmanager is active, so no notifications are sent.</p>}
-      {data?.activeAlertmanagers.map(({ url }) => (
-        <code key={url}>{url}</code>
-      ))}
-      {data?.droppedAlertmanagers.map(({ url }) => (
-        <p key={url} class="muted">
-          <code>{url}</code> (dropped by relabeling)
-        </p>
-      ))}
-    </Card>
-  );
-}

@@ -17,6 +17,8 @@ interface Props {
   error: Error | undefined;
   warnings: string[] | undefined;
   isConfigured: boolean;
+  /** Another way to get entries than the configuration. */
+  hint?: ComponentChildren;
   /** The first tab is the default. */
   tabs: StateTab[];
   /** Returns the cards that match the filter, or false if there are none. */
@@ -24,7 +26,7 @@ interface Props {
 }
 
 /** The frame of the Targets, Rules and Alerts pages: notices, and a filter that is kept in the URL. */
-export function ListPage({ name, error, warnings, isConfigured, tabs, children }: Props) {
+export function ListPage({ name, error, warnings, isConfigured, hint, tabs, children }: Props) {
   const { tab, match: search } = view.value;
   const selected = (tabs.find(({ state }) => state === tab) ?? tabs[0]).state;
   return (
@@ -55,8 +57,9 @@ export function ListPage({ name, error, warnings, isConfigured, tabs, children }
       ) : (
         <div class="card empty">
           <h2>No {name}</h2>
+          {hint}
           <p class="muted">
-            This page lists the {name} of the Prometheus configuration that the server loads with <code>--prometheus-config</code>.
+            This page {hint && "also"} lists the {name} of the Prometheus configuration that the server loads with <code>--prometheus-config</code>.
           </p>
         </div>
       )}

@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { readRules } from "../../api/monitoring";
+import { listNamespaces } from "../../api/ruler";
 import { groupBy } from "../../series/groupBy";
 import { formatDuration, second } from "../../text/duration";
 import { Card } from "../../widgets/Card";
@@ -8,27 +9,38 @@ import { ErrorNotice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
 import { Ago, durationOf, RuleDefinition, State } from "./cells";
+import { DeleteGroup } from "./DeleteGroup";
 import { ListPage } from "./ListPage";
 import { filterEntries, parseEventTime, refreshInterval } from "./listing";
+import { RulesHint } from "./RulesHint";
 import { groupKey, listRules, type RuleEntry } from "./rules";
 
 const groupsPerPage = 20;
 const rulesPerPage = 20;
 
 export function RulesPage() {
-  const { data: response, error } = useRequest(readRules, [], { every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).length) });
+  const {
+    data: response,
+    error,
+    reload,
+  } = useRequest(readRules, [], { every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).length) });
+  const { data: namespaces } = useRequest(listNamespaces, [response?.data.groups.length]);
   const rules = useMemo(() => listRules(response?.data.groups ?? []), [response]);
   if (!response) return <ErrorNotice error={error} />;
   const tabOf = (state: string, title: string) => ({ state, title, count: filterEntries(rules, state, "").length });
   const tabs = [tabOf("", "All"), tabOf("ok", "OK"), tabOf("err", "Error"), tabOf("unknown", "Unknown")];
   return (
-    <ListPage name="rules" error={error} warnings={response.warnings} isConfigured={rules.length > 0} tabs={tabs}>
+    <ListPage name="rules" error={error} warnings={response.warnings} isConfigured={rules.length > 0} hint={<RulesHint />} tabs={tabs}>
       {(state, search) => {
         const found = [...groupBy(filterEntries(rules, state, search), ({ group }) => groupKey(group))];
         return (
           found.length > 0 && (
             <Paged name="groups" items={found} size={groupsPerPage}>
-              {(page) => page.map(([key, entries]) => <GroupCard key={key} entries={entries} />)}
+              {(page) =>
+                page.map(([key, entries]) => (
+                  <GroupCard key={key} entries={entries} isStored={namespaces?.includes(entries[0].group.file)} onDeleted={reload} />
+                ))
+              }
             </Paged>
           )
         );
@@ -37,7 +49,7 @@ export function RulesPage() {
   );
 }
 
-function GroupCard({ entries }: { entries: RuleEntry[] }) {
+function GroupCard({ entries, isStored, onDeleted }: { entries: RuleEntry[]; isStored?: boolean; onDeleted: () => void }) {
   const { name, file, interval, lastEvaluation, evaluationTime } = entries[0].group;
   const timing = (
     <span class="muted">
@@ -49,8 +61,14 @@ function GroupCard({ entries }: { entries: RuleEntry[] }) {
       )}
     </span>
   );
+  const actions = (
+    <>
+      {timing}
+      {isStored && <DeleteGroup group={entries[0].group} onDeleted={onDeleted} />}
+    </>
+  );
   return (
-    <Card title={name} description={file} actions={timing}>
+    <Card title={name} description={file} actions={actions}>
       <Paged name="rules" items={entries} size={rulesPerPage}>
         {(rows) => (
           <Table

@@ -14,6 +14,7 @@ import { maxQueries, newQueryView } from "../../../state/view";
 import { Button } from "../../../widgets/Button";
 import { useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
+import { CreateAlert } from "../../alerting/CreateAlert";
 import { BarGaugePanel, GaugePanel } from "./GaugePanel";
 import { HeatmapPanel } from "./HeatmapPanel";
 import { RowsPanel } from "./RowsPanel";
@@ -76,6 +77,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         {panel.description && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
         {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
         <span class="grow" />
+        {!tools && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
         {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
       </div>
       {notes.length > 0 && hasQueries && heightOf(panel) >= minHeightForNotes && (

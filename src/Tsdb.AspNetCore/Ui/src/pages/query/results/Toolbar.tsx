@@ -8,7 +8,9 @@ import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
 import { saveFile } from "../../../widgets/saveFile";
+import { CreateAlert } from "../../alerting/CreateAlert";
 import { AddToDashboard } from "../../dashboards/AddToDashboard";
+import type { Result } from "../model/evaluate";
 import { exemplars } from "../model/exemplars";
 import { asLines, distribution } from "../model/presentation";
 import { result } from "../model/runner";
@@ -19,6 +21,8 @@ const switches = [
   ["log", "Log scale"],
   ["stack", "Stacked"],
 ] as const;
+
+const chartOf = ({ targets, db, range, end, grid }: Result) => ({ queries: targets.map(({ query }) => query), database: db, range, end, interval: grid.step });
 
 export function Toolbar() {
   const { display, end } = view.value;
@@ -68,6 +72,7 @@ export function Toolbar() {
         )}
       </Menu>
       <AddToDashboard />
+      <CreateAlert class="quiet" title="Create alert" chart={result.value && chartOf(result.value)} />
       <CopyButton label="Copy link" text={link} />
     </div>
   );

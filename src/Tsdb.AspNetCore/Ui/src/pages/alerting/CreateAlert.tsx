@@ -1,0 +1,35 @@
+import { useState } from "preact/hooks";
+import { isApplication } from "../../state/host";
+import type { Period } from "../../text/time";
+import { Button, type ButtonProps } from "../../widgets/Button";
+import { Dialog } from "../../widgets/Dialog";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
+
+export interface ChartSource extends Period {
+  queries: string[];
+  /** Empty for the default database. */
+  database: string;
+  /** The value of `$__interval`. */
+  interval: number;
+}
+
+export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefined } & ButtonProps) {
+  const [opened, setOpened] = useState<ChartSource>(); // a copy, so that a refresh of the chart does not reset the form
+  if (isApplication) return null;
+  return (
+    <>
+      <Button icon="bell" {...button} disabled={!chart?.queries.length} onClick={() => setOpened(chart)} />
+      {opened && (
+        <Dialog title="Create alert" onClose={() => setOpened(undefined)}>
+          <LazyEditor chart={opened} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function LazyEditor({ chart }: { chart: ChartSource }) {
+  const { data: loaded, error } = useRequest(() => import("./AlertEditor"), []);
+  return loaded ? <loaded.AlertEditor chart={chart} /> : <ErrorNotice error={error} />;
+}

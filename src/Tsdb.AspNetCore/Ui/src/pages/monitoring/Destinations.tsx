@@ -1,0 +1,61 @@
+import { useState } from "preact/hooks";
+import { readAlertmanagers, readWebhooks, testWebhooks, type Webhook } from "../../api/monitoring";
+import { canChangeRules } from "../../api/ruler";
+import { formatCount } from "../../text/numbers";
+import { Card } from "../../widgets/Card";
+import { Form } from "../../widgets/Form";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
+import { LastError } from "./cells";
+import { refreshInterval } from "./listing";
+
+const readDestinations = async (signal: AbortSignal) => ({ ...(await readAlertmanagers(signal)), webhooks: await readWebhooks(signal) });
+
+export function Destinations() {
+  const { data, error } = useRequest(readDestinations, [], { every: refreshInterval(0) });
+  const { webhooks = [], activeAlertmanagers = [], droppedAlertmanagers = [] } = data ?? {};
+  return (
+    <Card title="Notifications">
+      <ErrorNotice error={error} />
+      {data && webhooks.length + activeAlertmanagers.length === 0 && (
+        <p>
+          There is no destination, so no notifications are sent. For ntfy, Slack or another webhook, restart the server with <code>--webhook-url URL</code>.
+        </p>
+      )}
+      {activeAlertmanagers.map(({ url }) => (
+        <p key={url}>
+          Alertmanager <code>{url}</code>
+        </p>
+      ))}
+      {droppedAlertmanagers.map(({ url }) => (
+        <p key={url} class="muted">
+          Alertmanager <code>{url}</code> (dropped by relabeling)
+        </p>
+      ))}
+      {webhooks.map(({ name, format, queued, error }) => (
+        <div key={name}>
+          <strong>{name}</strong> <span class="muted">{queued ? `${format}, ${formatCount(queued)} queued` : format}</span>
+          <LastError text={error} />
+        </div>
+      ))}
+      {webhooks.length > 0 && canChangeRules() && <WebhookTest />}
+    </Card>
+  );
+}
+
+function WebhookTest() {
+  const [results, setResults] = useState<Webhook[]>([]);
+  const test = async () => {
+    setResults([]);
+    setResults(await testWebhooks());
+  };
+  return (
+    <Form action="Send test" onSubmit={test}>
+      {results.map(({ name, error }) => (
+        <p key={name} role="status" class={error && "failure"}>
+          {error ? `The test of ${name} failed: ${error}` : `The test was delivered to ${name}.`}
+        </p>
+      ))}
+    </Form>
+  );
+}
