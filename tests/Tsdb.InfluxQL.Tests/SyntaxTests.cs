@@ -91,7 +91,7 @@ public sealed class SyntaxTests
     [TestCase("CREATE USER a WITH PASSWORD 'b'", "tsdb token")]
     [TestCase("SHOW SUBSCRIPTIONS", "remote write")]
     [TestCase("SHOW STATS", "/metrics")]
-    [TestCase("EXPLAIN SELECT f FROM m", "EXPLAIN is not supported")]
+    [TestCase("EXPLAIN SELECT f FROM m", "EXPLAIN is not supported: /api/v1/explain")]
     public async Task Execute_UnsupportedStatement_NamesTheAlternativeAndStopsTheRest(string query, string message)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m f=1 10");

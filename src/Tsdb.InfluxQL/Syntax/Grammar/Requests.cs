@@ -65,7 +65,7 @@ internal static class Requests
         ("DELETE", Deletion(allowsTime: true)),
         ("DROP", Drop),
         ("KILL", After("QUERY", Natural).Select(id => new KillStatement(id))),
-        ("EXPLAIN", Unsupported("EXPLAIN is not supported: PromQL queries on the same data take the parameter explain")),
+        ("EXPLAIN", Unsupported("EXPLAIN is not supported: /api/v1/explain shows the plan of a PromQL query on the same data")),
         ("GRANT", Users),
         ("REVOKE", Users),
         ("SET", Users));
