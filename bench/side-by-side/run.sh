@@ -8,7 +8,7 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh shards shards-series shards-fleet scrape scrape-large rules"
+scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh replicas shards shards-series shards-fleet scrape scrape-large rules"
 servers="ours vm prometheus influxdb duckdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -45,7 +45,7 @@ while (($#)); do
     shift
 done
 
-for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh everyday.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh servers/duckdb.sh; do
+for file in lib.sh data.sh queries.sh first.sh long.sh last.sh irregular.sh rows.sh everyday.sh death.sh churn.sh json-lines.sh fleet.sh shards.sh replicas.sh scrape.sh servers/tsdbserver.sh servers/victoriametrics.sh servers/prometheus.sh servers/influxdb.sh servers/duckdb.sh; do
     # shellcheck source=/dev/null
     source "$here/$file"
 done
@@ -165,6 +165,10 @@ main() {
     trap 'kill_server; kill_nodes' EXIT
     for scenario in $scenarios; do
         for ((run = 1; run <= runs; run++)); do
+            if [[ $scenario == replicas ]]; then
+                measure_replicas
+                continue
+            fi
             if [[ $scenario == shards* ]]; then
                 measure_shards
                 continue

@@ -11,7 +11,7 @@ kill_nodes() {
     rm -rf "$work"/run/node-*
 }
 
-# Starts $1 nodes: a single server, or one shard group each, with equal shares.
+# Starts $1 nodes: a single server, one shard group each with equal shares, or for "replicas" one group of all.
 start_nodes() {
     local i url data server=ours extra_settings
     mkdir -p "$work/run"
@@ -22,12 +22,13 @@ start_nodes() {
         elif ((i == 0)); then
             extra_settings+=(--cluster-init)
         else
-            extra_settings+=(--cluster-join "127.0.0.1:$((port + 2))" --cluster-group "$((i + 1))" --cluster-token "$(admin token | cut -d'"' -f10)")
+            extra_settings+=(--cluster-join "127.0.0.1:$((port + 2))" --cluster-token "$(admin token | cut -d'"' -f10)")
+            [[ $scenario == replicas ]] || extra_settings+=(--cluster-group "$((i + 1))")
         fi
         start_server || return
         node_pids+=("$pid")
     done
-    if (($1 > 1)); then
+    if (($1 > 1)) && [[ $scenario != replicas ]]; then
         admin rebalance >/dev/null
         until curl -sf "$(node_url 0)/api/v1/status/cluster" | grep -q '"moves":\[\]'; do sleep 1; done
     fi
