@@ -16,8 +16,6 @@ public sealed class ChunkFormatTests
 
     private const string RawHex = "00 ca 9a 3b 00 00 00 00 00 00 00 00 00 00 f8 3f 00 94 35 77 00 00 00 00 00 00 00 00 00 00 00 80";
 
-    private static string Document => FormatDocument.Text;
-
     private static readonly Sample[] GorillaSamples =
     [
         new(1_700_000_000_000 * Timestamps.NsPerMillisecond, 1.5),
@@ -52,8 +50,8 @@ public sealed class ChunkFormatTests
     [TestCaseSource(nameof(Examples))]
     public void FormatsDocument_WorkedExample_HasTheseBytes(ChunkCodec codec, string hex, Sample[] samples)
     {
-        Assert.That(Document, Does.Contain(hex));
-        Assert.That(Document, Does.Contain($"| {(byte)codec} | {codec.ToString().ToLowerInvariant()} |"), $"codec of {samples.Length} samples");
+        Assert.That(FormatDocument.Text, Does.Contain(hex));
+        Assert.That(FormatDocument.Text, Does.Contain($"| {(byte)codec} | {codec.ToString().ToLowerInvariant()} |"), $"codec of {samples.Length} samples");
     }
 
     [TestCase(TimeUnit.Nanoseconds, 0)]
@@ -63,7 +61,7 @@ public sealed class ChunkFormatTests
     public void TimeUnit_Byte_IsTheDocumentedOne(TimeUnit unit, byte expected)
     {
         Assert.That((byte)unit, Is.EqualTo(expected));
-        Assert.That(Document, Does.Contain($"{expected} {unit.ToString().ToLowerInvariant()}"));
+        Assert.That(FormatDocument.Text, Does.Contain($"{expected} {unit.ToString().ToLowerInvariant()}"));
     }
 
     private static byte[] Encode(ChunkCodec codec, Sample[] samples)

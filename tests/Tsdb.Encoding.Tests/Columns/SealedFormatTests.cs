@@ -11,8 +11,6 @@ public sealed class SealedFormatTests
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;
 
-    private static string Document => FormatDocument.Text;
-
     /// <summary>Codes of 2, 1, 3 and 3 bits for the classes 7, 8, 9 and 16.</summary>
     private static CodebookSet Codebooks
     {
@@ -54,7 +52,7 @@ public sealed class SealedFormatTests
         Encoded encoded = Encoded.With(Codebooks, values);
 
         Assert.That((encoded.Codec, Hex(encoded.Payload)), Is.EqualTo((codec, hex)));
-        Assert.That(Document, Does.Contain($"\n{hex}\n"));
+        Assert.That(FormatDocument.Text, Does.Contain($"\n{hex}\n"));
     }
 
     [TestCaseSource(nameof(Columns))]
@@ -68,7 +66,7 @@ public sealed class SealedFormatTests
         int length = new TimestampColumnEncoder(Codebooks).Encode(timestampsNs, buffer);
 
         Assert.That(Hex(buffer[..length]), Is.EqualTo(hex));
-        Assert.That(Document, Does.Contain($"\n{hex}\n"));
+        Assert.That(FormatDocument.Text, Does.Contain($"\n{hex}\n"));
     }
 
     [TestCaseSource(nameof(TimestampColumns))]
