@@ -278,7 +278,8 @@ internal static class ServerApplication
         services.AddEndpoint<SettingsEndpoints>().AddEndpoint<RuntimeInfoEndpoint>().AddEndpoint<ClusterStatusEndpoint>().AddEndpoint<ClusterEndpoints>()
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
-            .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<ReloadEndpoint>()
+            .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
+            .AddEndpoint<ReloadEndpoint>()
             .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<Influx3QueryEndpoints>();
         if (options.Monitoring.HasRulesApi)
         {

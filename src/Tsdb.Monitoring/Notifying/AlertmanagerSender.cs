@@ -10,7 +10,7 @@ using Tsdb.Storage.Threads;
 namespace Tsdb.Monitoring.Notifying;
 
 /// <summary>Delivers the queues of one Alertmanager, with one request at a time and a backoff for each tenant. Safe for concurrent use.</summary>
-internal sealed class AlertmanagerSender : IAsyncDisposable
+internal sealed class AlertmanagerSender : IAlertDestination, IAsyncDisposable
 {
     private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(10));
     private static readonly TimeSpan MaxDrain = TimeSpan.FromSeconds(10);
@@ -39,6 +39,8 @@ internal sealed class AlertmanagerSender : IAsyncDisposable
     public string Name { get; }
 
     public AlertQueue Queue { get; } = new();
+
+    public int Queued => Queue.Counts.DefaultIfEmpty().Max();
 
     public long Sent => Interlocked.Read(ref _sent);
 

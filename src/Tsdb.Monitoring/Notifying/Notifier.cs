@@ -6,7 +6,7 @@ using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Notifying;
 
-/// <summary>Sends alerts to every configured Alertmanager, with a queue for each of them and each tenant. Safe for concurrent use.</summary>
+/// <summary>Sends alerts to every configured Alertmanager and webhook, each through queues of its own. Safe for concurrent use.</summary>
 internal sealed class Notifier : IAsyncDisposable
 {
     /// <summary>Names the recipient in the log when there is none yet.</summary>
@@ -20,6 +20,7 @@ internal sealed class Notifier : IAsyncDisposable
     private readonly NotifierTelemetry _telemetry;
     private readonly DiscoveryManager _discovery;
     private readonly AlertmanagerSet _extra;
+    private readonly List<WebhookSender> _webhooks = [];
     private readonly List<Task> _retiring = [];
     private AlertQueue? _early = new(); // the alerts before the first configuration
     private AlertmanagerSet[] _sets = [];
@@ -30,10 +31,13 @@ internal sealed class Notifier : IAsyncDisposable
     /// <summary>Creates a notifier, which keeps alerts until <see cref="Apply"/> is called.</summary>
     /// <param name="services">The services.</param>
     /// <param name="extraUrls">The base URLs of Alertmanagers in addition to those of the configuration.</param>
-    public Notifier(MonitoringServices services, IReadOnlyList<Uri> extraUrls)
+    /// <param name="webhooks">The webhooks.</param>
+    /// <exception cref="ConfigurationException">The template of a webhook is invalid.</exception>
+    public Notifier(MonitoringServices services, IReadOnlyList<Uri> extraUrls, params IEnumerable<WebhookOptions> webhooks)
     {
         _services = services;
-        _telemetry = new NotifierTelemetry(services, () => Collect(set => set.Senders));
+        _telemetry = new NotifierTelemetry(services, () => [.. Collect(set => set.Senders), .. _webhooks]);
+        _webhooks = [.. webhooks.Select(webhook => new WebhookSender(services, _telemetry, webhook))];
         _extra = new AlertmanagerSet(services, _telemetry, AlertmanagerConfig.Default, Retire);
         _discovery = new DiscoveryManager(services, "notify");
         _discovery.Changed += FollowDiscovery;
@@ -81,7 +85,11 @@ internal sealed class Notifier : IAsyncDisposable
 
     /// <summary>Returns the sink for the rules of a tenant. It only queues, so it completes immediately.</summary>
     /// <param name="tenant">The tenant's name; null for the default tenant.</param>
-    public IAlertSink SinkFor(string? tenant) => new Sink(this, tenant ?? "");
+    /// <param name="isResponsible">See <see cref="QueuedAlert.IsResponsible"/>.</param>
+    public IAlertSink SinkFor(string? tenant, Func<bool>? isResponsible = null) => new Sink(this, tenant ?? "", isResponsible);
+
+    /// <summary>Returns the webhooks that get the alerts of a tenant, which is null for the default one.</summary>
+    public WebhookSender[] WebhooksOf(string? tenant) => [.. _webhooks.Where(webhook => webhook.Options.Tenants.Contains(tenant ?? ""))];
 
     /// <summary>Sends the queued alerts, for at most 10 s, and stops.</summary>
     public async ValueTask DisposeAsync()
@@ -95,7 +103,7 @@ internal sealed class Notifier : IAsyncDisposable
             }
 
             _isDisposed = true;
-            drained = Task.WhenAll([.. _retiring, .. AllSets.Select(set => set.DrainAsync())]);
+            drained = Task.WhenAll([.. _retiring, .. AllSets.Select(set => set.DrainAsync()), .. _webhooks.Select(hook => hook.DisposeAsync().AsTask())]);
         }
 
         await _discovery.DisposeAsync().ConfigureAwait(false);
@@ -144,10 +152,11 @@ internal sealed class Notifier : IAsyncDisposable
             {
                 _telemetry.Drop(_early.Add(alerts), Undiscovered, "too many alerts are waiting");
             }
-            else if (AllSets.Any())
+            else if (AllSets.Any() || _webhooks.Count > 0)
             {
                 QueuedAlert[] labeled = [.. alerts.Select(Label).OfType<QueuedAlert>()];
                 AllSets.ToList().ForEach(set => set.Add(labeled));
+                _webhooks.ForEach(webhook => webhook.Add(labeled));
             }
         }
     }
@@ -158,11 +167,11 @@ internal sealed class Notifier : IAsyncDisposable
         return queued.With(_relabeling.Apply(LabelMaps.WithDefaults(labels, _externalLabels)));
     }
 
-    private sealed class Sink(Notifier notifier, string tenant) : IAlertSink
+    private sealed class Sink(Notifier notifier, string tenant, Func<bool>? isResponsible) : IAlertSink
     {
         public ValueTask SendAsync(IReadOnlyList<AlertNotification> alerts, CancellationToken cancellationToken)
         {
-            foreach (QueuedAlert[] turn in alerts.Select(alert => new QueuedAlert(tenant, alert)).Chunk(AlertsPerTurn))
+            foreach (QueuedAlert[] turn in alerts.Select(alert => new QueuedAlert(tenant, alert) { IsResponsible = isResponsible }).Chunk(AlertsPerTurn))
             {
                 notifier.Send(turn);
             }

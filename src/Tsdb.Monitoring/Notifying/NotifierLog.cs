@@ -16,4 +16,7 @@ internal static partial class NotifierLog
 
     [LoggerMessage(4, LogLevel.Error, "{Count} discovered Alertmanagers are ignored, because their address or scheme is invalid")]
     public static partial void InvalidTargets(this ILogger logger, int count);
+
+    [LoggerMessage(5, LogLevel.Error, "The template of {Webhook} failed, so the message has the default form: {Reason}")]
+    public static partial void TemplateFailed(this ILogger logger, string webhook, string reason);
 }

@@ -16,23 +16,23 @@ internal sealed class NotifierTelemetry
     private readonly ConcurrentDictionary<(string Alertmanager, string Reason), long> _loggedAt = []; // expires, because a reason may quote a response
     private long _dropped;
 
-    /// <summary>Creates the instruments, which report the Alertmanagers that exist at each collection.</summary>
-    public NotifierTelemetry(MonitoringServices services, Func<IEnumerable<AlertmanagerSender>> senders)
+    /// <summary>Creates the instruments, which report the destinations that exist at each collection.</summary>
+    public NotifierTelemetry(MonitoringServices services, Func<IEnumerable<IAlertDestination>> senders)
     {
         _time = services.Time;
         Logger = services.Logging.CreateLogger<Notifier>();
         Meter meter = services.Meter;
         meter.CreateObservableCounter(Prefix + "sent", () => Measure(sender => sender.Sent), description: "Alerts sent, including failed attempts.");
         meter.CreateObservableCounter(Prefix + "errors", () => Measure(sender => sender.Errors), description: "Alerts in requests that failed.");
-        meter.CreateObservableCounter(Prefix + "dropped", () => Interlocked.Read(ref _dropped), description: "Alerts that an Alertmanager never got.");
-        meter.CreateObservableGauge(Prefix + "alertmanagers_discovered", () => senders().LongCount(), description: "Alertmanagers that get alerts.");
+        meter.CreateObservableCounter(Prefix + "dropped", () => Interlocked.Read(ref _dropped), description: "Alerts that a destination never got.");
+        meter.CreateObservableGauge(Prefix + "alertmanagers_discovered", () => senders().LongCount(), description: "Destinations that get alerts.");
 
         // Without labels, since the usual alerting rule divides one by the other.
         meter.CreateObservableGauge(Prefix + "queue_capacity", () => (long)AlertQueue.Capacity, description: "The capacity of each queue.");
         meter.CreateObservableGauge(
-            Prefix + "queue_length", () => (long)senders().SelectMany(sender => sender.Queue.Counts).DefaultIfEmpty().Max(), description: "The longest queue.");
+            Prefix + "queue_length", () => (long)senders().Select(sender => sender.Queued).DefaultIfEmpty().Max(), description: "The longest queue.");
 
-        IEnumerable<Measurement<long>> Measure(Func<AlertmanagerSender, long> read) => senders().GroupBy(sender => sender.Name)
+        IEnumerable<Measurement<long>> Measure(Func<IAlertDestination, long> read) => senders().GroupBy(sender => sender.Name)
             .Select(same => new Measurement<long>(same.Sum(read), new KeyValuePair<string, object?>("alertmanager", same.Key)));
     }
 

@@ -8,6 +8,9 @@ namespace Tsdb.Monitoring.Notifying;
 /// <param name="Alert">The alert.</param>
 internal sealed record QueuedAlert(string Tenant, AlertNotification Alert)
 {
+    /// <summary>Returns false once another node may be sending this alert instead; null if none ever does.</summary>
+    public Func<bool>? IsResponsible { get; init; }
+
     /// <summary>The characters of its labels, annotations and link.</summary>
     public long Length => Alert.Labels.Canonical.Length + Alert.GeneratorUrl.Length + Alert.Annotations.Sum(text => (long)text.Key.Length + text.Value.Length);
 

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Tsdb.Model.Labels;
 using Tsdb.Rules.Files;
 
@@ -9,6 +10,8 @@ internal static class AlertSeries
     public const string Alerts = "ALERTS";
     public const string ForState = "ALERTS_FOR_STATE";
     public const string NameLabel = "alertname";
+    public const string Open = "tsdb_alert_open";
+    public const string OwnerLabel = "tsdb_owner";
 
     /// <summary>Returns an alert's series of <c>ALERTS_FOR_STATE</c>. As in Prometheus, a label that expanded to nothing keeps its template.</summary>
     public static LabelSet ForStateOf(LabelSet alert, Rule rule, LabelSetBuilder scratch) => new LabelOverrides(
@@ -18,6 +21,14 @@ internal static class AlertSeries
     /// <summary>Returns the series of <c>ALERTS</c> that belongs to one of <c>ALERTS_FOR_STATE</c>.</summary>
     public static LabelSet AlertsOf(LabelSet forState, AlertState state, LabelSetBuilder scratch) =>
         new LabelOverrides((LabelNames.MetricName, Alerts), ("alertstate", state == AlertState.Firing ? "firing" : "pending")).Apply(forState, scratch);
+
+    /// <summary>Returns the series that lasts from an alert's firing to the delivery of its resolution. Format: docs/formats.md#rule-state.</summary>
+    /// <remarks>The hash proves that it is this rule's, and not a copy with the external labels of another server.</remarks>
+    public static LabelSet OpenOf(LabelSet alert, Rule rule, EvaluationRun run)
+    {
+        ulong owner = XxHash64.HashToUInt64([.. System.Text.Encoding.UTF8.GetBytes($"{run.Group.Key}\n{rule.Query}\n"), .. alert.Canonical]);
+        return new LabelOverrides((LabelNames.MetricName, Open), (OwnerLabel, $"{owner:x16}")).Apply(alert, run.Scratch);
+    }
 
     /// <summary>The inverse of <see cref="ForStateOf"/>.</summary>
     public static LabelSet AlertOf(LabelSet forState, Rule rule, LabelSetBuilder scratch) => new LabelOverrides(

@@ -136,9 +136,25 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             run.Environment.Logger.SinkFailed(error, run.Group.Key, rule.Name);
         }
 
-        // An alert is its labels, so it is not resolved while another rule has it firing.
         bool IsDue(TrackedAlert alert) => alert is { FiredAtMs: not null, IsCandidate: false } && !(alert.LastSentMs + resendMs >= run.TimeMs)
-            && !(alert is { State: AlertState.Inactive, Series: { } series } && Output.IsHeldByOther(series.Alerts.Labels));
+            && !IsContinuedByOther(alert);
+    }
+
+    // An alert is its labels, so it is not resolved while another rule has it firing.
+    private bool IsContinuedByOther(TrackedAlert alert) =>
+        alert is { State: AlertState.Inactive, Series: { } series } && Output.IsHeldByOther(series.Alerts.Labels);
+
+    // Returns the alerts that fire, or whose resolution may not have been delivered; none unless the sink reports that.
+    private HashSet<TrackedAlert> FindOpen(EvaluationRun run)
+    {
+        if (run.Environment.OldestUndelivered is not { } oldest || _alerts.Count == 0)
+        {
+            return [];
+        }
+
+        long? oldestMs = oldest()?.ToUnixTimeMilliseconds();
+        return [.. _alerts.Values.Where(alert => alert is { FiredAtMs: not null, IsCandidate: false } && !IsContinuedByOther(alert)
+            && (alert.ResolvedAtMs is null || alert.LastSentMs is null || alert.ResolvedAtMs >= oldestMs))];
     }
 
     private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run, Lazy<InputRecovery> recovery)
@@ -188,9 +204,16 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
         }
 
         var recovery = new Lazy<InputRecovery>(() => InputRecovery.Of(rule, run.AllGroups(), run.Environment.Lookback));
+        HashSet<TrackedAlert> open = FindOpen(run);
         foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
         {
-            if (!present.ContainsKey(labels) && (!SurvivesAbsence(alert, rule, run, recovery) || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs)))
+            if (present.ContainsKey(labels))
+            {
+                continue;
+            }
+
+            bool isKept = SurvivesAbsence(alert, rule, run, recovery) || open.Contains(alert);
+            if (!isKept || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs))
             {
                 _alerts.Remove(labels);
             }
@@ -214,6 +237,13 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
 
             Output.TrySet(series.Alerts, 1);
             Output.TrySet(series.ForState, Math.Floor(alert.ActiveAtMs / 1000.0));
+        }
+
+        foreach (TrackedAlert alert in FindOpen(run))
+        {
+            // The sign states the resolution. The other series may also be missing because their shard group is down.
+            double firedAt = alert.FiredAtMs!.Value / 1000.0;
+            Output.TrySet(Output.Find(AlertSeries.OpenOf(alert.Instance.Labels, rule, run)), alert.ResolvedAtMs is null ? firedAt : -firedAt);
         }
     }
 }

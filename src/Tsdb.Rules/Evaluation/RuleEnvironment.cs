@@ -13,6 +13,9 @@ internal sealed record RuleEnvironment(IRuleHost Host)
     /// <summary>True to resolve the alerts of a removed rule, for a sink that does not let them expire as an Alertmanager does.</summary>
     public bool ResolvesRemoved { get; init; }
 
+    /// <summary>Returns the time of the oldest resolution that the sink has yet to deliver. Null if a lost one does no harm, because alerts expire.</summary>
+    public Func<DateTimeOffset?>? OldestUndelivered { get; init; }
+
     /// <summary>Limits the memory of the alerts.</summary>
     public AlertMemory Memory { get; init; } = new(long.MaxValue, "no limit");
 

@@ -31,7 +31,14 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
     {
         Dictionary<LabelSet, StoredAlert> stored = await now.RunAsync(
             $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, now, slot), cancellationToken).ConfigureAwait(false);
+        int count = await RestoreProducedAsync(stored, loggedMs, cancellationToken).ConfigureAwait(false);
+        return now.Environment.OldestUndelivered is null
+            ? count
+            : count + await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, cancellationToken).ConfigureAwait(false);
+    }
 
+    private async Task<int> RestoreProducedAsync(Dictionary<LabelSet, StoredAlert> stored, long? loggedMs, CancellationToken cancellationToken)
+    {
         // An old alert is announced at once only by the group that was stopped with it. Others have long expired at the Alertmanager.
         long recentMs = Math.Min(loggedMs ?? long.MaxValue, now.SampleMs - _grid.IntervalMs - (long)now.Environment.Lookback.TotalMilliseconds);
         Dictionary<LabelSet, TrackedAlert> wanted = [];

@@ -15,15 +15,15 @@ internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, Aler
     /// <summary>Reads the alerts within the outage tolerance that a rule can have produced, by their labels.</summary>
     public static Dictionary<LabelSet, StoredAlert> Read(Rule rule, EvaluationRun now, QuerySlot slot)
     {
-        string matcher = $"{{{AlertSeries.NameLabel}={QuotedText.Quote(rule.Name)}}}";
-        Dictionary<LabelSet, long> activeAt = Select(AlertSeries.ForState + matcher, AlertSeries.ForState);
+        string matcher = MatcherOf(rule);
+        Dictionary<LabelSet, long> activeAt = SelectTimes(AlertSeries.ForState + matcher, AlertSeries.ForState, now, slot);
         if (activeAt.Count == 0)
         {
             return [];
         }
 
-        Dictionary<LabelSet, long> written = Select($"timestamp({AlertSeries.ForState}{matcher})", AlertSeries.ForState);
-        Dictionary<LabelSet, long> states = Select($"timestamp({AlertSeries.Alerts}{matcher})", AlertSeries.Alerts);
+        Dictionary<LabelSet, long> written = SelectTimes($"timestamp({AlertSeries.ForState}{matcher})", AlertSeries.ForState, now, slot);
+        Dictionary<LabelSet, long> states = SelectTimes($"timestamp({AlertSeries.Alerts}{matcher})", AlertSeries.Alerts, now, slot);
         var withoutExternal = new LabelOverrides(now.ExternalLabels.Select(label => (label.Name, "")));
         var stored = new Dictionary<LabelSet, StoredAlert>();
         foreach ((LabelSet series, long activeAtMs) in activeAt)
@@ -59,15 +59,18 @@ internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, Aler
                 stored[labels] = alert;
             }
         }
+    }
 
-        // The values are seconds. The lookback finds the last sample of each series unless it is a staleness marker.
-        Dictionary<LabelSet, long> Select(string query, string metric)
-        {
-            TimeSpan lookback = now.Environment.OutageTolerance + TimeSpan.FromMilliseconds(now.Group.IntervalMs + EvaluationLog.ClockSkewMs);
-            using QueryResult result = slot.Query(query, now.SampleMs + EvaluationLog.ClockSkewMs, lookback);
-            var named = new LabelOverrides((LabelNames.MetricName, metric));
-            return result.Series.Where(series => double.IsFinite(series.First().Value))
-                .ToDictionary(series => named.Apply(series.Labels, now.Scratch), series => (long)Math.Round(series.First().Value * 1000));
-        }
+    /// <summary>Returns the matcher for the series of a rule's alerts, in braces.</summary>
+    public static string MatcherOf(Rule rule) => $"{{{AlertSeries.NameLabel}={QuotedText.Quote(rule.Name)}}}";
+
+    /// <summary>Reads seconds as milliseconds, by series of a metric. The lookback finds the last sample of each unless it is a staleness marker.</summary>
+    public static Dictionary<LabelSet, long> SelectTimes(string query, string metric, EvaluationRun now, QuerySlot slot)
+    {
+        TimeSpan lookback = now.Environment.OutageTolerance + TimeSpan.FromMilliseconds(now.Group.IntervalMs + EvaluationLog.ClockSkewMs);
+        using QueryResult result = slot.Query(query, now.SampleMs + EvaluationLog.ClockSkewMs, lookback);
+        var named = new LabelOverrides((LabelNames.MetricName, metric));
+        return result.Series.Where(series => double.IsFinite(series.First().Value))
+            .ToDictionary(series => named.Apply(series.Labels, now.Scratch), series => (long)Math.Round(series.First().Value * 1000));
     }
 }

@@ -58,7 +58,7 @@ internal sealed class GoFormatter
         return scalar is not null ? Append(scalar) : value switch
         {
             LabelSet or SortedDictionary<string, object?> => AppendMap(value, verb, depth + 1),
-            TemplateSample[] samples => AppendItems("[", samples.Select(sample => ("", (object)sample)), "]", verb, depth + 1),
+            object[] list => AppendItems("[", list.Select(item => ("", item)), "]", verb, depth + 1),
             TemplateSample or TemplateData => AppendItems(value is TemplateSample ? "&{" : "{", TemplateValues.Fields(value), "}", verb, depth + 1),
             _ => Append($"%!{verb.Letter}({TemplateValues.TypeOf(value)}=").Append(value, verb with { Letter = 'v' }, depth).Append(")"),
         };

@@ -15,4 +15,10 @@ internal sealed record TemplateData(
 {
     /// <summary>Called about once a millisecond. It may block, or throw to abort the expansion.</summary>
     public Action? GiveWay { get; init; }
+
+    /// <summary>The value of <c>.</c> and <c>$</c>; null for this record.</summary>
+    public object? Root { get; init; }
+
+    /// <summary>Applied to all that actions print.</summary>
+    public Func<string, string> Escape { get; init; } = static text => text;
 }

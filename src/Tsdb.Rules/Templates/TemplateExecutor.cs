@@ -17,7 +17,7 @@ internal sealed class TemplateExecutor(Dictionary<string, TemplateNode[]> defini
     private static readonly object NotPiped = new();
 
     private readonly StringBuilder _output = new();
-    private List<(string Name, object? Value)> _variables = new(8) { ("$", expansion.Data) };
+    private List<(string Name, object? Value)> _variables = new(8) { ("$", expansion.Data.Root ?? expansion.Data) };
     private int _depth;
 
     /// <summary>The first and the last node of what is being executed.</summary>
@@ -34,7 +34,7 @@ internal sealed class TemplateExecutor(Dictionary<string, TemplateNode[]> defini
             _variables.Add((name, value(expansion.Data)));
         }
 
-        Run(nodes, expansion.Data);
+        Run(nodes, _variables[0].Value);
         return _output.ToString();
     }
 
@@ -62,7 +62,7 @@ internal sealed class TemplateExecutor(Dictionary<string, TemplateNode[]> defini
                     break;
                 case Pipeline pipeline:
                     object? value = Evaluate(pipeline, dot);
-                    Write(pipeline.Variables.Length > 0 ? "" : GoFormatter.PrintResult(value));
+                    Write(pipeline.Variables.Length > 0 ? "" : expansion.Data.Escape(GoFormatter.PrintResult(value)));
                     break;
                 case Control control:
                     jump = Run(control, dot);
@@ -115,7 +115,7 @@ internal sealed class TemplateExecutor(Dictionary<string, TemplateNode[]> defini
         IEnumerable<(object Key, object? Value)> items = subject switch
         {
             null => [],
-            TemplateSample[] samples => samples.Select((sample, i) => ((object)new GoInteger(i), (object?)sample)),
+            object[] list => list.Select((item, i) => ((object)new GoInteger(i), (object?)item)),
             LabelSet or SortedDictionary<string, object?> => TemplateValues.Entries(subject).Select(entry => ((object)entry.Key, entry.Value)),
             GoInteger count when names.Length < 2 =>
                 Enumerable.Range(0, (int)Math.Clamp(count.Value, 0, int.MaxValue)).Select(i => ((object)count, (object?)(count with { Value = i }))),

@@ -39,7 +39,7 @@ internal static class TemplateOperators
     {
         (LabelSet labels, string name) => labels[name],
         (SortedDictionary<string, object?> map, string name) => map.GetValueOrDefault(name),
-        (TemplateSample[] samples, _) => samples[Position(key, samples.Length - 1)],
+        (object[] list, _) => list[Position(key, list.Length - 1)],
         (string text, _) => new GoInteger(UTF8.GetBytes(text)[Position(key, Length(text) - 1)], "uint8"),
         _ => throw new ExpansionException($"can't index item of type {TypeOf(value)} with type {TypeOf(key)}"),
     };

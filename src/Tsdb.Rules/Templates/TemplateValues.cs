@@ -23,6 +23,7 @@ internal static class TemplateValues
         SortedDictionary<string, object?> => "map[string]interface {}",
         TemplateSample => "*template.sample",
         TemplateSample[] => "template.queryResult",
+        object[] => "[]interface {}",
         NativeHistogram => "*histogram.FloatHistogram",
         _ => "struct { Labels map[string]string; ExternalLabels map[string]string; ExternalURL string; Value interface {} }",
     };

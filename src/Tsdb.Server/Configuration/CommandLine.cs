@@ -94,6 +94,8 @@ internal sealed class CommandLine
 
     private static string UnknownArgumentMessage(string argument)
     {
+        // It may be the URL of a webhook.
+        argument = argument.Split("://", 2) is [string scheme, _] ? $"{scheme}://..." : argument;
         string name = argument.Split('=')[0];
         if (name.Contains('.', StringComparison.Ordinal) && name.StartsWith('-') && PrometheusFlags.Resembling(name.TrimStart('-')) is { } flag)
         {

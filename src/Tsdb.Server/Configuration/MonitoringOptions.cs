@@ -16,6 +16,13 @@ internal sealed record MonitoringOptions(
 
     public bool KeepsStartTimes { get; init; }
 
+    /// <summary>The values of <c>Webhook:Url</c>, which are valid and secret.</summary>
+    public IReadOnlyList<string> Webhooks { get; init; } = [];
+
+    public TimeSpan WebhookGroupWait { get; init; }
+
+    public TimeSpan WebhookRepeatInterval { get; init; }
+
     /// <summary>False if the server neither scrapes nor evaluates rules, and so loads none of that code.</summary>
     public bool IsEnabled => ConfigPath is not null || HasRulesApi;
 
@@ -32,5 +39,8 @@ internal sealed record MonitoringOptions(
         ScrapesNativeHistograms = reader.Get(MonitoringSettings.NativeHistograms),
         HasExtraMetrics = reader.Get(MonitoringSettings.ExtraMetrics),
         KeepsStartTimes = reader.Get(MonitoringSettings.KeepStartTimes),
+        Webhooks = [.. reader.GetAll(MonitoringSettings.WebhookUrl).OfType<string>()],
+        WebhookGroupWait = reader.Get(MonitoringSettings.WebhookGroupWait),
+        WebhookRepeatInterval = reader.Get(MonitoringSettings.WebhookRepeatInterval),
     };
 }

@@ -1,4 +1,5 @@
 using Tsdb.Embedded.Configuration;
+using Tsdb.Monitoring.Webhooks;
 
 namespace Tsdb.Server.Configuration;
 
@@ -77,6 +78,27 @@ internal static class MonitoringSettings
     public static Setting<Uri?> AlertmanagerUrl { get; } = Url(
         "Alertmanager:Url", "http://alertmanager:9093, or none", "none", "Alertmanager in addition to those of the configuration file.", isRepeatable: true);
 
+    public static Setting<string?> WebhookUrl { get; } = new(
+        "Webhook:Url", "URL", "[format=NAME,][template=FILE,][tenant=NAME,]URL, or none", "none",
+        "Webhook that is notified of alerts, such as `https://ntfy.sh/TOPIC`. The format is `json`, `ntfy` or `slack`, by default according to the host.")
+    {
+        Default = null,
+        IsRepeatable = true,
+        IsSecret = true,
+        Parse = (string text, out string? value) =>
+        {
+            value = text == "none" ? null : text;
+            return value is null || WebhookConfig.Parse(value) is not null;
+        },
+    };
+
+    public static Setting<TimeSpan> WebhookGroupWait { get; } = SettingTypes.Duration(
+        "Webhook:GroupWait", TimeSpan.FromSeconds(5), TimeSpan.Zero, TimeSpan.FromHours(1), "How long alerts gather before each message to a webhook.");
+
+    public static Setting<TimeSpan> WebhookRepeatInterval { get; } = SettingTypes.Duration(
+        "Webhook:RepeatInterval", TimeSpan.FromHours(4), TimeSpan.FromSeconds(1), TimeSpan.FromDays(365),
+        "How often a webhook is reminded of a firing alert. `Rules:ResendDelay` and the rule's interval are lower bounds.");
+
     public static Setting<Uri?> ExternalUrl { get; } = Url(
         "Http:ExternalUrl", "https://metrics.example.org, or auto", "auto",
         "Base of the links in alerts. `auto` uses the machine name and the first port.", isRepeatable: false);
@@ -85,7 +107,8 @@ internal static class MonitoringSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, AlsoListen, OpenAccess, NativeHistograms, ExtraMetrics, KeepStartTimes,
-        MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, ExternalUrl,
+        MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, WebhookUrl, WebhookGroupWait,
+        WebhookRepeatInterval, ExternalUrl,
     ];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description, bool isRepeatable = false) =>

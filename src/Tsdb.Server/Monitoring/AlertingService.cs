@@ -1,22 +1,47 @@
+using Tsdb.AspNetCore.Tenants;
+using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Notifying;
 using Tsdb.Monitoring.Sources;
+using Tsdb.Monitoring.Webhooks;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Monitoring;
 
-/// <summary>Runs the <c>alerting</c> section, and the Alertmanagers of the command line.</summary>
-internal sealed class AlertingService(MonitoringServices services, ServerOptions options) : IMonitoringPart
+/// <summary>Runs the <c>alerting</c> section, and the Alertmanagers and webhooks of the settings.</summary>
+internal sealed class AlertingService(MonitoringServices services, ServerOptions options, ExternalUrl externalUrl) : IMonitoringPart
 {
-    public Notifier Notifier { get; } = new(services, options.Monitoring.Alertmanagers);
+    public Notifier Notifier { get; } = new(services, options.Monitoring.Alertmanagers, ReadWebhooks(options.Monitoring, externalUrl));
+
+    /// <summary>Returns the label of a tenant's alerts; null for the default tenant.</summary>
+    public static string? LabelOf(string tenant) => tenant == TenantId.DefaultName ? null : tenant;
 
     /// <summary>Lists the Alertmanagers that get alerts, and those that relabeling drops.</summary>
     public AlertmanagerList List() =>
         new([.. Notifier.ActiveUrls.Select(url => new AlertmanagerAddress(url))], [.. Notifier.DroppedUrls.Select(url => new AlertmanagerAddress(url))]);
+
+    public WebhookList ListWebhooks(string tenant) => new([.. Notifier.WebhooksOf(LabelOf(tenant)).Select(webhook => StatusOf(webhook, webhook.Error))]);
+
+    /// <summary>Sends a test message to each webhook of a tenant.</summary>
+    public async Task<WebhookList> TestWebhooksAsync(string tenant) =>
+        new(await Task.WhenAll(Notifier.WebhooksOf(LabelOf(tenant)).Select(async webhook => StatusOf(webhook, await webhook.TestAsync()))));
 
     /// <inheritdoc/>
     public void Apply(LoadedConfig config) => Notifier.Apply(config.Main.Alerting, config.Main.ExternalLabels);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Notifier.DisposeAsync();
+
+    private static WebhookStatus StatusOf(WebhookSender webhook, string? error) => new(webhook.Name, webhook.Options.Config.Format, webhook.Queued, error);
+
+    private static IEnumerable<WebhookOptions> ReadWebhooks(MonitoringOptions options, ExternalUrl externalUrl)
+    {
+        foreach ((int index, WebhookConfig config) in options.Webhooks.Select(WebhookConfig.Parse).Index())
+        {
+            string[] tenants = config.Tenant is { } named ? [named] : [TenantId.DefaultName, options.Tenant];
+            yield return new WebhookOptions(
+                $"webhook-{index + 1}", config, [.. tenants.Select(tenant => LabelOf(tenant) ?? "")], options.WebhookGroupWait, options.WebhookRepeatInterval,
+                () => externalUrl.Text);
+        }
+    }
 }

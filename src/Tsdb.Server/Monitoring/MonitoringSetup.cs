@@ -16,7 +16,7 @@ internal static class MonitoringSetup
 
     public static void AddMonitoring(this IServiceCollection services, ServerOptions options)
     {
-        if (options.Monitoring.IsEnabled || (options.Cluster.IsMember && options.Monitoring.Alertmanagers.Count > 0))
+        if (options.Monitoring.IsEnabled || options.Monitoring.Webhooks.Count > 0 || (options.Cluster.IsMember && options.Monitoring.Alertmanagers.Count > 0))
         {
             AddParts(services, options.Cluster.IsMember);
         }

@@ -14,6 +14,7 @@ using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
+using static Tsdb.Server.Monitoring.AlertingService;
 
 namespace Tsdb.Server.Monitoring;
 
@@ -104,11 +105,10 @@ internal sealed partial class RuleService(
         _stop.Dispose();
     }
 
-    private static string? LabelOf(string tenant) => tenant == TenantId.DefaultName ? null : tenant;
-
     private TenantRules Create(string tenant) => new(new RuleScheduler(new RuleEnvironment(new ServerRuleHost(tenant, databases, assignment, scraping, gate))
     {
-        Sink = new FencedAlertSink(alerting.Notifier.SinkFor(LabelOf(tenant)), cluster),
+        Sink = new FencedAlertSink(alerting.Notifier.SinkFor(LabelOf(tenant), () => cluster.IsCurrent && cluster.EvaluatedShards is not null), cluster),
+        OldestUndelivered = alerting.Notifier.WebhooksOf(LabelOf(tenant)) is [_, ..] webhooks ? () => webhooks.Min(webhook => webhook.OldestResolution) : null,
         Memory = _memory.Share(
             () => tenants.Find(tenant)?.QueryMemory?.MaxBytes, LabelOf(tenant) is null ? null : $"limit {TenantLimit.QueryBytes.Name}, {_memory.Setting}"),
         ExternalUrl = externalUrl.Text,

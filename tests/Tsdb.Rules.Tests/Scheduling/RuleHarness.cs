@@ -33,8 +33,10 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public bool MayResolveRestored { get; set; } = true;
 
-    /// <summary>Takes effect at the next restart, as do the next two.</summary>
+    /// <summary>Takes effect at the next restart, as do the next three.</summary>
     public bool ResolvesRemoved { get; set; }
+
+    public Func<DateTimeOffset?>? OldestUndelivered { get; set; }
 
     public AlertMemory Memory { get; set; } = new(long.MaxValue, "");
 
@@ -72,8 +74,15 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
             Advance(values);
         }
 
-        _scheduler = new RuleScheduler(
-            new RuleEnvironment(this) { Time = _time, Sink = this, CatchUpDelay = TimeSpan.Zero, ResolvesRemoved = ResolvesRemoved, Memory = Memory });
+        _scheduler = new RuleScheduler(new RuleEnvironment(this)
+        {
+            Time = _time,
+            Sink = this,
+            CatchUpDelay = TimeSpan.Zero,
+            ResolvesRemoved = ResolvesRemoved,
+            OldestUndelivered = OldestUndelivered,
+            Memory = Memory,
+        });
         _scheduler.Replace(_groups, ExternalLabels);
         await UntilAsync(() => Unavailable is not null || IsActive());
     }

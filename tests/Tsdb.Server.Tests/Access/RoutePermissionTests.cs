@@ -104,6 +104,7 @@ public sealed class RoutePermissionTests
             POST /api/v1/import/native write
             POST /api/v1/import/prometheus write
             POST /api/v1/otlp/v1/metrics write
+            POST /api/v1/webhooks/test rules
             POST /api/v1/write write
             POST /api/v2/buckets write
             POST /api/v2/delete admin

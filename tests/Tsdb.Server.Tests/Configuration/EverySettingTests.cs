@@ -57,6 +57,7 @@ public sealed partial class EverySettingTests
         ["Prometheus:Tenant"] = "shop",
         ["Prometheus:Ignore"] = "consul_sd_configs",
         ["Alertmanager:Url"] = "http://alertmanager.example:9093",
+        ["Webhook:Url"] = "https://hooks.example/alerts",
         ["Http:ExternalUrl"] = "https://metrics.example",
         ["Query:LogFile"] = "queries.log",
         ["Dashboards:Directory"] = "dashboards",

@@ -12,6 +12,7 @@ namespace Tsdb.Server.Endpoints.Monitoring;
 [JsonSerializable(typeof(ScrapePoolList), TypeInfoPropertyName = "ScrapePools")]
 [JsonSerializable(typeof(RelabelSteps))]
 [JsonSerializable(typeof(AlertmanagerList), TypeInfoPropertyName = "Alertmanagers")]
+[JsonSerializable(typeof(WebhookList), TypeInfoPropertyName = "Webhooks")]
 [JsonSerializable(typeof(RuleList), TypeInfoPropertyName = "Rules")]
 [JsonSerializable(typeof(AlertList), TypeInfoPropertyName = "Alerts")]
 internal sealed partial class MonitoringJson : JsonSerializerContext

@@ -1,0 +1,188 @@
+using Tsdb.Monitoring.Http;
+using Tsdb.Monitoring.Sources;
+using Tsdb.Monitoring.Webhooks;
+using Tsdb.Storage.Threads;
+
+namespace Tsdb.Monitoring.Notifying;
+
+/// <summary>Delivers the queue of one webhook, with a pause before each message in which alerts gather. Safe for concurrent use.</summary>
+internal sealed class WebhookSender(MonitoringServices services, NotifierTelemetry telemetry, WebhookOptions options) : IAlertDestination, IAsyncDisposable
+{
+    private const int MaxBatchCount = 1000;
+
+    private static readonly Backoff Retry = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
+
+    // Most redirects turn a POST into a GET, whose success would hide the loss of the message.
+    private static readonly HttpClientConfig Http = new() { FollowsRedirects = false, Proxy = new ProxyConfig { IsFromEnvironment = true } };
+
+    private readonly WebhookEncoder _encoder = new(options.Config, services, reason => telemetry.Logger.TemplateFailed(options.Name, reason));
+    private readonly HttpMessageInvoker _client = Http.CreateClient(services);
+    private readonly CancellationTokenSource _draining = new();
+    private readonly CancellationTokenSource _stopping = new(Timeout.InfiniteTimeSpan, services.Time);
+    private readonly Lock _gate = new();
+    private readonly WebhookQueue _queue = new(options.RepeatInterval); // guarded by _gate
+    private Task? _loop; // guarded by _gate; null while the queue is empty
+    private int _batchCount = MaxBatchCount; // used by the loop
+    private volatile string? _error;
+    private long _sent;
+    private long _errors;
+
+    public WebhookOptions Options => options;
+
+    public string Name => options.Name;
+
+    public long Sent => Interlocked.Read(ref _sent);
+
+    public long Errors => Interlocked.Read(ref _errors);
+
+    public int Queued => Locked(() => _queue.Count);
+
+    /// <inheritdoc cref="WebhookQueue.OldestResolution"/>
+    public DateTimeOffset? OldestResolution => Locked(() => _queue.OldestResolution);
+
+    /// <summary>Why the last request failed; null if it did not.</summary>
+    public string? Error => _error;
+
+    /// <summary>Takes those of the alerts that belong to its tenants.</summary>
+    public void Add(QueuedAlert[] alerts)
+    {
+        lock (_gate)
+        {
+            telemetry.Drop(_queue.Add(alerts.Where(alert => options.Tenants.Contains(alert.Tenant)), services.Time.GetUtcNow()), Name, "its queue is full");
+            _loop ??= _queue.Count > 0 ? Task.Run(RunAsync) : null;
+        }
+    }
+
+    /// <summary>Sends a test message once, past the queue. Returns why that failed; null if it did not.</summary>
+    public async Task<string?> TestAsync() =>
+        (await PostAsync(WebhookMessage.Test(Name, options.ExternalUrl(), services.Time.GetUtcNow())).ConfigureAwait(false))?.Reason;
+
+    /// <summary>Sends what is queued until a request fails or the time is up, and stops.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _stopping.CancelAfter(options.Timeout);
+        await _draining.CancelAsync().ConfigureAwait(false);
+        await Locked(() => _loop ?? Task.CompletedTask).ConfigureAwait(false);
+        telemetry.Drop(Queued, Name, "it could not be reached before the shutdown; rules send their last state again after a start");
+        _client.Dispose();
+        _draining.Dispose();
+        _stopping.Dispose();
+    }
+
+    private T Locked<T>(Func<T> read)
+    {
+        lock (_gate)
+        {
+            return read();
+        }
+    }
+
+    private void Remove(Predicate<QueuedAlert> match, bool isDone)
+    {
+        lock (_gate)
+        {
+            _queue.Remove(match, isDone);
+        }
+    }
+
+    // Ends the loop under the lock, so that the next alert starts another.
+    private bool Continues()
+    {
+        lock (_gate)
+        {
+            _loop = _queue.Count > 0 ? _loop : null;
+            return _loop is not null;
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        int failures = 0;
+        WebhookFailure? failure = null;
+        _batchCount = MaxBatchCount;
+        while (Continues())
+        {
+            TimeSpan[] pauses = [options.GroupWait, Retry.After(failures), failure?.RetryAfter ?? TimeSpan.Zero];
+            await Task.Delay(pauses.Max(), services.Time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            bool isDraining = _draining.IsCancellationRequested;
+            if (NextBatch() is not [_, ..] batch)
+            {
+                continue;
+            }
+
+            failure = await SendAsync(batch).ConfigureAwait(false);
+            if (failure is null && failures > 0)
+            {
+                telemetry.Logger.Recovered(Name);
+            }
+
+            if (failure is null or { IsRejection: true })
+            {
+                failures = 0;
+            }
+            else if (isDraining)
+            {
+                return;
+            }
+            else if (++failures == 1)
+            {
+                telemetry.Logger.Retrying(Name, failure.Reason);
+            }
+        }
+    }
+
+    // What a replaced primary has queued would arrive after the newer messages of its successor, which restores those alerts.
+    private QueuedAlert[] NextBatch()
+    {
+        QueuedAlert[] batch = Locked(() => _queue.Peek(_batchCount));
+        Func<bool>?[] replaced = [.. batch.Select(alert => alert.IsResponsible).Distinct().Where(isResponsible => isResponsible?.Invoke() == false)];
+        Remove(alert => replaced.Contains(alert.IsResponsible), isDone: false);
+        return [.. batch.Where(alert => !replaced.Contains(alert.IsResponsible))];
+    }
+
+    // A rejected message is halved until it is small enough for the receiver, or has only the alert that is to blame.
+    private async Task<WebhookFailure?> SendAsync(QueuedAlert[] batch)
+    {
+        WebhookMessage message = _encoder.Fit(new WebhookMessage(Name, options.ExternalUrl(), [.. batch.Select(queued => queued.Alert)]));
+        int count = message.Alerts.Length;
+        WebhookFailure? failure = await PostAsync(message).ConfigureAwait(false);
+        if (failure is { IsRejection: true } && count > 1)
+        {
+            _batchCount = count / 2;
+        }
+        else if (failure is null or { IsRejection: true })
+        {
+            if (failure is not null)
+            {
+                telemetry.Drop(count, Name, failure.Reason);
+            }
+
+            _batchCount = Math.Min(2 * _batchCount, MaxBatchCount);
+            Remove(new HashSet<QueuedAlert>(batch[..count], ReferenceEqualityComparer.Instance).Contains, isDone: true);
+        }
+
+        return failure;
+    }
+
+    private async Task<WebhookFailure?> PostAsync(WebhookMessage message)
+    {
+        WebhookFailure? failure;
+        try
+        {
+            using var timeout = new CancellationTokenSource(options.Timeout, services.Time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
+            using HttpRequestMessage request = _encoder.Encode(message);
+            using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
+            failure = response.IsSuccessStatusCode ? null : WebhookFailure.Of(response, services.Time.GetUtcNow());
+        }
+        catch (Exception error)
+        {
+            failure = WebhookFailure.Of(error);
+        }
+
+        Interlocked.Add(ref _sent, message.Alerts.Length);
+        Interlocked.Add(ref _errors, failure is null ? 0 : message.Alerts.Length);
+        _error = failure?.Reason;
+        return failure;
+    }
+}

@@ -1,0 +1,70 @@
+using Tsdb.Model.Labels;
+using Tsdb.Rules;
+
+namespace Tsdb.Monitoring.Webhooks;
+
+/// <summary>Describes alerts in plain text, for people.</summary>
+internal static class WebhookText
+{
+    private const string NameLabel = "alertname";
+    private const int MaxDetailed = 10; // more alerts of one rule are listed only by the labels in which they differ
+    private const int MaxTitleBytes = 150;
+
+    public static string TitleOf(WebhookMessage message) =>
+        Shorten(OneLine(string.Join(", ", Split(message).Select(HeadingOf))), MaxTitleBytes);
+
+    /// <summary>Returns a text that names every alert.</summary>
+    public static string BodyOf(WebhookMessage message) => string.Join("\n\n", Split(message).Select(part => string.Join('\n', LinesOf(part).Select(OneLine))));
+
+    /// <summary>Replaces line breaks and other control characters, so that a value cannot pass for another alert.</summary>
+    public static string OneLine(string text) => string.Concat(text.Select(letter => char.IsControl(letter) || letter is '\u2028' or '\u2029' ? ' ' : letter));
+
+    /// <summary>Cuts a text between two characters, to a size in UTF-8.</summary>
+    public static string Shorten(string text, int maxBytes)
+    {
+        if (System.Text.Encoding.UTF8.GetByteCount(text) <= maxBytes)
+        {
+            return text;
+        }
+
+        int bytes = "…"u8.Length;
+        return string.Concat(text.EnumerateRunes().TakeWhile(letter => (bytes += letter.Utf8SequenceLength) <= maxBytes)) + "…";
+    }
+
+    private static IEnumerable<WebhookMessage> Split(WebhookMessage message) => message.Alerts.OrderBy(alert => alert.IsResolved)
+        .GroupBy(alert => (alert.IsResolved, alert.Labels[NameLabel]), (_, same) => message with { Alerts = [.. same] });
+
+    private static string HeadingOf(WebhookMessage part) =>
+        $"{(part.IsResolved ? "Resolved" : "Firing")}: {part.Alerts[0].Labels[NameLabel]}{(part.Alerts.Length > 1 ? $" ({part.Alerts.Length})" : "")}";
+
+    private static IEnumerable<string> LinesOf(WebhookMessage part)
+    {
+        yield return HeadingOf(part);
+        bool isBrief = part.Alerts.Length > MaxDetailed;
+        foreach (AlertNotification alert in isBrief ? part.Alerts[..1] : part.Alerts)
+        {
+            yield return $"- {Describe(alert)}";
+        }
+
+        LabelSet common = part.CommonLabels;
+        foreach (AlertNotification alert in isBrief ? part.Alerts[1..] : [])
+        {
+            yield return $"- {string.Join(", ", PairsOf(alert.Labels.Except(common)))}";
+        }
+    }
+
+    private static string Describe(AlertNotification alert)
+    {
+        string period = alert.IsResolved ? $"from {TextOf(alert.StartsAt)} to {TextOf(alert.EndsAt)} UTC" : $"since {TextOf(alert.StartsAt)} UTC";
+        string details = string.Join(", ", PairsOf(alert.Labels).Append(period));
+        string? summary = alert.Annotations.GetValueOrDefault("summary") ?? alert.Annotations.GetValueOrDefault("description");
+
+        // The summary of a resolved alert still describes the fault.
+        return summary is null ? details : $"{(alert.IsResolved ? "Was: " : "")}{summary} ({details})";
+    }
+
+    private static string TextOf(DateTimeOffset time) => $"{time.UtcDateTime:yyyy-MM-dd HH:mm}";
+
+    private static IEnumerable<string> PairsOf(IEnumerable<Label> labels) =>
+        labels.Where(label => label.Name != NameLabel).Select(label => $"{label.Name}={label.Value}");
+}

@@ -1,0 +1,246 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Tsdb.Model.Labels;
+using Tsdb.Monitoring.Notifying;
+using Tsdb.Monitoring.Tests.Sending;
+using Tsdb.Monitoring.Webhooks;
+using Tsdb.Rules;
+using Tsdb.Testing.Processes;
+using static System.Text.Encoding;
+
+namespace Tsdb.Monitoring.Tests.Notifying;
+
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class WebhookTests : IDisposable
+{
+    private const string Markup = "é\", \"x\": \"\\ <!channel> @here <http://a.example|b> &lt; {{ . }}\r\nX-Email: a";
+
+    private readonly SenderHost _host = new();
+    private readonly WebhookReceiver _receiver = new();
+
+    private DateTimeOffset Now => _host.Time.GetUtcNow();
+
+    public void Dispose()
+    {
+        _receiver.Dispose();
+        _host.Dispose();
+    }
+
+    [Test]
+    public async Task Send_ResentByTheRule_ReportsChangesAndReminders()
+    {
+        await using Notifier notifier = Start();
+        for (int minutes = 0; minutes < 6 * 60; minutes += 3)
+        {
+            await DeliverAsync(notifier, Alert("a"));
+            _host.Time.Advance(TimeSpan.FromMinutes(3));
+        }
+
+        AlertNotification resolved = Resolved("a");
+        await DeliverAsync(notifier, resolved);
+        await DeliverAsync(notifier, resolved);
+        await DeliverAsync(notifier, Alert("a") with { StartsAt = Now });
+        _host.Time.Advance(TimeSpan.FromDays(1)); // it expires, which is no resolution
+        await DeliverAsync(notifier, Alert("b"));
+
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing", "Warm a firing", "Warm a resolved", "Warm a firing", "Warm b firing"]));
+    }
+
+    [TestCase("json", 2)]
+    [TestCase("ntfy", 6)]
+    [TestCase("slack", 7)]
+    public async Task Send_ThousandAlertsWhileDownForAMinute_NamesAllInFewMessages(string format, int maxMessages)
+    {
+        await using Notifier notifier = Start($"format={format},");
+        string[] rooms = [.. Enumerable.Range(0, 1000).Select(i => $"no-{i:0000}")];
+        _receiver.StatusFor = _ => 503;
+
+        await notifier.SinkFor(null).SendAsync([.. rooms.Select(Alert)], default);
+        await _host.UntilAsync(() => _receiver.Failures > 0, stepSeconds: 5);
+        await notifier.SinkFor(null).SendAsync([Resolved(rooms[0]), .. rooms[1..].Select(Alert)], default);
+        await _host.UntilAsync(() => _receiver.Failures > 2 && Now > _host.Time.Start.AddMinutes(1), stepSeconds: 5);
+        _receiver.StatusFor = _ => 200;
+        await DeliverAsync(notifier);
+
+        string[] texts = [.. format == "json" ? _receiver.Alerts : _receiver.Bodies.Select(body => format == "ntfy" ? body : SlackText(body))];
+        Assert.That(Regex.Matches(string.Concat(texts), @"no-\d+").Select(match => match.Value), Is.EqualTo([.. rooms, rooms[0]]));
+        Assert.That(texts[^1], Does.Contain("resolved").IgnoreCase);
+        Assert.That(texts.Select(UTF8.GetByteCount), Has.All.AtMost(format == "slack" ? 3000 : 4095));
+        Assert.That(_receiver.Bodies, Has.Count.AtMost(maxMessages));
+        Assert.That(_host.Metric("prometheus_notifications_dropped"), Is.Zero);
+        await TestContext.Out.WriteLineAsync($"{_receiver.Bodies.Count} messages");
+    }
+
+    [TestCase(429, "Retry-After: 600", 600)]
+    [TestCase(429, null, 60)]
+    [TestCase(302, "Location: /login", 5)]
+    public async Task Send_NotAccepted_IsRetriedAfterThePause(int status, string? header, int seconds)
+    {
+        await using Notifier notifier = Start();
+        List<DateTimeOffset> times = [];
+        _receiver.Header = header;
+        _receiver.StatusFor = _ =>
+        {
+            times.Add(Now);
+            return times.Count == 1 ? status : 200;
+        };
+
+        await DeliverAsync(notifier, Alert("a"));
+
+        Assert.That((times[1] - times[0]).TotalSeconds, Is.AtLeast(seconds));
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing"]));
+    }
+
+    [Test]
+    public async Task Send_OneAlertIsRejected_DropsOnlyThat()
+    {
+        await using Notifier notifier = Start();
+        _receiver.StatusFor = body => body.Contains("cellar", StringComparison.Ordinal) ? 400 : 200;
+
+        await DeliverAsync(notifier, Alert("a"), Alert("cellar"), Alert("b"), Alert("c"));
+
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing", "Warm b firing", "Warm c firing"]));
+        Assert.That(_host.Log, Does.Contain("Dropped 1 alerts for hook: HTTP status 400").And.Not.Contain("hunter"));
+    }
+
+    [Test]
+    public async Task Send_ReplacedWhileQueued_SendsNothingUntilTheRuleResends()
+    {
+        await using Notifier notifier = Start();
+        await notifier.SinkFor(null, isResponsible: () => false).SendAsync([Alert("a"), Resolved("b")], default);
+        await DeliverAsync(notifier);
+        await DeliverAsync(notifier, Alert("a"));
+
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing"]));
+    }
+
+    [Test]
+    public async Task Dispose_FullQueue_SendsAllButTheOldest()
+    {
+        await using (Notifier notifier = Start())
+        {
+            await notifier.SinkFor(null).SendAsync([.. Enumerable.Range(0, AlertQueue.Capacity + 1).Select(i => Alert($"{i}"))], default);
+        }
+
+        Assert.That(_receiver.Alerts, Has.Count.EqualTo(AlertQueue.Capacity).And.No.Member("Warm 0 firing"));
+        Assert.That(_host.Metric("prometheus_notifications_dropped"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Json_AnyLabel_HasTheMembersOfAlertmanager()
+    {
+        await using Notifier notifier = Start();
+        await DeliverAsync(notifier, Alert(Markup), Resolved("b"));
+
+        JsonObject body = JsonNode.Parse(_receiver.Bodies.Single())!.AsObject();
+        JsonObject first = body["alerts"]![0]!.AsObject();
+        Assert.That(
+            string.Join(' ', body.Concat(first).Select(member => member.Key)),
+            Is.EqualTo("version groupKey truncatedAlerts status receiver groupLabels commonLabels commonAnnotations externalURL alerts "
+                + "status labels annotations startsAt endsAt generatorURL fingerprint"));
+        Assert.That($"{body["status"]} {body["commonLabels"]!.ToJsonString()}", Is.EqualTo("""firing {"alertname":"Warm"}"""));
+        Assert.That($"{first["endsAt"]}", Is.EqualTo("0001-01-01T00:00:00Z"));
+        Assert.That(_receiver.Alerts, Is.EqualTo([$"Warm {Markup} firing", "Warm b resolved"]));
+        Assert.That(_receiver.Accepted[0].Headers["Authorization"], Is.EqualTo($"Basic {System.Convert.ToBase64String("hunter1:hunter2"u8)}"));
+    }
+
+    [TestCase(Markup)]
+    [TestCase("=?UTF-8?Q?a?=")]
+    public async Task Ntfy_MarkupAndALongValue_StayTextWithinTheLimit(string name)
+    {
+        await using Notifier notifier = Start("format=ntfy,");
+        await DeliverAsync(notifier, Alert("") with { Labels = LabelSet.Of(("alertname", name), ("room", string.Concat(Enumerable.Repeat("🧊", 2000)))) });
+
+        string title = $"Firing: {name.ReplaceLineEndings("  ")}";
+        Assert.That(_receiver.Accepted[0].Headers["X-Title"], Is.EqualTo($"=?UTF-8?B?{System.Convert.ToBase64String(UTF8.GetBytes(title))}?="));
+        Assert.That(_receiver.Bodies.Single(), Does.StartWith($"{title}\n- Too warm (room=🧊").And.EndWith("🧊…"));
+        Assert.That(_receiver.Accepted[0].Body, Has.Length.LessThan(4096));
+    }
+
+    [TestCase(null)]
+    [TestCase("{{ (index .Alerts 0).Labels.alertname }}")]
+    public async Task Slack_Markup_IsEscapedPlainText(string? template)
+    {
+        await using Notifier notifier = Start("format=slack,", template);
+        await DeliverAsync(notifier, Alert("") with { Labels = LabelSet.Of(("alertname", Markup)) });
+
+        JsonNode body = JsonNode.Parse(_receiver.Bodies.Single())!;
+        string[] texts = [$"{body["text"]}", SlackText(_receiver.Bodies[0])];
+        Assert.That(texts, Has.All.Contains("&lt;!channel&gt; @here &lt;http://a.example|b&gt; &amp;lt; {{ . }}  X-Email"));
+        Assert.That($"{body["blocks"]![0]!["text"]!["type"]} {body["mrkdwn"]}", Is.EqualTo("plain_text false"));
+        Assert.That($"{body["blocks"]![1]!["text"]!["text"]}", Is.EqualTo("<http://localhost/graph?a&amp;b|Open>"));
+    }
+
+    [Test]
+    public async Task Template_Markup_StaysInItsString()
+    {
+        await using Notifier notifier = Start(
+            template: """{"n": {{ len .Alerts }}, "text": "{{ range .Alerts }}{{ $.Status | toUpper }} {{ .StartsAt.Unix }}\n{{ .Labels.room }}{{ end }}"}""");
+        await DeliverAsync(notifier, Alert(Markup));
+
+        Assert.That(
+            JsonNode.Parse(_receiver.Bodies.Single())!.AsObject().Select(member => $"{member.Value}"),
+            Is.EqualTo(["1", $"FIRING {_host.Time.Start.ToUnixTimeSeconds()}\n{Markup}"]));
+    }
+
+    [Test]
+    public async Task Template_FailsForAnAlert_SendsTheDefaultForm()
+    {
+        await using Notifier notifier = Start(template: """["{{ with .CommonLabels.room }}{{ humanize . }}{{ end }}"]""");
+        await DeliverAsync(notifier, Alert("a"));
+
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing"]));
+        Assert.That(_host.Log, Does.Contain("The template of hook failed"));
+    }
+
+    [TestCase("{{ if }}", "template: ")]
+    [TestCase("", "empty")]
+    [TestCase("[{{ .Status }}]", "not JSON")]
+    [TestCase("[{{ range .Alerts }}1{{ end }}{{ query \"up\" }}]", "cannot run queries")]
+    public void Template_Invalid_FailsAtTheStart(string template, string reason) =>
+        Assert.That(() => Start(template: template), Throws.TypeOf<ConfigurationException>().With.Message.Contains(reason));
+
+    [TestCase("https://ntfy.sh/a", ExpectedResult = "ntfy")]
+    [TestCase("https://hooks.slack.com/services/a", ExpectedResult = "slack")]
+    [TestCase("https://a.example/?tags=a,b", ExpectedResult = "json")]
+    [TestCase("tenant=shop,format=json,https://ntfy.sh/", ExpectedResult = "json")]
+    public string Parse_Url_ChoosesTheFormat(string text) => WebhookConfig.Parse(text).Format;
+
+    [TestCase("a.example/hunter")]
+    [TestCase("format=hunter,https://a.example/")]
+    [TestCase("hunter=a,https://a.example/")]
+    [TestCase("tenant=a,tenant=b,https://a.example/hunter")]
+    [TestCase("https://a.example/hunter,tenant=shop")]
+    [TestCase("format=ntfy,https://hunter.example")]
+    public void Parse_Invalid_QuotesNothing(string text) =>
+        Assert.That(() => WebhookConfig.Parse(text), Throws.TypeOf<FormatException>().With.Message.Not.Contains("hunter"));
+
+    private static string SlackText(string body) => $"{JsonNode.Parse(body)!["blocks"]![0]!["text"]!["text"]}";
+
+    private AlertNotification Alert(string room) => new(
+        LabelSet.Of(("alertname", "Warm"), ("room", room)), new Dictionary<string, string> { ["summary"] = "Too warm" }, _host.Time.Start,
+        Now.AddDays(0.5), IsResolved: false, "http://localhost/graph?a&b");
+
+    private AlertNotification Resolved(string room) => Alert(room) with { EndsAt = Now, IsResolved = true };
+
+    private async Task DeliverAsync(Notifier notifier, params AlertNotification[] alerts)
+    {
+        await notifier.SinkFor(null).SendAsync(alerts, default);
+        await _host.UntilAsync(() => notifier.WebhooksOf(null)[0].Queued == 0, stepSeconds: 5);
+    }
+
+    private Notifier Start(string options = "", string? template = null)
+    {
+        if (template is not null)
+        {
+            _host.WriteFile(Path.GetFullPath("/message"), UTF8.GetBytes(template));
+            options += "template=/message,";
+        }
+
+        var webhook = new WebhookOptions(
+            "hook", WebhookConfig.Parse(options + _receiver.Url), [""], TimeSpan.FromSeconds(5), TimeSpan.FromHours(4), () => "http://localhost");
+        var notifier = new Notifier(_host.Services, [], webhook with { Timeout = TimeSpan.FromDays(7) }); // the fake clock runs fast
+        notifier.Apply(_host.Read("{}", AlertingConfig.Read), LabelSet.Empty);
+        return notifier;
+    }
+}
