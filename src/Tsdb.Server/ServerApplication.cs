@@ -300,6 +300,7 @@ internal static class ServerApplication
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
         services.AddApiDocument(
+            AspNetCore.Endpoints.Import.TableJson.Default,
             ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
             AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
         services.AddSingleton<ProcessMetrics>().AddSingleton<PrometheusMetrics>();

@@ -44,7 +44,8 @@ public sealed class DirectoryLayeringTests
             "Aggregations", "Analysis", "Explaining", "Results", "Distributed", "Planning", "Caching", TypeUse.Root,
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
-            "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing"],
+            "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
+            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables"],
         ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [

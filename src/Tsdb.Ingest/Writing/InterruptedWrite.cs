@@ -15,14 +15,14 @@ internal static class InterruptedWrite
     /// <summary>Returns an exception to throw in place of <paramref name="error"/>, or rethrows it if its type belongs to the caller or the runtime.</summary>
     /// <param name="error">The error. If it ended a part of this write, the values of that part are added.</param>
     /// <param name="written">The number of values appended.</param>
-    /// <param name="batch">The batch of the write.</param>
-    public static Exception Describe(Exception error, long written, WriteBatch batch)
+    /// <param name="batch">The batch of the write; null if only its parts have batches.</param>
+    public static Exception Describe(Exception error, long written, WriteBatch? batch)
     {
         Notes.TryGetValue(error, out Note? part);
 
         // After a storage failure, any append may be incomplete or not durable. Routed samples may not have been sent.
-        bool isExact = error is not UnavailableException && batch.Routed is null && part is not { IsExact: false };
-        var note = new Note(part?.Reason ?? error.Message, written + (part?.Values ?? 0) + (isExact ? 0 : batch.Count), isExact);
+        bool isExact = error is not UnavailableException && batch?.Routed is null && part is not { IsExact: false };
+        var note = new Note(part?.Reason ?? error.Message, written + (part?.Values ?? 0) + (isExact ? 0 : batch?.Count ?? 0), isExact);
         string message = note.After(note.Reason);
         Exception described = error switch
         {

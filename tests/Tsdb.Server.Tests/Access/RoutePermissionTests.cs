@@ -103,6 +103,8 @@ public sealed class RoutePermissionTests
             POST /api/v1/import/csv write
             POST /api/v1/import/native write
             POST /api/v1/import/prometheus write
+            POST /api/v1/import/table write
+            POST /api/v1/import/table/preview write
             POST /api/v1/otlp/v1/metrics write
             POST /api/v1/webhooks/test rules
             POST /api/v1/write write

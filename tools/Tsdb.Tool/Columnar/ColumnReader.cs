@@ -18,6 +18,16 @@ internal sealed class ColumnReader(ParquetRowGroupReader group, long rowsBefore,
     /// <exception cref="InvalidDataException">A timestamp is missing or out of range.</exception>
     public async Task<long[]> ReadTimesAsync(DataField field, long? integerUnitNs)
     {
+        Int128?[] timesNs = await ReadOptionalTimesAsync(field, integerUnitNs);
+        int invalid = Array.FindIndex(timesNs, time => !(time >= long.MinValue && time <= long.MaxValue));
+        return invalid < 0
+            ? Array.ConvertAll(timesNs, time => (long)time!.Value)
+            : throw new InvalidDataException($"the time of row {rowsBefore + invalid + 1} is null, or not within the years 1678 to 2261");
+    }
+
+    /// <summary>Like <see cref="ReadTimesAsync"/>, but a timestamp may be missing or out of range.</summary>
+    public async Task<Int128?[]> ReadOptionalTimesAsync(DataField field, long? integerUnitNs)
+    {
         Int128?[] timesNs;
         if (field.SchemaElement!.Type == StoredType.INT96)
         {
@@ -36,10 +46,7 @@ internal sealed class ColumnReader(ParquetRowGroupReader group, long rowsBefore,
             timesNs = await ReadIntegersAsync<Int128?>(field, time => time * unitNs);
         }
 
-        int invalid = Array.FindIndex(timesNs, time => !(time >= long.MinValue && time <= long.MaxValue));
-        return invalid < 0
-            ? Array.ConvertAll(timesNs, time => (long)time!.Value)
-            : throw new InvalidDataException($"the time of row {rowsBefore + invalid + 1} is null, or not within the years 1678 to 2261");
+        return timesNs;
     }
 
     /// <summary>Reads values; true is 1.</summary>

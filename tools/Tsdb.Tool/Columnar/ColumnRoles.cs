@@ -54,6 +54,14 @@ internal sealed class ColumnRoles
         return roles;
     }
 
+    /// <summary>Returns the Hive partitions in a file's full path that are not among its columns.</summary>
+    public static Dictionary<string, string> PartitionsOf(IReadOnlyList<Field> fields, string path)
+    {
+        var roles = new ColumnRoles();
+        roles.AddPartitions(fields, path);
+        return roles.PathLabels;
+    }
+
     private void AddPartitions(IReadOnlyList<Field> fields, string path)
     {
         foreach (string directory in Path.GetDirectoryName(path)!.Split(Path.DirectorySeparatorChar))

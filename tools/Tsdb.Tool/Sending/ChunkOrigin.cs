@@ -20,6 +20,12 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>For lines converted from a table, the number of the first row of each; otherwise null.</summary>
     public IReadOnlyList<long>? FirstRows { get; init; }
 
+    /// <summary>For the lines of a <see cref="TableFile"/>, the line of the file that each comes from; otherwise null.</summary>
+    public IReadOnlyList<long>? SourceLines { get; init; }
+
+    /// <summary>The retention policy of line protocol; null if unspecified.</summary>
+    public string? Policy { get; init; }
+
     /// <summary>True if the lines were given other timestamps, so that a format or unit in the server's address does not apply to them.</summary>
     public bool IsRetimed { get; init; }
 
@@ -32,6 +38,6 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <param name="text">The line.</param>
     public string Describe(long line, string? reason, string? text) =>
         IsConverted ? $"{File}, after line {Math.Max(0, LinesBefore)}: {reason}: {text}"
-        : FirstRows is null ? $"{File}, line {LinesBefore + line}: {reason}: {text}"
+        : FirstRows is null ? $"{File}, line {SourceLines?.ElementAtOrDefault((int)line - 1) ?? LinesBefore + line}: {reason}: {text}"
         : $"{File}, series in row {FirstRows.ElementAtOrDefault((int)line - 1)}: {reason}: {text}";
 }

@@ -51,6 +51,7 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
             DatabaseLabel = database.Databases.AreLabels || database.Tenant.Schema.ReadCached(databaseName ?? "").IsSeparate ? databaseName : null,
             TakesDatabasesFromComments = database.Databases.AreLabels,
+            RetentionPolicy = origin?.Policy,
             TakesPoliciesFromComments = true,
             Durability = Durability.Interval,
         };

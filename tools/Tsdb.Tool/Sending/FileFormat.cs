@@ -4,6 +4,8 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;
@@ -46,6 +48,21 @@ internal static partial class FileFormat
         return JsonName().IsMatch(name) || text.StartsWith('{') ? ImportFormat.JsonLines : null;
     }
 
+    /// <summary>Whether a file is a plain table, rather than CSV or JSON that says itself which series it has.</summary>
+    /// <param name="sample">Its start.</param>
+    /// <param name="format">Its stated or detected format.</param>
+    public static bool IsTable(TextSample sample, ImportFormat? format)
+    {
+        string text = TextOf(sample);
+        if (JsonRowParser.IsJson(sample))
+        {
+            return format is null or ImportFormat.JsonLines && !JsonSeries().IsMatch(text);
+        }
+
+        bool isCsv = format == ImportFormat.Csv || (format is null && StartsWithHeader().IsMatch(text) && !LineProtocolField().IsMatch(text));
+        return isCsv && text.Length > 0 && !ExportColumn().IsMatch(text) && CsvHeaders.DetectAnnotated(sample, statedDelimiter: null) is null;
+    }
+
     /// <summary>Whether a file is Parquet, by its name or by the magic number at both its ends. Leaves the stream at its start.</summary>
     public static bool IsParquet(Stream file, string name) => name.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase)
         || (file.CanSeek && file.Length > 2 * ParquetMagic.Length && HasParquetMagic(file, file.Length - ParquetMagic.Length) && HasParquetMagic(file, 0));
@@ -70,6 +87,18 @@ internal static partial class FileFormat
 
     [GeneratedRegex("""\A\{\s*"[^"\n]*"\s*:""")]
     private static partial Regex StartsLikeJson();
+
+    [GeneratedRegex(@"""metric""\s*:\s*\{")]
+    private static partial Regex JsonSeries();
+
+    [GeneratedRegex("__(value|name)__")]
+    private static partial Regex ExportColumn();
+
+    [GeneratedRegex(@"\A[^#\n]*[,;\t|]")]
+    private static partial Regex StartsWithHeader();
+
+    [GeneratedRegex(@"[ \t][^\s=]+=")]
+    private static partial Regex LineProtocolField();
 
     [GeneratedRegex(@"\A# (HELP|TYPE|UNIT) ")]
     private static partial Regex StartsWithMetadata();

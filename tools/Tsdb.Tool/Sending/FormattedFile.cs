@@ -37,7 +37,7 @@ internal sealed class FormattedFile
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
         CsvTable? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
-        _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns));
+        _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns).KeyName);
         DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
 
         // Not as the stated unit: that would switch off the rejection of timestamps in another unit further down.

@@ -2,6 +2,8 @@ using System.Collections.ObjectModel;
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
@@ -30,6 +32,9 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
     /// <summary>Whether the files are Parquet, whatever they look like.</summary>
     public bool IsParquet { get; init; }
+
+    /// <summary>The options of the command that say where the lines go, for messages.</summary>
+    public IReadOnlyList<string> TargetOptions { get; init; } = [];
 
     /// <summary>The <see cref="ImportParameters"/> that the user has stated.</summary>
     public IReadOnlyDictionary<string, string> Parameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
@@ -75,6 +80,10 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
                 await foreach (TextChunk chunk in ReadChunksAsync(new LineFile(name, specifiedUnit, TimeProvider.System), times.Note, false, _ => { }))
                 {
                     chunk.Dispose();
+                    if (IsOfTable(chunk))
+                    {
+                        break;
+                    }
                 }
 
                 bytes.Position = 0;
@@ -117,17 +126,21 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         async IAsyncEnumerable<TextChunk> ReadChunksAsync(LineFile lineFile, RowVisitor visit, bool retimes, Action<string> notice)
         {
             IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, lineFile, notice, cancellationToken)
-                : bytes.CanSeek ? new ParquetFile(name, Parameters, notice, visit).ReadAsync(bytes, cancellationToken)
+                : bytes.CanSeek ? new ParquetFile(name, Parameters, notice, visit)
+                    .ReadAsync(bytes, new TableFile(name, Parameters, TargetOptions, notice), TableFile.IsDescribedBy(Parameters), cancellationToken)
                 : throw new InvalidDataException(ParquetNeedsFile);
             await foreach (TextChunk chunk in chunks)
             {
-                yield return isParquet ? chunk : await rows.VisitAsync(chunk, visit, retimes, cancellationToken);
+                yield return isParquet || IsOfTable(chunk) ? chunk : await rows.VisitAsync(chunk, visit, retimes, cancellationToken);
             }
         }
     }
 
     /// <summary>Completes when everything has arrived.</summary>
     public Task CompleteAsync() => target.CompleteAsync();
+
+    // A table finds its equal times itself.
+    private static bool IsOfTable(TextChunk chunk) => chunk.Origin?.SourceLines is not null;
 
     private static void Track(TextChunk chunk, ImportProgress? progress, long start, long end)
     {
@@ -179,10 +192,39 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             notice($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
         }
 
-        await foreach (TextChunk chunk in OpenFormatted(name, plain.Sample, notice)?.ReadAsync(text, cancellationToken)
-            ?? file.ReadAsync(text, linesPerRequest, cancellationToken))
+        IAsyncEnumerable<TextChunk> chunks = IsTable(name, plain.Sample)
+            ? ReadTableAsync(new TableFile(name, Parameters, TargetOptions, notice), bytes, plain, cancellationToken)
+            : OpenFormatted(name, plain.Sample, notice)?.ReadAsync(text, cancellationToken) ?? file.ReadAsync(text, linesPerRequest, cancellationToken);
+        await foreach (TextChunk chunk in chunks)
         {
             yield return chunk;
+        }
+    }
+
+    private bool IsTable(string name, TextSample sample)
+    {
+        if (IsLineProtocol || Format is ImportFormat.PrometheusText or ImportFormat.OpenMetrics)
+        {
+            return Parameters.ContainsKey(TableRequest.MeasurementParameter) ? throw new InvalidDataException("--measurement applies only to tables") : false;
+        }
+
+        return TableFile.IsDescribedBy(Parameters)
+            || (!Parameters.ContainsKey(ImportParameters.Columns) && FileFormat.IsTable(sample, Format ?? FileFormat.Detect(sample, name, hasColumns: false)));
+    }
+
+    private static IAsyncEnumerable<TextChunk> ReadTableAsync(TableFile table, Stream bytes, ImportText text, CancellationToken cancellationToken)
+    {
+        TableRequest request = table.CreateRequest();
+        return table.ReadAsync(request, TableSource.Open(text, request.Import), bytes.CanSeek ? RereadAsync() : null, cancellationToken);
+
+        async IAsyncEnumerable<TableRow> RereadAsync()
+        {
+            bytes.Position = 0;
+            await using ImportText again = await PlainText.OpenAsync(bytes, request.Import.Encoding, cancellationToken);
+            await foreach (TableRow row in TableSource.Open(again, request.Import).Rows.WithCancellation(cancellationToken))
+            {
+                yield return row;
+            }
         }
     }
 

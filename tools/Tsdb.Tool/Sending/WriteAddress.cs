@@ -37,13 +37,18 @@ internal sealed class WriteAddress(Uri baseUri)
         }
 
         LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
-        bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours;
+        bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours || origin?.Policy is not null;
         var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, (isOnlyV1 ? V1 : V2) + baseUri.Query) : baseUri);
         bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
         Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
         if (origin?.Database is { Length: > 0 } database && HttpUtility.ParseQueryString(baseUri.Query)[isV2 ? "db" : "bucket"] is null)
         {
             Add(address, isV2 ? "bucket" : "db", database);
+        }
+
+        if (origin?.Policy is { } policy)
+        {
+            Add(address, ImportParameters.RetentionPolicy, policy);
         }
 
         return address.Uri;

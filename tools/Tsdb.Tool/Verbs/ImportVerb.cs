@@ -53,6 +53,7 @@ internal static class ImportVerb
             "Import samples from files.\n"
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
             + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
+            + "A table of CSV, JSON objects or Parquet becomes rows, and its inferred mapping is printed: tsdb import room.csv --db home\n"
             + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates is keep.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
@@ -63,21 +64,23 @@ internal static class ImportVerb
         command.Options.Add(dataDirectory);
         command.Validators.Add(result =>
         {
-            if (result.GetResult(sendOptions.To) is null == result.GetResult(dataDirectory) is null)
+            bool hasServer = result.GetResult(sendOptions.To) is not null;
+            if (result.GetResult(dataDirectory) is not null ? hasServer : !hasServer && result.GetResult(textOptions.Database) is null)
             {
-                result.AddError("Specify exactly one of --to and --data-dir.");
+                result.AddError("Specify exactly one of --to and --data-dir. With --db, the default is the server on this machine.");
             }
         });
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var stats = new SendStats();
-            Dictionary<string, string> parameters = textOptions.Read(parsed, parsed.GetValue(sendOptions.To));
+            Uri? server = parsed.GetValue(dataDirectory) is null ? parsed.GetValue(sendOptions.To) ?? ServerOption.Local : null;
+            Dictionary<string, string> parameters = textOptions.Read(parsed, server);
             LineProtocolPrecision? unit = textOptions.Unit(parsed);
             await using ILineTarget target = parsed.GetValue(dataDirectory) is { } directory
                 ? new DirectoryLineTarget(
                     await OpenAsync(LocalDirectory.Parse(directory), parsed.GetValue(unlocked), cancellationToken), stats, TimeProvider.System)
-                : sendOptions.Connect(parsed, parsed.GetValue(sendOptions.To)!, stats);
+                : sendOptions.Connect(parsed, server!, stats);
             string? formatName = parsed.GetValue(format);
             var import = new LineImport(target, unit, parsed.GetValue(sendOptions.LinesPerRequest), LoadProgress.Console.WriteLine)
             {
@@ -85,11 +88,12 @@ internal static class ImportVerb
                 IsLineProtocol = formatName == Lines,
                 IsParquet = formatName == Parquet,
                 Parameters = parameters,
-                Address = parsed.GetValue(sendOptions.To),
+                Address = server,
+                TargetOptions = [.. Typed(parsed, sendOptions.To, dataDirectory, ServerOption.Tenant)],
             };
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerConnection.Caller}";
             string[] names = parsed.GetValue(files)!;
-            List<ImportProgress> trackers = parsed.GetValue(sendOptions.To) is { } server
+            List<ImportProgress> trackers = server is not null
                 ? ImportProgress.Of(ImportProgress.DefaultDirectory(), names.TakeWhile(name => name != StandardInput), server, settings, parsed.GetValue(again))
                 : [];
             await RunAsync(import, names, trackers, stats, cancellationToken);
@@ -97,6 +101,12 @@ internal static class ImportVerb
         });
         return command;
     }
+
+    // An address with a user or parameters may hold a password, which must not reach a log.
+    private static IEnumerable<string> Typed(ParseResult parsed, params Option[] options) =>
+        options.SelectMany(option => parsed.GetResult(option) is { Tokens: [var token] }
+            ? (string[])[option.Name, option is Option<Uri?> && token.Value.AsSpan().ContainsAny('@', '?') ? "URL" : token.Value]
+            : []);
 
     private static Task<TimeSeriesDatabase> OpenAsync(string directory, bool allowsUnlocked, CancellationToken cancellationToken)
     {
@@ -119,7 +129,7 @@ internal static class ImportVerb
                 }
 
                 await using Stream bytes = file == StandardInput ? Console.OpenStandardInput() : new FileInfo(file).OpenRead();
-                await import.ReadAsync(bytes, file == StandardInput ? "standard input" : file, progress, cancellationToken);
+                await import.ReadAsync(bytes, file == StandardInput ? TableFile.StandardInput : file, progress, cancellationToken);
             }
 
             await import.CompleteAsync();

@@ -8,6 +8,9 @@ namespace Tsdb.Tool.Verbs;
 /// <summary>Options that take the address of a server.</summary>
 internal static class ServerOption
 {
+    /// <summary>The address of a server on this machine with default settings.</summary>
+    public static Uri Local { get; } = new("http://127.0.0.1:9201");
+
     /// <summary>An option that takes an http or https address.</summary>
     /// <param name="name">The option's name.</param>
     /// <param name="description">What the server is for.</param>
@@ -77,8 +80,8 @@ internal static class ServerOption
     }
 
     /// <summary>The option of verbs that administer a server.</summary>
-    public static Option<Uri?> CreateForAdmin() => Create("--server", "Server URL", new Uri("http://127.0.0.1:9201"));
+    public static Option<Uri?> CreateForAdmin() => Create("--server", "Server URL", Local);
 
     /// <summary>The option of verbs that any node of a cluster accepts.</summary>
-    public static Option<Uri?> CreateForCluster() => Create("--server", "URL of a cluster node", new Uri("http://127.0.0.1:9201"));
+    public static Option<Uri?> CreateForCluster() => Create("--server", "URL of a cluster node", Local);
 }

@@ -2,6 +2,8 @@ using System.Collections.Specialized;
 using System.CommandLine;
 using System.Web;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 
@@ -16,15 +18,16 @@ internal sealed class TextOptions
             "Timestamp unit: s, ms, us, ns; line protocol also m, h [default: detected per file]"),
         ("--encoding", ImportParameters.TextEncoding, "Encoding of files without a BOM, such as windows-1252 [default: UTF-8 or UTF-16]"),
         ("--columns", ImportParameters.Columns,
-            "Column roles by name or number, such as time:time,host:label,3:metric:temperature [default: from the header]"),
+            "Column roles by name or number, such as at:time,room:tag,3:field:temperature,note:ignore [default: inferred]"),
+        ("--measurement", TableRequest.MeasurementParameter, "Measurement of a table's rows [default: the name of the file]"),
         ("--time-format", ImportParameters.TimeFormat,
             "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern or a Go layout [default: detected]"),
         ("--date-order", ImportParameters.DateOrder, "dmy or mdy, for dates such as 03.04.2024 [default: detected from a day above 12]"),
-        ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC]"),
+        ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC; tables need it]"),
         ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
         ("--duplicates", ImportParameters.Duplicates,
-            "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite]"),
+            "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite; tables: keep]"),
         ("--db", ImportParameters.Database, "Database, except for line protocol [default: none]"),
         ("--rp", ImportParameters.RetentionPolicy, "Retention policy, except for line protocol [default: that of the database]"),
     ];
@@ -52,6 +55,8 @@ internal sealed class TextOptions
             _options.Add(parameter, option);
         }
     }
+
+    public Option<string?> Database => _options[ImportParameters.Database];
 
     /// <summary>The stated unit of timestamps, if any.</summary>
     public LineProtocolPrecision? Unit(ParseResult parsed) => parsed.GetValue(_options[ImportParameters.Precision]) is { } text

@@ -59,6 +59,11 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, IDatabaseHost hos
             "The decimal separator: point or comma. Default: detected from the first MiB; if 1,234 remains ambiguous, the body is rejected."),
     ];
 
+    /// <summary>The parameters that mean the same for a table.</summary>
+    public static IEnumerable<DocumentedParameter> NotationParameters => CsvParameters.Concat(TextParameters).Where(parameter => parameter.Name
+        is ImportParameters.TimeFormat or ImportParameters.DateOrder or ImportParameters.Delimiter or ImportParameters.DecimalSeparator
+        or ImportParameters.TextEncoding);
+
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {

@@ -62,7 +62,8 @@ internal static class EndpointServices
             .AddEndpoint<NotificationsEndpoint>().AddEndpoint<ExemplarsEndpoint>().AddEndpoint<QueryTextEndpoints>().AddEndpoint<RemoteReadEndpoint>()
             .AddEndpoint<FederateEndpoint>().AddEndpoint<CardinalityEndpoint>().AddEndpoint<DatabaseEndpoints>().AddEndpoint<ProbeEndpoints>()
             .AddEndpoint<WebPageEndpoints>().AddEndpoint<InfluxDeleteEndpoint>().AddEndpoint<BucketsEndpoint>().AddEndpoint<OrganizationsEndpoint>()
-            .AddEndpoint<ReadyEndpoint>().AddEndpoint<ImportEndpoints>().AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>()
+            .AddEndpoint<ReadyEndpoint>().AddEndpoint<ImportEndpoints>().AddEndpoint<TableEndpoints>()
+            .AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>()
             .AddEndpoint<StorageStatusEndpoint>().AddEndpoint<CancelQueryEndpoint>().AddEndpoint<DashboardEndpoints>();
     }
 

@@ -18,9 +18,9 @@ internal sealed partial class CsvHeaders
     private bool _expectsHeader;
 
     /// <summary>Starts after the first header of a file without annotations.</summary>
-    public CsvHeaders(CsvTable table, CsvColumns columns)
+    public CsvHeaders(CsvTable table, string keyName)
     {
-        (Delimiter, SkippedLines, _keyName) = (table.Delimiter, table.SkippedLines, Encoding.UTF8.GetBytes(columns.KeyName));
+        (Delimiter, SkippedLines, _keyName) = (table.Delimiter, table.SkippedLines, Encoding.UTF8.GetBytes(keyName));
         _first = table.Header.Length == 0 ? [] : [.. table.Header, (byte)'\n'];
     }
 

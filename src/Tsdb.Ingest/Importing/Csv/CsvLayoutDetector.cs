@@ -10,7 +10,8 @@ internal static class CsvLayoutDetector
     private const int MaxRows = 100; // rows searched for the header, or compared to detect the delimiter and width
     private const int MaxNamesShown = 20;
 
-    private static ReadOnlySpan<byte> Delimiters => ",;\t|"u8;
+    /// <summary>The delimiters that are detected.</summary>
+    public static ReadOnlySpan<byte> Delimiters => ",;\t|"u8;
 
     /// <summary>Determines the layout of a file; null if it is empty.</summary>
     /// <exception cref="MalformedMessageException">The column description is invalid, columns are missing, or the file is ambiguous.</exception>
@@ -157,7 +158,8 @@ internal static class CsvLayoutDetector
         return table;
     }
 
-    private static CsvTable WithHeader(CsvTable table, CsvFields header, ReadOnlySpan<byte> text) => table with
+    /// <summary>Gives a table its header, which sets its width.</summary>
+    public static CsvTable WithHeader(CsvTable table, CsvFields header, ReadOnlySpan<byte> text) => table with
     {
         Header = text.TrimEnd("\r\n"u8).ToArray(),
         Width = Math.Max(table.MinWidth, header.FilledCount),

@@ -40,7 +40,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         var headers = CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter);
         CsvTable? table = headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         Unit.Begin(request.Precision, byDefault: null);
-        headers ??= table is null ? null : new CsvHeaders(table, columns);
+        headers ??= table is null ? null : new CsvHeaders(table, columns.KeyName);
         if (headers is not null)
         {
             _records = new CsvRecordReader(headers, new CsvTables(headers, columns, table, request, RowsOf).Current, results, request.ReserveMemory);

@@ -11,21 +11,17 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// </summary>
 internal sealed class CsvNotationDetector
 {
-    private const int Months = 12;
-
     private readonly CsvTable _table;
+    private readonly NotationEvidence _evidence;
     private bool _needsNumbers;
     private bool _needsTimes;
-    private bool _hasDecimalPoint;
-    private bool _hasDecimalComma;
-    private bool _hasDayFirst;
-    private bool _hasMonthFirst;
-    private string? _ambiguousNumber; // the first of its kind, with its position
-    private string? _assumedPoint; // the first number such as 1.234 in a comma-delimited file
-    private string? _yearLastDate;
     private LineProtocolPrecision? _unit;
 
-    private CsvNotationDetector(CsvTable table) => _table = table;
+    private CsvNotationDetector(CsvTable table)
+    {
+        _table = table;
+        _evidence = new NotationEvidence(prefersPoint: table.Delimiter == ',');
+    }
 
     /// <summary>Completes the layout of a table.</summary>
     /// <param name="table">The table.</param>
@@ -52,41 +48,30 @@ internal sealed class CsvNotationDetector
             line += before[..^rows.Length].Count((byte)'\n');
         }
 
-        if (detector is { _hasDecimalComma: true, _assumedPoint: { } conflict })
+        NotationEvidence evidence = detector._evidence;
+        if (evidence.AmbiguousNumber is { } number)
         {
-            throw new MalformedMessageException(conflict);
+            throw new MalformedMessageException($"{number} {CsvNumbers.Ambiguity}.");
+        }
+
+        if (stated.DateOrder is null && evidence.AmbiguousDate is { } date)
+        {
+            throw new MalformedMessageException($"{date} {CsvDates.Ambiguity}.");
         }
 
         return table with
         {
-            DecimalSeparator = stated.DecimalSeparator ?? Decide(detector._hasDecimalPoint, '.', detector._hasDecimalComma, ',', detector._ambiguousNumber),
-            DateOrder = stated.DateOrder
-                ?? Decide(detector._hasDayFirst, CsvDateOrder.DayFirst, detector._hasMonthFirst, CsvDateOrder.MonthFirst, detector._yearLastDate),
+            DecimalSeparator = stated.DecimalSeparator ?? evidence.DecimalSeparator,
+            DateOrder = stated.DateOrder ?? evidence.DateOrder,
             DetectedUnit = detector._unit,
         };
     }
-
-    private static T? Decide<T>(bool showsOne, T one, bool showsOther, T other, string? ambiguity)
-        where T : struct => showsOne != showsOther ? (showsOne ? one : other) : ambiguity is null ? null : throw new MalformedMessageException(ambiguity);
-
-    private static string Describe(ReadOnlySpan<byte> cell, long line, CsvColumn column, string ambiguity) =>
-        $"\"{LineResults.Excerpt(cell)}\" in line {line}, column {column.Index + 1} {ambiguity}.";
 
     private void InspectNumbers(CsvFields row, long line)
     {
         foreach (CsvColumn metric in _needsNumbers ? _table.Metrics : [])
         {
-            ReadOnlySpan<byte> cell = row.Trimmed(metric.Index);
-            CsvNumberKind kind = CsvNumbers.Read(cell, out _);
-            _hasDecimalPoint |= kind == CsvNumberKind.DecimalPoint;
-            _hasDecimalComma |= kind == CsvNumberKind.DecimalComma;
-
-            // In a comma-delimited file, a point is a decimal point unless another cell has a decimal comma.
-            if (kind == CsvNumberKind.Ambiguous)
-            {
-                ref string? first = ref _table.Delimiter == ',' && !cell.Contains((byte)',') ? ref _assumedPoint : ref _ambiguousNumber;
-                first ??= Describe(cell, line, metric, CsvNumbers.Ambiguity);
-            }
+            _evidence.AddNumber(row.Trimmed(metric.Index), line, metric.Index);
         }
     }
 
@@ -99,18 +84,13 @@ internal sealed class CsvNotationDetector
             return;
         }
 
-        if (CsvDates.IsYearLast(text[..length], out int first, out int second, out _))
-        {
-            _hasDayFirst |= first > Months && second <= Months;
-            _hasMonthFirst |= second > Months && first <= Months;
-            _yearLastDate ??= Describe(cell, line, _table.Times[0], CsvDates.Ambiguity);
-        }
-        else if (_yearLastDate is null && CsvTimeReader.TryReadNumber(cell, out decimal number))
+        _evidence.AddDate(cell, line, _table.Times[0].Index);
+        if (_evidence.YearLastDate is null && CsvTimeReader.TryReadNumber(cell, out decimal number))
         {
             _unit = TimestampUnit.Detect(long.CreateSaturating(number));
             _needsTimes = false;
         }
-        else if (_yearLastDate is null)
+        else if (_evidence.YearLastDate is null)
         {
             _needsTimes = !CsvDates.TryRead(text[..length], null, null, out _, out _);
         }

@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="rows">Returns the writer for the rows under the current header.</param>
 /// <param name="results">Records the outcomes.</param>
 /// <param name="reserveMemory">Called with the bytes that are held back beyond the limit of a record.</param>
-internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, LineResults results, Action<long>? reserveMemory)
+internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, ILineResults results, Action<long>? reserveMemory)
 {
     private readonly CsvFields _cells = new(headers.Delimiter) { KeepsTrailingBlanks = headers.IsAnnotated };
     private readonly ArrayBufferWriter<byte> _open = new();
@@ -108,12 +108,12 @@ internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, L
         if (last > number && Split(record) is null
             && IsRowDespiteQuotes(record[..record.IndexOf((byte)'\n')]) && IsRowDespiteQuotes(record[(record.LastIndexOf((byte)'\n') + 1)..]))
         {
-            results.Reject(number, record, $"lines {number} to {last} are either rows with stray quotes or one row with line breaks in a cell; " +
-                "remove the quotes or the line breaks");
+            results.Add(ImportStatus.Rejected, number, record, $"lines {number} to {last} are either rows with stray quotes or one row " +
+                "with line breaks in a cell; remove the quotes or the line breaks");
         }
         else if (Split(record) is { } fault)
         {
-            results.Reject(number, record, fault + extent);
+            results.Add(ImportStatus.Rejected, number, record, fault + extent);
         }
         else if (!_cells.IsBlank && !headers.TryTake(_cells, record))
         {

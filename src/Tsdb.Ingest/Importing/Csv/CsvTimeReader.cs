@@ -20,6 +20,12 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
     /// <summary>Why the last time was rejected, as part of a sentence.</summary>
     public string Fault { get; private set; } = "";
 
+    /// <summary>Whether a time of day without a zone is rejected instead of read as UTC.</summary>
+    public bool RequiresZone { get; init; }
+
+    /// <summary>Whether a time has been rejected because of <see cref="RequiresZone"/>.</summary>
+    public bool LacksZone { get; private set; }
+
     /// <summary>Reads the time of a row. Several time columns, such as date and time of day, are joined with a space.</summary>
     public bool TryRead(CsvFields row, out long timestampNs)
     {
@@ -106,6 +112,12 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
         if (time.Year is < MinYear or > MaxYear)
         {
             return $"is not between the years {MinYear} and {MaxYear}";
+        }
+
+        if (RequiresZone && time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is null && (time.TimeOfDay != TimeSpan.Zero || text.Contains((byte)':')))
+        {
+            LacksZone = true;
+            return "has no time zone; specify timezone (tsdb import: --timezone)";
         }
 
         if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time) is { } fault)

@@ -223,7 +223,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink, Lin
     {
         if (metric.IsEmpty)
         {
-            return Reject("\"metric\" is missing");
+            return Reject("\"metric\" is missing; send other JSON objects to /api/v1/import/table?measurement=NAME");
         }
 
         Members kind = _members & (Members.Values | Members.Histograms);

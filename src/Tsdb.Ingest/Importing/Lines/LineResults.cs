@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.Importing.Lines;
 /// <summary>Counts the lines of a request by outcome, and describes the first rejected ones. Not thread-safe; reused from request to request.</summary>
 /// <param name="sink">Holds the counts.</param>
 /// <param name="maxErrors">How many rejected lines are described.</param>
-internal sealed class LineResults(SampleSink sink, int maxErrors)
+internal sealed class LineResults(SampleSink sink, int maxErrors) : ILineResults
 {
     private const int MaxTextBytes = 120;
 
@@ -32,11 +32,7 @@ internal sealed class LineResults(SampleSink sink, int maxErrors)
         Line = 0;
     }
 
-    /// <summary>Records the outcome of a line.</summary>
-    /// <param name="status">The outcome.</param>
-    /// <param name="number">The number of the line.</param>
-    /// <param name="line">Its text.</param>
-    /// <param name="reason">Why it was rejected, if it was.</param>
+    /// <inheritdoc/>
     public void Add(ImportStatus status, long number, ReadOnlySpan<byte> line, string reason)
     {
         if (status == ImportStatus.Accepted)

@@ -1,0 +1,112 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
+using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Ingest.Importing.Tables;
+
+/// <summary>Writes cells as the field values of line protocol.</summary>
+/// <param name="decimalSeparator">That of the table; null if it is unknown.</param>
+/// <param name="prefersPoint">See <see cref="TableSource.PrefersPoint"/>.</param>
+internal sealed class FieldWriter(char? decimalSeparator, bool prefersPoint)
+{
+    private const int MaxNumberBytes = 48;
+    private const double ExactLimit = 1L << 53;
+
+    /// <summary>Writes a cell that has a value.</summary>
+    /// <returns>Null, or why the cell is invalid, as the end of a sentence.</returns>
+    public string? Write(TableCell cell, ColumnRole role, ArrayBufferWriter<byte> line)
+    {
+        if (role == ColumnRole.String)
+        {
+            return WriteString(cell, line);
+        }
+
+        if (cell.Kind == CellKind.Array)
+        {
+            return "is an array; give its column the role ignore or string, or send the objects in it as the table";
+        }
+
+        if (role == ColumnRole.Boolean || (role == ColumnRole.Field && IsBoolean(cell.Text)))
+        {
+            return WriteBoolean(cell, line);
+        }
+
+        char? separator = cell.Kind is CellKind.Number or CellKind.Integer ? '.' : decimalSeparator;
+        if (separator is null || !CsvNumbers.TryRead(cell.Text, separator.Value, out double value))
+        {
+            CsvNumberKind kind = CsvNumbers.Read(cell.Text, out value);
+            if (kind == CsvNumberKind.None)
+            {
+                return role == ColumnRole.Field && cell.Kind != CellKind.Number ? WriteString(cell, line) : "is not a valid number";
+            }
+
+            if (separator is not null)
+            {
+                return $"is not a number with the decimal {(separator == '.' ? "point" : "comma")} of this table";
+            }
+
+            if (kind == CsvNumberKind.Ambiguous && (!prefersPoint || cell.Text.Contains((byte)',')))
+            {
+                return CsvNumbers.Ambiguity;
+            }
+        }
+
+        return WriteNumber(cell, value, role, line);
+    }
+
+    public static void Format<T>(T number, ArrayBufferWriter<byte> line)
+        where T : IUtf8SpanFormattable
+    {
+        number.TryFormat(line.GetSpan(MaxNumberBytes), out int length, default, CultureInfo.InvariantCulture);
+        line.Advance(length);
+    }
+
+    private static bool IsBoolean(byte[] text) => Ascii.EqualsIgnoreCase(text, "true"u8) || Ascii.EqualsIgnoreCase(text, "false"u8);
+
+    // Whole numbers are floats too, since the next one may have a fraction, unless a float would round them.
+    private static string? WriteNumber(TableCell cell, double value, ColumnRole role, ArrayBufferWriter<byte> line)
+    {
+        bool isWide = Math.Abs(value) >= ExactLimit;
+        if (isWide && role != ColumnRole.Float && Int128.TryParse(cell.Text, CultureInfo.InvariantCulture, out Int128 wide))
+        {
+            if (wide < long.MinValue || wide > ulong.MaxValue)
+            {
+                return "does not fit 64 bits; give its column the role float or string";
+            }
+
+            Format(wide, line);
+            line.Write(wide > long.MaxValue ? "u"u8 : "i"u8);
+            return null;
+        }
+
+        if (role != ColumnRole.Integer)
+        {
+            Format(value, line);
+            return double.IsFinite(value) ? null : "is not a finite number";
+        }
+
+        Format((long)value, line);
+        line.Write("i"u8);
+        return double.IsInteger(value) && !isWide ? null : "is not an integer";
+    }
+
+    private static string? WriteBoolean(TableCell cell, ArrayBufferWriter<byte> line)
+    {
+        string word = cell.ToString().ToLowerInvariant();
+        bool isTrue = word is "true" or "yes" or "on" or "1";
+        line.Write(isTrue ? "true"u8 : "false"u8);
+        return isTrue || word is "false" or "no" or "off" or "0" ? null : "is not true, false, yes, no, on, off, 1 or 0";
+    }
+
+    private static string? WriteString(TableCell cell, ArrayBufferWriter<byte> line)
+    {
+        Encoding.UTF8.GetBytes(LineSyntax.Quote(cell.ToString()), line);
+        return Utf8.IsValid(cell.Text) ? null : $"is not valid UTF-8; {ImportText.EncodingRemedy}";
+    }
+}

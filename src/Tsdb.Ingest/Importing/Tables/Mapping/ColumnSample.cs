@@ -1,0 +1,72 @@
+using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Ingest.Importing.Tables.Mapping;
+
+/// <summary>The first values of a column, and the role that they suggest.</summary>
+/// <param name="key">Its header in snake case.</param>
+/// <param name="header">Its header as it is written.</param>
+internal sealed class ColumnSample(string key, string header)
+{
+    private const int ShapeCells = 50;
+    private const int MaxTagBytes = 100;
+    private const int FewValues = 100; // so few series are harmless, even if each has one row
+
+    private TimeShape? _shape;
+
+    public string Key => key;
+
+    public string Header => header;
+
+    /// <summary>The cells that are not empty, by the index of their row.</summary>
+    public Dictionary<int, TableCell> Cells { get; } = [];
+
+    public IEnumerable<TableCell> Values => Cells.Values.Where(cell => !CellValues.IsMissing(cell));
+
+    /// <summary>The shape of most values. Read it once <see cref="Cells"/> is complete.</summary>
+    public TimeShape Shape => _shape ??= Values.Take(ShapeCells).CountBy(cell => TimeShapes.Of(cell.ToString())).DefaultIfEmpty()
+        .MaxBy(shape => (shape.Value, shape.Key)).Key;
+
+    public int DistinctCount => Cells.Values.DistinctBy(cell => cell.ToString()).Count();
+
+    public bool FitsTag => Values.All(cell => cell.Text.Length <= MaxTagBytes && cell.Kind != CellKind.Array && LineSyntax.IsTagValue(cell.ToString()));
+
+    public string TextAt(int row) => Cells.GetValueOrDefault(row, TableCell.Empty).ToString();
+
+    /// <summary>Returns the role of a column that is not the time. Names count before values, of which a device's post has only one.</summary>
+    public ColumnRole InferRole()
+    {
+        TableCell[] values = [.. Values];
+        int numbers = values.Count(CellValues.IsNumber);
+        if (values.Any(cell => cell.Kind == CellKind.Array))
+        {
+            return ColumnRole.Field;
+        }
+
+        if (ColumnNames.IsIdentifier(key) && (numbers < values.Length || values.All(CellValues.IsDigits)))
+        {
+            return TagOrString();
+        }
+
+        if (ColumnNames.IsText(key) || Shape is TimeShape.Date or TimeShape.Clock or TimeShape.DateAndTime)
+        {
+            return ColumnRole.String;
+        }
+
+        if (values is [{ Kind: CellKind.Integer }, ..])
+        {
+            return ColumnRole.Integer;
+        }
+
+        if (ColumnNames.IsReading(key))
+        {
+            return ColumnRole.Field;
+        }
+
+        bool areCodes = values.Any(CellValues.HasLeadingZero) && values.Where(CellValues.IsNumber).All(CellValues.IsDigits);
+        return !areCodes && 2 * (numbers + values.Count(CellValues.IsState)) >= values.Length ? ColumnRole.Field : TagOrString();
+    }
+
+    private ColumnRole TagOrString() =>
+        FitsTag && (ColumnNames.IsOrigin(key) || DistinctCount <= Math.Max(FewValues, Cells.Count / 2)) ? ColumnRole.Tag : ColumnRole.String;
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Ingest.Importing.Tables.Mapping;
+
+/// <summary>The roles of the cells of rows with the same names.</summary>
+/// <param name="columns">The column of each cell.</param>
+/// <param name="timeKeys">The columns of the table's time.</param>
+internal sealed class RowShape(TableColumn[] columns, IEnumerable<string> timeKeys)
+{
+    private readonly int[] _times = [.. timeKeys.Select(key => Array.FindIndex(columns, column => column.Key == key))];
+
+    /// <summary>The tags by name, so that the order of a JSON object's members does not matter.</summary>
+    public MappedCell[] Tags { get; } = [.. Map(columns, column => column.Role == ColumnRole.Tag).OrderBy(tag => tag.Column.Key, StringComparer.Ordinal)];
+
+    public MappedCell[] Fields { get; } = [.. Map(columns, column => column.IsField)];
+
+    /// <summary>The index of the first time cell, for messages.</summary>
+    public int TimeIndex => Math.Max(0, _times.FirstOrDefault());
+
+    /// <summary>Returns the time cells, joined with spaces; empty if one of them is.</summary>
+    public byte[] TimeOf(TableRow row)
+    {
+        byte[] text = [];
+        foreach (int index in _times)
+        {
+            if (index < 0 || row.Cells[index].Text.Length == 0)
+            {
+                return [];
+            }
+
+            text = text.Length == 0 ? row.Cells[index].Text : [.. text, (byte)' ', .. row.Cells[index].Text];
+        }
+
+        return text;
+    }
+
+    private static IEnumerable<MappedCell> Map(TableColumn[] columns, Predicate<TableColumn> isWanted) =>
+        from cell in columns.Index()
+        where isWanted(cell.Item)
+        select new MappedCell(cell.Index, cell.Item, Encoding.UTF8.GetBytes(LineSyntax.EscapeName(cell.Item.StoredName) + "="));
+}
+
+/// <summary>The index of a cell, its column, and the line protocol before its value.</summary>
+internal readonly record struct MappedCell(int Index, TableColumn Column, byte[] Prefix);

@@ -1,0 +1,55 @@
+using Tsdb.Ingest.Importing.Tables.Sources;
+
+namespace Tsdb.Ingest.Importing.Tables.Mapping;
+
+/// <summary>Finds the columns that make up the time of a row.</summary>
+internal static class TimeColumns
+{
+    private static readonly (string Key, string Pattern)[] Parts =
+        [("year", "yyyy"), ("month", "M"), ("day", "d"), ("hour", "H"), ("minute", "m"), ("second", "s")];
+
+    /// <summary>Returns the equally likely candidates, each a list of columns to join.</summary>
+    /// <param name="columns">The columns without a stated role.</param>
+    /// <param name="needsName">Whether the table may have no time, so that a date alone, such as that of a calibration, is no evidence.</param>
+    public static List<ColumnSample[]> Find(List<ColumnSample> columns, bool needsName)
+    {
+        List<ColumnSample> clocks = columns.FindAll(column => column.Shape == TimeShape.Clock);
+        clocks = Prefer(clocks, clock => ColumnNames.IsTime(clock.Key));
+        var found = new List<ColumnSample[]>();
+        foreach ((int index, ColumnSample column) in columns.Index().Where(column => !needsName || ColumnNames.SuggestsTime(column.Item.Key)))
+        {
+            if (column.Shape == TimeShape.Date && clocks.Count > 0)
+            {
+                // A time of day with another name and place, such as that of sunrise, may be a value.
+                ColumnSample clock = clocks.Find(one => one == columns.ElementAtOrDefault(index + 1)) ?? clocks[0];
+                found.Add([column, clock]);
+                if (!ColumnNames.SuggestsTime(clock.Key) && (clocks.Count > 1 || clock != columns.ElementAtOrDefault(index + 1)))
+                {
+                    found.Add([column]);
+                }
+            }
+            else if (column.Shape is TimeShape.Date or TimeShape.DateAndTime || (column.Shape == TimeShape.Epoch && ColumnNames.SuggestsTime(column.Key)))
+            {
+                // The hour may be a number in a column of its own, which then needs a format.
+                ColumnSample? hour = column.Shape == TimeShape.Date ? columns.Find(other => other != column && other.Key is "hour" or "time") : null;
+                found.Add(hour is { Shape: TimeShape.None, Cells.Count: > 0 } ? [column, hour] : [column]);
+            }
+        }
+
+        if (found.Count > 0)
+        {
+            return Prefer(found, time => ColumnNames.IsTime(time[0].Key));
+        }
+
+        ColumnSample[] parts = [.. Parts.Select(part => columns.Find(column => column.Key == part.Key)).TakeWhile(one => one is not null).Select(one => one!)];
+        ColumnSample[] named = [.. columns.Where(column => ColumnNames.IsTime(column.Key))];
+        return [.. new[] { parts.Length > 1 ? parts : [], named, needsName ? [] : parts }.Where(time => time.Length > 0).Take(1)];
+    }
+
+    /// <summary>Returns the format of the columns <c>year</c>, <c>month</c> and so on; null for others.</summary>
+    public static string? FormatOf(IReadOnlyList<string> keys) => keys.Count > 0 && Parts.Take(keys.Count).Select(part => part.Key).SequenceEqual(keys)
+        ? string.Join(' ', Parts.Take(keys.Count).Select(part => part.Pattern))
+        : null;
+
+    private static List<T> Prefer<T>(List<T> all, Predicate<T> isBetter) => all.Exists(isBetter) ? all.FindAll(isBetter) : all;
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Tsdb.Ingest.Importing.Lines;
+
+namespace Tsdb.Ingest.Importing.Tables.Sources;
+
+/// <summary>A row of a table in any format.</summary>
+/// <param name="Line">The line on which it starts, or its number in a binary file; from 1.</param>
+/// <param name="Names">The name of each cell. Consecutive rows with the same names share the array.</param>
+/// <param name="Cells">The cells.</param>
+internal sealed record TableRow(long Line, string[] Names, TableCell[] Cells)
+{
+    /// <summary>Why the row cannot be read; it then has no cells.</summary>
+    public WriteError? Error { get; private init; }
+
+    public static TableRow Unreadable(long line, ReadOnlySpan<byte> text, string reason) =>
+        new(line, [], []) { Error = new WriteError(line, LineResults.Excerpt(text), reason) };
+
+    public WriteError Reject(string reason) => new(Line, LineResults.Excerpt(Encoding.UTF8.GetBytes(string.Join(" | ", Cells))), reason);
+}
+
+/// <summary>A value as UTF-8 text; empty for none.</summary>
+internal readonly record struct TableCell(byte[] Text, CellKind Kind = CellKind.Text)
+{
+    public static TableCell Empty { get; } = new([]);
+
+    public override string ToString() => Encoding.UTF8.GetString(Text);
+}
+
+/// <summary>What the format itself says about a cell.</summary>
+internal enum CellKind : byte
+{
+    /// <summary>Nothing. Devices also put numbers in JSON strings.</summary>
+    Text,
+
+    /// <summary>A number with a decimal point, if any, and no thousands separators.</summary>
+    Number,
+
+    /// <summary>A value of a column that can hold only integers.</summary>
+    Integer,
+
+    /// <summary>A value of a column that can hold only strings.</summary>
+    String,
+
+    /// <summary>A JSON array.</summary>
+    Array,
+}
