@@ -8,6 +8,7 @@ import "./styles/editor.css";
 import "./styles/chart.css";
 import "./styles/pages.css";
 import "./styles/monitoring.css";
+import "./styles/upload.css";
 import { effect } from "@preact/signals";
 import { render } from "preact";
 import { App } from "./frame/App";

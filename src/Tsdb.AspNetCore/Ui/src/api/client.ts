@@ -33,24 +33,33 @@ function requestsToken({ status, headers }: Response) {
   return isApplication ? status === 401 && !headers.has("Location") && /^bearer\b/i.test(challenge ?? "bearer") : challenge === 'Bearer realm="TsdbServer"';
 }
 
-export async function send(method: string, path: string, parameters: Parameters | Blob = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
-  const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
-  const hasBody = method === "POST" || method === "PUT";
+export function requestHeaders(secret: string | undefined): Headers {
   const headers = new Headers({ "X-Requested-With": "XMLHttpRequest" }); // avoids a Basic challenge, at which the browser would prompt
   if (tenant.peek()) headers.set("X-Scope-OrgID", encodeURIComponent(tenant.peek()));
   if (secret) headers.set("Authorization", `Bearer ${secret}`);
+  return headers;
+}
 
+export async function send(method: string, path: string, parameters: Parameters | Blob = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
+  const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
+  const hasBody = method === "POST" || method === "PUT";
+  const headers = requestHeaders(secret);
   const url = `${serverUrl}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
   const response = await fetch(url, { method, headers, signal, body: parameters instanceof Blob ? parameters : hasBody ? form : undefined }).catch(() => {
     throw serverUnreachable();
   });
   if (response.ok) return response;
+  throw await rejection(response, secret);
+}
+
+/** Returns the error of a failed request, and shows the sign-in form if its token was not accepted. */
+export async function rejection(response: Response, secret: string | undefined): Promise<ApiError> {
   const error = await toApiError(response);
   if (requestsToken(response) && secret === token.peek()) {
     if (secret) setToken(undefined);
     if (secret || !signInRequest.peek()) signInRequest.value = { reason: secret && error.message };
   }
-  throw error;
+  return error;
 }
 
 async function toApiError(response: Response): Promise<ApiError> {

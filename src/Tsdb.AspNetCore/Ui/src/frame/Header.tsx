@@ -11,12 +11,15 @@ import { Button, Link } from "../widgets/Button";
 import { Menu } from "../widgets/Menu";
 import { routes } from "./routes";
 
+// The upload page belongs to Connect.
+const tabs = offeredPages.filter((page) => page !== "upload");
+
 export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
   const { page, utc, end = Date.now() } = view.value;
   const links = (
     <nav class="tabs" aria-label="Pages">
-      {offeredPages.map((to) => (
-        <Link key={to} to={{ page: to, tab: "", match: "" }} isCurrent={to === page}>
+      {tabs.map((to) => (
+        <Link key={to} to={{ page: to, tab: "", match: "" }} isCurrent={to === (page === "upload" ? "connect" : page)}>
           {routes[to].title}
         </Link>
       ))}

@@ -7,6 +7,7 @@ import { RulesPage } from "../pages/monitoring/RulesPage";
 import { TargetsPage } from "../pages/monitoring/TargetsPage";
 import { QueryPage } from "../pages/query/QueryPage";
 import { ServerPage } from "../pages/server/ServerPage";
+import { UploadPage } from "../pages/upload/UploadPage";
 
 export const routes = {
   query: { title: "Query", Page: QueryPage },
@@ -17,5 +18,6 @@ export const routes = {
   cardinality: { title: "Cardinality", Page: CardinalityPage },
   activity: { title: "Activity", Page: ActivityPage },
   connect: { title: "Connect", Page: ConnectPage },
+  upload: { title: "Upload", Page: UploadPage },
   server: { title: "Server", Page: ServerPage },
 };

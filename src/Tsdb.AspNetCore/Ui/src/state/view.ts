@@ -2,7 +2,7 @@ import { formatDuration, hour, parseDuration } from "../text/duration";
 import { isoTime, type Period, parseTime } from "../text/time";
 import { isApplication } from "./host";
 
-export const pages = ["query", "dashboards", "alerts", "rules", "targets", "cardinality", "activity", "connect", "server"] as const;
+export const pages = ["query", "dashboards", "alerts", "rules", "targets", "cardinality", "activity", "connect", "upload", "server"] as const;
 const applicationPages: readonly string[] = ["query", "dashboards", "cardinality", "activity"];
 export const offeredPages = pages.filter((page) => !isApplication || applicationPages.includes(page));
 export const displays = ["chart", "table", "explain"] as const;

@@ -17,6 +17,7 @@ export function ConnectPage() {
   return (
     <div class="connect">
       <nav aria-label="Clients">
+        <Link to={{ page: "upload", tab: "" }}>Upload a file</Link>
         {all.map(([tab, client]) => (
           <Link key={tab} to={{ tab }} isCurrent={tab === selected}>
             {client.name}

@@ -3,8 +3,9 @@ import { metricNames } from "../../../api/catalog";
 import { ApiError } from "../../../api/client";
 import { metricText } from "../../../promql/selectors";
 import { isApplication } from "../../../state/host";
+import { navigate } from "../../../state/url";
 import { second } from "../../../text/duration";
-import { Link } from "../../../widgets/Button";
+import { Button, Link } from "../../../widgets/Button";
 import { Snippet } from "../../../widgets/Card";
 import { useRequest } from "../../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../../widgets/Notice";
@@ -47,7 +48,13 @@ const FirstExport = () => (
 const FirstSample = () => (
   <>
     <h2>Write your first sample</h2>
-    <p class="muted">There is no data yet. Run this command, and the graph opens automatically.</p>
+    <p class="muted">There is no data yet. Start with a CSV or JSON file from a spreadsheet or a data logger.</p>
+    <div>
+      <Button class="primary" onClick={() => navigate({ page: "upload" })}>
+        Upload a file
+      </Button>
+    </div>
+    <p class="muted">Or run this command, and the graph opens automatically.</p>
     <Snippet title="Shell" text={curlLine()} />
     <p class="row muted">
       <span class="indicator" />

@@ -1,0 +1,42 @@
+import type { TableReport } from "../../api/tables";
+import { utc } from "../../state/url";
+import { formatCount, pluralize } from "../../text/numbers";
+import { formatTime } from "../../text/time";
+import { Notice } from "../../widgets/Notice";
+import { Table } from "../../widgets/Table";
+
+export function describeRows({ rows, minTimeMs, maxTimeMs }: TableReport): string {
+  if (minTimeMs === undefined || maxTimeMs === undefined) return pluralize(rows, "row");
+  return `${pluralize(rows, "row")} from ${formatTime(minTimeMs, utc.value)} to ${formatTime(maxTimeMs, utc.value)}`;
+}
+
+/** The notes and the rejected rows of a preview or an import. */
+export const Findings = ({ report: { notes, rejectedRows, errors }, verb }: { report: TableReport; verb?: string }) => (
+  <>
+    {notes.map((note) => (
+      <Notice key={note} kind="warning" title="Note">
+        <bdi>{note}</bdi>
+      </Notice>
+    ))}
+    {rejectedRows > 0 && (
+      <>
+        <Notice kind="warning" title={[pluralize(rejectedRows, "row"), verb, "rejected."].join(" ")}>
+          {errors.length < rejectedRows && `The first ${formatCount(errors.length)} are listed.`}
+        </Notice>
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+        <div class="rejected" tabIndex={0}>
+          <Table
+            label="Rejected rows"
+            rows={errors}
+            keyOf={(error) => errors.indexOf(error)}
+            columns={[
+              ["Line", ({ line }) => formatCount(line), "number"],
+              ["Reason", ({ reason }) => <bdi>{reason}</bdi>, "main"],
+              ["Row", ({ text }) => <code>{text}</code>, "main"],
+            ]}
+          />
+        </div>
+      </>
+    )}
+  </>
+);

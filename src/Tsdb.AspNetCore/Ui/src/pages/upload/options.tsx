@@ -1,0 +1,102 @@
+import { useId } from "preact/hooks";
+import type { Question, TableReport } from "../../api/tables";
+import { Button } from "../../widgets/Button";
+import { Notice } from "../../widgets/Notice";
+import { Select } from "../dashboards/editing/inputs";
+
+interface Options {
+  values: Record<string, string>;
+  onChange: (parameter: string, value: string) => void;
+}
+
+interface Option {
+  label: string;
+  /** The title of each possible value. Without them, the value is free text. */
+  titles?: Record<string, string>;
+  suggest?: () => string[];
+}
+
+const formatOptions: Record<string, Option> = {
+  timezone: { label: "Time zone", suggest: () => Intl.supportedValuesOf("timeZone") },
+  date_order: { label: "Date order", titles: { dmy: "Day first", mdy: "Month first" } },
+  time_format: { label: "Time format" },
+  precision: { label: "Unit of Unix times", titles: { s: "Seconds", ms: "Milliseconds", us: "Microseconds", ns: "Nanoseconds" } },
+  decimal: { label: "Decimal mark", titles: { point: "Point (1,234.5)", comma: "Comma (1.234,5)" } },
+  delimiter: { label: "Delimiter", titles: { ",": "Comma", ";": "Semicolon", tab: "Tab", "|": "Vertical bar" } },
+  encoding: { label: "Encoding" },
+  duplicates: { label: "Rows with equal tags and time", titles: { keep: "Keep all", overwrite: "Keep the last" } },
+};
+
+export function TextOption(props: Options & { label: string; parameter: string; placeholder?: string; suggestions?: string[] }) {
+  const { label, parameter, placeholder, suggestions, values, onChange } = props;
+  const id = useId();
+  return (
+    <label class="field">
+      {label}
+      <input
+        type="text"
+        spellcheck={false}
+        autocapitalize="off"
+        list={id}
+        placeholder={placeholder}
+        value={values[parameter] ?? ""}
+        onInput={(event) => onChange(parameter, event.currentTarget.value)}
+      />
+      <datalist id={id}>
+        {suggestions?.map((value) => (
+          <option key={value} value={value} />
+        ))}
+      </datalist>
+    </label>
+  );
+}
+
+const titleOf = (parameter: string, value: string) => formatOptions[parameter]?.titles?.[value] ?? value;
+
+/** Every option of the file's format, including the answers to questions. */
+export function FormatOptions({ inferred, values, onChange }: Options & { inferred: TableReport["options"] }) {
+  const inputs = Object.entries(formatOptions).map(([parameter, { label, titles, suggest }]) => {
+    const found = !values[parameter] && inferred[parameter];
+    const automatic = found ? `Detected: ${titleOf(parameter, found)}` : "Automatic";
+    return titles ? (
+      <Select
+        key={parameter}
+        label={label}
+        value={values[parameter]}
+        options={[["", automatic], ...Object.entries(titles)]}
+        onChange={(value = "") => onChange(parameter, value)}
+      />
+    ) : (
+      <TextOption key={parameter} label={label} parameter={parameter} placeholder={automatic} suggestions={suggest?.()} values={values} onChange={onChange} />
+    );
+  });
+  const chosen = Object.keys(formatOptions).filter((parameter) => values[parameter]);
+  return (
+    <details>
+      <summary>
+        File format <span class="muted">{chosen.map((parameter) => titleOf(parameter, values[parameter])).join(" · ")}</span>
+      </summary>
+      <div class="options">{inputs}</div>
+    </details>
+  );
+}
+
+/** No answer is preselected: a wrong one would store wrong data without an error. */
+export const Questions = ({ questions, onChange }: Options & { questions: Question[] }) =>
+  questions.map(({ parameter, message, choices }) => {
+    const option: Option | undefined = formatOptions[parameter];
+    const answers = parameter === "timezone" ? [...new Set([Intl.DateTimeFormat().resolvedOptions().timeZone, ...choices])] : choices;
+    return (
+      <Notice key={message} kind="warning" title={`${option?.label ?? "Columns"}?`}>
+        <bdi>{message}</bdi>
+        <div class="row wrapping answers">
+          {answers.map((answer) => (
+            <Button key={answer} onClick={() => onChange(parameter, answer)}>
+              {option ? titleOf(parameter, answer) : answer.replaceAll(":", " as ")}
+            </Button>
+          ))}
+          {!option?.titles && `${answers.length ? "Or set" : "Set"} it under ${option ? "File format" : "Import as"}.`}
+        </div>
+      </Notice>
+    );
+  });

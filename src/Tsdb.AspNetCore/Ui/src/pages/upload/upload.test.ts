@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import type { TableReport } from "../../api/tables";
+import { graphOf } from "./graphOf";
+import { initialMapping, type Mapping, queryOf, withColumn, withOption } from "./mapping";
+import { adviceFor } from "./otherFormats";
+
+const initial = initialMapping("Küche (2).CSV", "home");
+const parametersOf = (mapping: Mapping) => Object.fromEntries(new URLSearchParams(queryOf(mapping)));
+
+test("only what the user chose is sent", () => {
+  expect(parametersOf(withOption(initial, "timezone", ""))).toEqual({ db: "home", measurement: "küche_2" });
+  const edited = withOption(withColumn(initial, "t", { role: "float", name: "a&b " }), "columns", "start:time");
+  expect(parametersOf(edited).columns).toBe("t:float:a&b,start:time");
+  expect(parametersOf(withOption(edited, "delimiter", ";")).columns).toBeUndefined();
+});
+
+test("a mapping that the server would misread is rejected", () => {
+  expect(() => queryOf(withColumn(initial, "t", { role: "tag", name: "a,b:ignore" }))).toThrow("comma");
+  expect(() => queryOf(withOption(initial, "db", " "))).toThrow("database");
+});
+
+test.each([
+  ["a.csv", "", "empty"],
+  ["part-0", "PAR1\x15\x04", "Parquet"],
+  ["a.xlsx", "PK\x03\x04", "as CSV"],
+  ["renamed.csv", "\xd0\xcf\x11\xe0", "as CSV"],
+  ["a.zip", "PK\x03\x04", "Extract"],
+  ["a.csv.gz", "\x1f\x8b\x08", "Decompress"],
+  ["light.csv", "PAR1,PAR2,time", "none"],
+  ["logger.xls", "time\tvalue", "none"],
+])("the advice for %s fits its content", async (name, content, expected) => {
+  const advice = await adviceFor(new File([Uint8Array.from(content, (letter) => letter.charCodeAt(0))], name));
+  expect(advice?.text ?? "none").toContain(expected);
+});
+
+test.each([
+  [0, 0],
+  [-5e9, -1],
+  [1_700_000_000_001, 1_700_003_600_000],
+])("the graph covers the rows from %d to %d", (minTimeMs, maxTimeMs) => {
+  const report = {
+    measurement: "my room",
+    columns: [
+      { name: "from", role: "tag" },
+      { name: "°C", role: "field" },
+    ],
+    minTimeMs,
+    maxTimeMs,
+  } as TableReport;
+  const { range = NaN, end = NaN, queries } = graphOf(report, report.columns[1]);
+  expect(end - range).toBeLessThanOrEqual(minTimeMs);
+  expect(end).toBeGreaterThan(maxTimeMs);
+  expect(queries).toEqual(['SELECT mean("°C") AS "°C" FROM "my room" WHERE $timeFilter GROUP BY time($__interval), "from"']);
+});
