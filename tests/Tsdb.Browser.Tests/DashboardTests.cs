@@ -12,6 +12,40 @@ public sealed class DashboardTests : WebPageTest
     private ILocator Legends => Page.Locator(".panels .panel-legend button");
 
     [Test]
+    public async Task TimeRange_OldGraphAddedToALiveDashboard_IsAskedForAndCanBeFixedAndReleased()
+    {
+        await PutAsync("period", new { formatVersion = 1, title = "Period", panels = Array.Empty<object>() });
+        await OpenAsync(CpuQuery);
+        await Button("Add to dashboard").ClickAsync();
+        await Field("Panel title").FillAsync("CPU");
+        await Field("Dashboard").SelectOptionAsync("period");
+        await Expect(Dialog.Locator("select:invalid")).ToHaveCountAsync(1);
+        await Field("The dashboard opens with").SelectOptionAsync("0");
+        await Button("Add panel").ClickAsync();
+        await Button("Edit").ClickAsync();
+        await Button("Settings").ClickAsync();
+        await Expect(Field("Default time range")).ToHaveValueAsync(new Regex("^2026-11-24 10:25 to 20"));
+        await Button("Use the current time range").ClickAsync();
+        await CheckAppearanceAsync("dashboard-settings");
+        await SaveAndReopenAsync();
+        await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:25 to 10:55");
+
+        await Button("Edit").ClickAsync();
+        await Button("Settings").ClickAsync();
+        await Field("Default time range").FillAsync("2h");
+        await SaveAndReopenAsync();
+        await Expect(TimeRange).ToHaveValueAsync("last 2h");
+
+        async Task SaveAndReopenAsync()
+        {
+            await Button("Apply").ClickAsync();
+            await Button("Save").ClickAsync();
+            await Expect(Button("Edit")).ToBeVisibleAsync();
+            await OpenAsync("?page=dashboards&tab=period");
+        }
+    }
+
+    [Test]
     public async Task Dashboard_AddedFromQueryPage_IsEditedSavedExportedAndDeleted()
     {
         await OpenAsync(CpuQuery);
