@@ -13,7 +13,8 @@ public sealed class CreateAlertTests : WebPageTest
     public async Task Dialog_SlowSensors_PreviewsStoresAndDeletesRules()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path, "--rules-api");
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            directory.Path, "--rules-api", "--webhook-url", $"{SampleServer.Process.Client.BaseAddress}missing");
         string address = server.Client.BaseAddress!.AbsoluteUri;
 
         // None of these is in the chart: another field with the same metric name, another database, and another tag value.
@@ -34,7 +35,9 @@ public sealed class CreateAlertTests : WebPageTest
         await CheckAppearanceAsync("alert-above");
         await Field("Name").FillAsync("Warm / \"°C\"");
         await Button("Save alert").ClickAsync();
-        await ExpectTextAsync("Notifications");
+        await Button("Send test").ClickAsync();
+        await ExpectTextAsync("The test of webhook-1 failed: HTTP status 404");
+        await CheckAppearanceAsync("alert-destinations");
 
         using var dashboard = new StringContent("""
             {"formatVersion":1,"title":"d","panels":[{"type":"timeseries","title":"Cold","queries":[{"query":"{\"cold_room_Temperature (°C)\"}"}]}]}

@@ -102,7 +102,7 @@ function AlertForm({ subject, interval }: { subject: MeasuredSubject; interval: 
         {!isSilence && <NumberInput label="Threshold" step="any" value={threshold} onChange={setThreshold} />}
         {!isSilence && <TextInput label="For" placeholder="0m" value={wait} onChange={setWait} />}
       </div>
-      {!isSilence && <Checkbox label="Keep firing if the series falls silent" value={survivesSilence} onChange={setSurvivesSilence} />}
+      {!isSilence && <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={setSurvivesSilence} />}
       {isSilence && duration !== undefined && duration < 2.5 * subject.cadence && (
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
