@@ -13,8 +13,8 @@ public sealed class CreateAlertTests : WebPageTest
     public async Task Dialog_SlowSensors_PreviewsStoresAndDeletesRules()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(
-            directory.Path, "--rules-api", "--webhook-url", $"{SampleServer.Process.Client.BaseAddress}missing");
+        using var receiver = new WebhookReceiver { StatusFor = _ => 503 };
+        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path, "--rules-api", "--webhook-url", receiver.Url);
         string address = server.Client.BaseAddress!.AbsoluteUri;
 
         // None of these is in the chart: another field with the same metric name, another database, and another tag value.
@@ -36,7 +36,10 @@ public sealed class CreateAlertTests : WebPageTest
         await Field("Name").FillAsync("Warm / \"°C\"");
         await Button("Save alert").ClickAsync();
         await Button("Send test").ClickAsync();
-        await ExpectTextAsync("The test of webhook-1 failed: HTTP status 404");
+        await ExpectTextAsync("The test of webhook-1 failed: HTTP status 503");
+        receiver.StatusFor = _ => 200;
+        await Button("Send test").ClickAsync();
+        await ExpectTextAsync("The test was delivered to webhook-1");
         await CheckAppearanceAsync("alert-destinations");
 
         using var dashboard = new StringContent("""
@@ -78,7 +81,7 @@ public sealed class CreateAlertTests : WebPageTest
         await OpenAsync(CpuQuery);
         await Button("Create alert").ClickAsync();
         await Expect(Dialog).ToContainTextAsync("--rules-api");
-        await NavigateAsync("alerts");
+        await NavigateAsync("?page=alerts");
         await ExpectTextAsync("no notifications are sent");
         await ExpectTextAsync("--rules-api");
         await CheckAppearanceAsync("alert-off");

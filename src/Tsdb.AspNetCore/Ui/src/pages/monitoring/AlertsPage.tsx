@@ -91,9 +91,11 @@ const alertCell = ({ group, rule, alert }: AlertEntry, onDeleted: () => void) =>
   </>
 );
 
-/** The group of an alert from a chart only repeats its name. */
-const GroupName = ({ group, onDeleted }: { group: RuleGroup; onDeleted: () => void }) =>
-  group.file === chartNamespace ? <DeleteGroup group={group} onDeleted={onDeleted} /> : <bdi class="muted">{group.name}</bdi>;
+const GroupName = ({ group, onDeleted }: { group: RuleGroup; onDeleted: () => void }) => (
+  <span>
+    <bdi class="muted">{group.name}</bdi> {group.file === chartNamespace && <DeleteGroup group={group} onDeleted={onDeleted} />}
+  </span>
+);
 
 const InactiveAlerts = ({ entries, onDeleted }: { entries: RuleEntry[]; onDeleted: () => void }) =>
   entries.length > 0 && (

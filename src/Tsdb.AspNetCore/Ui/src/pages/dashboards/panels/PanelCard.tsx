@@ -55,6 +55,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const warnings = new Set([...notes, ...(data?.responses.flatMap((response) => response.warnings) ?? [])]);
   const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated), 0) ?? 0;
   if (count > maxLines && !listsRows) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
+  const hasRoomForAlert = panel.type === "timeseries" || (isWide.value && widthOf(panel) >= 4); // the button would displace a small panel's title
   const explore = () => {
     const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => interpolateQuery(query, bindings));
     navigate({
@@ -77,7 +78,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         {panel.description && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
         {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
         <span class="grow" />
-        {!tools && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
+        {!tools && hasRoomForAlert && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
         {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
       </div>
       {notes.length > 0 && hasQueries && heightOf(panel) >= minHeightForNotes && (
