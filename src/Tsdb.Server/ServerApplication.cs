@@ -13,6 +13,7 @@ using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Admin;
 using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
+using Tsdb.AspNetCore.Endpoints.Import;
 using Tsdb.AspNetCore.Endpoints.Influx;
 using Tsdb.AspNetCore.Endpoints.Otlp;
 using Tsdb.AspNetCore.Endpoints.Setup;
@@ -300,9 +301,8 @@ internal static class ServerApplication
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);
         services.AddApiDocument(
-            AspNetCore.Endpoints.Import.TableJson.Default,
-            ErrorJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default, SnapshotJson.Default,
-            AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
+            ErrorJson.Default, TableJson.Default, OtlpResponseJson.Default, InfluxJson.Default, DatabaseStatusJson.Default, StatusJson.Default,
+            SnapshotJson.Default, AdminJson.Default, MonitoringJson.Default, DashboardJson.Default);
         services.AddSingleton<ProcessMetrics>().AddSingleton<PrometheusMetrics>();
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.AddService("tsdb", serviceVersion: ProductVersion.Text, autoGenerateServiceInstanceId: false))

@@ -188,6 +188,20 @@ public sealed class ParquetTests
         Assert.That(Directory.GetFiles(_directory.Path, "cut.*"), Is.Empty);
     }
 
+    [Test]
+    public async Task Import_Table_WritesTypedRows()
+    {
+        await DuckDbAsync($"COPY (SELECT {Noon} AS time, 7 AS id, 3 AS n, 1.234 AS f, true AS b, 'x' AS note, [1] AS list) TO 'rows.parquet'");
+        string[] file = [_directory["rows.parquet"], "--db", "rows"];
+
+        await Assert.ThatAsync(() => ImportAsync(file), Throws.TypeOf<IOException>().With.Message.Contains("--columns list:ignore"));
+        await Assert.ThatAsync(() => ImportAsync([.. file, "--columns", "list:ignore"]), Throws.TypeOf<IOException>().With.Message.Contains("--timezone"));
+        Assert.That(await ImportAsync([.. file, "--columns", "list:ignore", "--timezone", "+01:00"]), Is.Zero);
+
+        string stored = await _server.Client.GetStringAsync("/api/v1/export?format=lp&db=rows");
+        Assert.That(stored.Split(' ', ',', '\n'), Is.SupersetOf(new[] { "rows", "id=7", "n=3i", "f=1.234", "b=true", "note=\"x\"", "1704106800000001000" }));
+    }
+
     private Task<int> ImportAsync(params string[] arguments) =>
         ImportVerb.Create().Parse([.. arguments, "--to", Address]).InvokeAsync(new() { EnableDefaultExceptionHandler = false });
 

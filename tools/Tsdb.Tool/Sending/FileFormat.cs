@@ -88,7 +88,7 @@ internal static partial class FileFormat
     [GeneratedRegex("""\A\{\s*"[^"\n]*"\s*:""")]
     private static partial Regex StartsLikeJson();
 
-    [GeneratedRegex(@"""metric""\s*:\s*\{")]
+    [GeneratedRegex(@"""metric""\s*:\s*\{|""(values|timestamps|histograms|nanos)""\s*:\s*\[")]
     private static partial Regex JsonSeries();
 
     [GeneratedRegex("__(value|name)__")]

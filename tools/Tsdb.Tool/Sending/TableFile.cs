@@ -133,7 +133,8 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         List<string> lines = [$"{name} is ambiguous, so none of it was imported."];
         foreach ((string parameter, string message, IReadOnlyList<string> known) in questions)
         {
-            string[] choices = [.. (parameter == ImportParameters.TimeZone ? known.Prepend(TimeZoneInfo.Local.Id) : known).Distinct().DefaultIfEmpty("FORMAT")];
+            bool offersLocal = parameter == ImportParameters.TimeZone && !TimeZoneInfo.Local.Id.EndsWith("UTC", StringComparison.Ordinal);
+            string[] choices = offersLocal ? [TimeZoneInfo.Local.Id, .. known] : [.. known.DefaultIfEmpty("FORMAT")];
             lines.Add($"  {message} Use {string.Join(" or ", choices.Select(choice => Join([OptionOf(parameter), choice])))}.");
             if (parameter == TableRequest.ColumnsParameter)
             {

@@ -70,6 +70,7 @@ internal sealed class RowConverter
         (long Count, string Text)[] notes =
         [
             (_mapping.Columns.TimeKeys.Count == 0 ? ConvertedRows : 0, "rows that got the current time, because the table has none"),
+            (_mapping.TitleRows, "rows above the header, which were skipped"),
             (_emptyRows, "rows without a value, which were skipped"),
             (_recent.EqualRows, $"rows with the tags and time of an earlier row, which {outcome}"),
             (_recent.UncertainRows, "rows that overwrote any much earlier row with the same tags and time; sort the table by time to have them compared"),
@@ -161,14 +162,14 @@ internal sealed class RowConverter
                 continue;
             }
 
+            FieldUse use = CollectionsMarshal.GetValueRefOrAddDefault(_fields, column.Key, out _) ??= new FieldUse(1UL << _fields.Count);
             _line.Write(fields == 0 ? " "u8 : ","u8);
             _line.Write(prefix);
-            if (_values.Write(cell, column.Role, _line) is { } fault)
+            if (WriteValue(cell, column, use) is { } fault)
             {
                 return Invalid(cell, column, fault);
             }
 
-            FieldUse use = CollectionsMarshal.GetValueRefOrAddDefault(_fields, column.Key, out _) ??= new FieldUse(1UL << _fields.Count);
             use.Count(isString: _line.WrittenSpan[^1] == '"', row.Line);
             fields |= use.Bit;
         }
@@ -176,10 +177,28 @@ internal sealed class RowConverter
         return shape.Fields.Length == 0 ? "the row has no field; give a column the role field" : null;
     }
 
+    private string? WriteValue(TableCell cell, TableColumn column, FieldUse use)
+    {
+        if (column.TakesNumbers)
+        {
+            cell = CellValues.WithoutSymbol(cell, out string? symbol);
+            use.Symbol ??= symbol;
+            if (symbol is not null && symbol != use.Symbol)
+            {
+                return $"is in {symbol}, but earlier values are in {use.Symbol}";
+            }
+        }
+
+        bool isCode = column.Role == ColumnRole.Field && CellValues.HasLeadingZero(cell) && !ColumnNames.IsReading(column.Key);
+        return _values.Write(cell, isCode ? ColumnRole.String : column.Role, _line);
+    }
+
     // Beyond 64 fields the bits repeat, which at worst moves a row that could have merged.
     private sealed class FieldUse(ulong bit)
     {
         public ulong Bit => bit;
+
+        public string? Symbol { get; set; }
 
         public long Strings { get; private set; }
 

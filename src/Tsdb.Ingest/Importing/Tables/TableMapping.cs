@@ -15,6 +15,9 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
     private const int MaxSampleCells = 100_000;
     private const int CellOverheadBytes = 100;
 
+    /// <inheritdoc cref="TableSource.TitleRows"/>
+    public int TitleRows { get; private init; }
+
     /// <summary>Reads the first rows, and leaves the others in the enumerator.</summary>
     /// <exception cref="MalformedMessageException">No row is readable, or the stated columns do not fit.</exception>
     public static async Task<TableMapping> InferAsync(TableSource source, IAsyncEnumerator<TableRow> rows, TableRequest request)
@@ -41,7 +44,7 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
         var columns = new ColumnMapping(readable, request, source.IsJson);
         var notation = new TableNotation(columns, request.Import, source.PrefersPoint);
         readable.ForEach(notation.Add);
-        return new TableMapping(request, sample, columns, notation);
+        return new TableMapping(request, sample, columns, notation) { TitleRows = source.TitleRows };
     }
 
     /// <summary>Returns the sample, and then the rows that <see cref="InferAsync"/> has left.</summary>

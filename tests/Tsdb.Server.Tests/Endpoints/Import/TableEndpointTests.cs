@@ -28,6 +28,8 @@ public sealed class TableEndpointTests
             $"m,device_id=7,site=007 running=true {Noon}\nm,device_id=8,site=120 running=false {Later}",
         ],
         ["Logger 7||\nSerial|1234|\n#|Date Time GMT-05:00|Temp\n1|@ 7:00:00 AM|-3~5", $"m column_1=1,temp=-3.5 {Noon}"],
+        ["day|rh|t|cost|load\n@|40%|-1~5 °C|$2|5 kW", $"m rh=40,t=-1.5,cost=2,load=\"5 kW\" {Midnight}"],
+        ["ts|a\n1712966400|1\nts|a|b\n1713009600|2|3\n1713009660|4|5", $"m a=1 {Midnight}\nm a=2,b=3 {Noon}\nm a=4,b=5 {Later}"],
         ["Year|Month|Day|Rain|Snow\n2024|4|13|0~5|NA", $"m rain=0.5 {Midnight}"],
         [
             "date|state|cases\n@|Ohio|1\n@|Utah|2\n1970-01-01|Ohio|3\n1970-01-01|Utah|4",
@@ -99,6 +101,7 @@ public sealed class TableEndpointTests
     [TestCase("ts,v\n1713009600,1\nsoon,2\n1713009601,3,4\n1713009602,\"5\n1713009660,6\n", "3 4 5")]
     [TestCase("{\"ts\":1713009600,\"v\":1}\n{\"ts\":17\n{\"v\":2}\n5\n{\"v\":6,\"ts\":1713009660}", "2 3 4")]
     [TestCase("[\n {\"ts\":1713009600,\n  \"v\":1},\n {\"ts\":1713009660,\"v\":\"6\"},\n", "5")]
+    [TestCase("ts,v\n1713009600,1 °C\n1713009601,−2 °F\n1713009660,6\n", "3")]
     public async Task Import_InvalidRows_AreListedAndOthersWritten(string text, string lines)
     {
         string database = NewDatabase();
@@ -116,11 +119,11 @@ public sealed class TableEndpointTests
         string database = NewDatabase();
 
         await PostAsync($"?db={database}", """{"shelf":"a","air":{"t":21},"lid":"open"}""", 200);
-        await PostAsync($"?db={database}", """{"lid":"ajar","air":{"t":21.125},"shelf":"2"}""", 200);
+        await PostAsync($"?db={database}", """{"lid":"007","air":{"t":21.125},"shelf":"2"}""", 200);
 
         Assert.That(
             (await StoredAsync(database)).Select(line => line[..line.LastIndexOf(' ')]),
-            Is.EquivalentTo(["m,shelf=a air_t=21", "m,shelf=a lid=\"open\"", "m,shelf=2 air_t=21.125", "m,shelf=2 lid=\"ajar\""]));
+            Is.EquivalentTo(["m,shelf=a air_t=21", "m,shelf=a lid=\"open\"", "m,shelf=2 air_t=21.125", "m,shelf=2 lid=\"007\""]));
     }
 
     [Test]

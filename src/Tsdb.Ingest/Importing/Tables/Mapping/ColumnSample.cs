@@ -58,13 +58,19 @@ internal sealed class ColumnSample(string key, string header)
             return ColumnRole.Integer;
         }
 
+        if (values.Length > 0 && values.All(CellValues.IsQuantity))
+        {
+            return ColumnRole.String;
+        }
+
         if (ColumnNames.IsReading(key))
         {
             return ColumnRole.Field;
         }
 
         bool areCodes = values.Any(CellValues.HasLeadingZero) && values.Where(CellValues.IsNumber).All(CellValues.IsDigits);
-        return !areCodes && 2 * (numbers + values.Count(CellValues.IsState)) >= values.Length ? ColumnRole.Field : TagOrString();
+        int readings = numbers + values.Count(cell => CellValues.IsState(cell) || CellValues.IsQuantity(cell));
+        return !areCodes && 2 * readings >= values.Length ? ColumnRole.Field : TagOrString();
     }
 
     private ColumnRole TagOrString() =>

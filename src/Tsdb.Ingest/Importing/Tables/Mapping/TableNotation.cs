@@ -62,7 +62,7 @@ internal sealed class TableNotation
         {
             if (column.TakesNumbers && row.Cells[index].Kind == CellKind.Text)
             {
-                _evidence.AddNumber(row.Cells[index].Text, row.Line, index);
+                _evidence.AddNumber(CellValues.WithoutSymbol(row.Cells[index], out _).Text, row.Line, index);
             }
         }
 

@@ -8,8 +8,9 @@ namespace Tsdb.Ingest.Importing.Tables.Sources;
 /// <param name="Table">The delimiter, the width and the lines before the rows.</param>
 /// <param name="Names">The names of the columns; all empty if there is no header.</param>
 /// <param name="KeyName">The name by which a later header is recognized.</param>
+/// <param name="TitleRows">The rows with several cells above the header.</param>
 /// <param name="Score">How well the delimiter fits: the rows of the right width that have a time, and all of them.</param>
-internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyName, (int TimedRows, int Rows) Score)
+internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyName, int TitleRows, (int TimedRows, int Rows) Score)
 {
     private const int MaxRecords = 200;
     private const int MaxCells = 50_000;
@@ -55,7 +56,7 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
         }
 
         // A title may have a date too, but rarely in the same column and with as many cells.
-        (int timeAt, int count) = records.CountBy(record => (record.TimeAt, record.Cells.Length))
+        (int timeAt, int count) = FirstTable(records).CountBy(record => (record.TimeAt, record.Cells.Length))
             .MaxBy(shape => (shape.Key.TimeAt >= 0, shape.Value, shape.Key.Length)).Key;
         int first = records.FindIndex(record => record.Cells.Length == count && (timeAt >= 0 ? record.TimeAt == timeAt : record.HasNumber));
         Record? header = records.Take(first < 0 ? 1 : first).Where(record => record.TimeAt < 0 && record.HasWord)
@@ -75,7 +76,18 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
             HasTrailingDelimiters = table.HasTrailingDelimiters || rows.TrueForAll(row => row.Cells.Length > table.Width),
         };
         string[] names = header?.Cells[..table.Width] ?? [.. Enumerable.Repeat("", count)];
-        return new TableLayout(table, names, names.ElementAtOrDefault(timeAt) ?? "", (rows.Count(row => row.TimeAt >= 0), rows.Count));
+        int titleRows = header is null ? 0 : records.IndexOf(header);
+        return new TableLayout(table, names, names.ElementAtOrDefault(timeAt) ?? "", titleRows, (rows.Count(row => row.TimeAt >= 0), rows.Count));
+    }
+
+    // Of concatenated files, a short first one must not pass for the title of the second.
+    private static List<Record> FirstTable(List<Record> records)
+    {
+        int row = Enumerable.Range(1, records.Count - 1)
+            .FirstOrDefault(i => records[i].TimeAt >= 0 && !records[i - 1].HasNumber && records[i - 1].Filled >= records[i].Filled);
+        string timeName = row == 0 ? "" : records[row - 1].Cells[records[row].TimeAt];
+        int next = timeName.Length == 0 ? -1 : records.FindIndex(row, record => record.TimeAt < 0 && record.Cells.Contains(timeName));
+        return next < 0 ? records : records[..next];
     }
 
     private static List<Record> ReadRecords(CsvFields fields, ReadOnlySpan<byte> text, int start)

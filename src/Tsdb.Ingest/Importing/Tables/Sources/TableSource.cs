@@ -11,6 +11,9 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
 {
     private const int MinBufferBytes = 4 << 10;
 
+    /// <inheritdoc cref="TableLayout.TitleRows"/>
+    public int TitleRows { get; private init; }
+
     public bool IsJson { get; private init; }
 
     /// <summary>Whether <c>1.234</c> has a decimal point unless other cells show otherwise.</summary>
@@ -32,7 +35,8 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
         }
 
         var layout = TableLayout.Detect(text.Sample, request.Csv.Delimiter);
-        return new TableSource(ReadAsync(text, new CsvRowParser(layout, request.ReserveMemory), request), (char)layout.Table.Delimiter);
+        var parser = new CsvRowParser(layout, request.ReserveMemory);
+        return new TableSource(ReadAsync(text, parser, request), (char)layout.Table.Delimiter) { TitleRows = layout.TitleRows };
     }
 
     private static async IAsyncEnumerable<TableRow> ReadAsync(
