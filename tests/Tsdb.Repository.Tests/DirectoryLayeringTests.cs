@@ -56,7 +56,10 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Client"] = ["Configuration", "Errors", "Transport", "Reading", "Writing", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =
-            ["Sources", "Relabeling", "Http", "Discovery/Docker", "Discovery/Kubernetes", "Discovery", "Notifying", "RemoteWrite", "Configuration", "Scraping"],
+        [
+            "Sources", "Relabeling", "Http", "Discovery/Docker", "Discovery/Kubernetes", "Discovery", "Webhooks", "Notifying", "RemoteWrite", "Configuration",
+            "Scraping",
+        ],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
             "Forwarding", TypeUse.Root, "Repair", "Upgrade", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],
         ["Tsdb.AspNetCore"] =

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Tsdb.Model.Labels;
-using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Rules.Templates;

@@ -1,4 +1,3 @@
-using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Notifying;

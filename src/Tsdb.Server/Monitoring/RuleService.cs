@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded.Configuration;
-using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules.Evaluation;
