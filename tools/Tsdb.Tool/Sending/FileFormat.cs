@@ -4,7 +4,6 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 

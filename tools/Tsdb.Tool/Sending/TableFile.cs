@@ -1,12 +1,7 @@
 using System.Buffers;
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using Parquet;
-using Parquet.Schema;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Csv;
-using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;

@@ -3,7 +3,6 @@ using System.CommandLine;
 using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 

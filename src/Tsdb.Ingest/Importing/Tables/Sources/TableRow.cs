@@ -26,8 +26,8 @@ internal readonly record struct TableCell(byte[] Text, CellKind Kind = CellKind.
     public override string ToString() => Encoding.UTF8.GetString(Text);
 }
 
-/// <summary>What the format itself says about a cell.</summary>
-internal enum CellKind : byte
+/// <summary>What its file declares about a cell.</summary>
+internal enum CellKind
 {
     /// <summary>Nothing. Devices also put numbers in JSON strings.</summary>
     Text,
