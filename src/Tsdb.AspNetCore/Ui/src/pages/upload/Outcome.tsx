@@ -1,3 +1,4 @@
+import { ApiError } from "../../api/client";
 import type { Column } from "../../api/tables";
 import { newQueryView } from "../../state/view";
 import { formatBytes } from "../../text/numbers";
@@ -27,6 +28,11 @@ export function Outcome({ transfer, totalBytes }: { transfer: Transfer; totalByt
   return (
     <Card title={transfer.state === "failed" ? "Import failed" : "Import canceled"} actions={<Back />}>
       {transfer.state === "failed" && <ErrorNotice error={transfer.error} />}
+      {transfer.state === "failed" && transfer.error instanceof ApiError && transfer.error.status === 413 && (
+        <p>
+          Use <code>tsdb import</code> for a file of this size.
+        </p>
+      )}
       <p role="status">Some rows may already be stored. Importing the file again with the same settings overwrites them.</p>
     </Card>
   );

@@ -6,7 +6,7 @@ import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
 import { Columns } from "./Columns";
 import { describeRows, Findings } from "./Findings";
-import { type Mapping, queryOf, withColumn, withOption } from "./mapping";
+import { type ColumnEdit, inFileOrder, type Mapping, queryOf, withColumn, withOption } from "./mapping";
 import { FormatOptions, Questions, TextOption } from "./options";
 import { type Draft, draft, startImport } from "./state";
 
@@ -18,6 +18,11 @@ export function Preview({ file, mapping }: Draft) {
   const change = (changed: Mapping) => {
     draft.value = { file, mapping: changed };
   };
+  const changeColumn = (key: string, edit: ColumnEdit) => {
+    const changed = withColumn(mapping, key, edit);
+    const keys = report?.columns.map((column) => column.key) ?? [];
+    change(edit.role === "time" ? inFileOrder(changed, keys) : changed);
+  };
   const options = { values: mapping.options, onChange: (parameter: string, value: string) => change(withOption(mapping, parameter, value)) };
 
   // Only a mapping whose preview is shown can be imported.
@@ -26,7 +31,7 @@ export function Preview({ file, mapping }: Draft) {
   const status = () => {
     if (error) return "";
     if (!report || !isCurrent) return "Reading the start of the file…";
-    return hasQuestions ? "Answer the questions above to continue." : `The preview found ${describeRows(report)}.`;
+    return hasQuestions ? "Answer the questions above to continue." : `Checked the first ${describeRows(report)}.`;
   };
   return (
     <Card title="Preview" description="Tags identify a series, such as a room or a device. Fields hold its values.">
@@ -35,9 +40,7 @@ export function Preview({ file, mapping }: Draft) {
         <TextOption label="Database" parameter="db" suggestions={databases} {...options} />
         <TextOption label="Measurement" parameter="measurement" {...options} />
       </div>
-      {report && report.columns.length > 0 && (
-        <Columns columns={report.columns} edits={mapping.columns} onChange={(key, edit) => change(withColumn(mapping, key, edit))} />
-      )}
+      {report && report.columns.length > 0 && <Columns columns={report.columns} edits={mapping.columns} onChange={changeColumn} />}
       <FormatOptions inferred={report?.options ?? {}} {...options} />
       <ErrorNotice error={error} />
       {report && !error && <Findings report={report} verb="would be" />}

@@ -24,6 +24,11 @@ export function initialMapping(fileName: string, db: string): Mapping {
 
 export const withColumn = (mapping: Mapping, key: string, edit: ColumnEdit): Mapping => ({ ...mapping, columns: new Map(mapping.columns).set(key, edit) });
 
+/** The server joins time columns in the order of their entries, which must not depend on the order of the user's clicks. */
+export function inFileOrder(mapping: Mapping, keys: string[]): Mapping {
+  return { ...mapping, columns: new Map([...mapping.columns].sort(([a], [b]) => keys.indexOf(a) - keys.indexOf(b))) };
+}
+
 export function withOption(mapping: Mapping, parameter: string, value: string): Mapping {
   if (parameter === "columns") {
     const entries = value.split(",").map((entry) => entry.split(":"));

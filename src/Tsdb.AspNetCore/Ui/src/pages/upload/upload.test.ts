@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TableReport } from "../../api/tables";
 import { graphOf } from "./graphOf";
-import { initialMapping, type Mapping, queryOf, withColumn, withOption } from "./mapping";
+import { inFileOrder, initialMapping, type Mapping, queryOf, withColumn, withOption } from "./mapping";
 import { adviceFor } from "./otherFormats";
 
 const initial = initialMapping("Küche (2).CSV", "home");
@@ -12,6 +12,11 @@ test("only what the user chose is sent", () => {
   const edited = withOption(withColumn(initial, "t", { role: "float", name: "a&b " }), "columns", "start:time");
   expect(parametersOf(edited).columns).toBe("t:float:a&b,start:time");
   expect(parametersOf(withOption(edited, "delimiter", ";")).columns).toBeUndefined();
+});
+
+test("time columns are joined in the order of the file", () => {
+  const clicked = withColumn(withColumn(initial, "clock", { role: "time" }), "day", { role: "time" });
+  expect(parametersOf(inFileOrder(clicked, ["day", "clock"])).columns).toBe("day:time,clock:time");
 });
 
 test("a mapping that the server would misread is rejected", () => {
