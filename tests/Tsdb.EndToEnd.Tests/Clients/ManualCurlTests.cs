@@ -20,7 +20,7 @@ public sealed partial class ManualCurlTests
         await File.WriteAllTextAsync(_directory["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");
         string page = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using/import-export.md"));
         string[] commands = [.. Commands().Matches(page).Select(match => match.Groups["command"].Value.Replace("\\|", "|", StringComparison.Ordinal))];
-        Assert.That(commands, Has.Length.EqualTo(7));
+        Assert.That(commands, Has.Length.EqualTo(8));
         foreach (string command in commands)
         {
             string localCommand = command
@@ -28,12 +28,14 @@ public sealed partial class ManualCurlTests
                 .Replace("http://127.0.0.1:9201", SharedServer.Address, StringComparison.Ordinal);
             string[] arguments = ["-c", $"set -o pipefail; ({localCommand}) 2> /dev/null"];
             (int exitCode, string output) = await ClientProgram.RunAsync(_directory.Path, ClientProgram.PathOf("bash"), arguments);
-            Assert.That((exitCode, output), Is.EqualTo((0, "")), command); // a rejection would print a response body
+            Assert.That(exitCode, Is.Zero, command);
+            Assert.That(output, Is.Empty.Or.StartWith("{\"status\":\"success\""), command);
         }
 
         Assert.That(await File.ReadAllTextAsync(_directory["node.jsonl"]), Does.Contain("load_one"));
         Assert.That(await File.ReadAllTextAsync(_directory["up.csv"]), Does.Contain("up,"));
         Assert.That(await SharedServer.Server.QueryNumberAsync("temperature{host=\"attic\"}", now + 1), Is.EqualTo(31.5));
+        Assert.That(await SharedServer.Server.QueryNumberAsync("freezer_temp{sensor=\"a\"}", now + 60), Is.EqualTo(-18.5));
         Assert.That(await SharedServer.Server.QueryNumberAsync("backup_duration_seconds{job=\"backup\",instance=\"db1\"}", now + 60), Is.EqualTo(42));
     }
 
