@@ -64,6 +64,18 @@ public sealed class TableImportTests
         Assert.That(await StoredAsync("open.csv"), Does.Contain("open v=1.234 "));
     }
 
+    [Test]
+    public async Task Import_FurtherFile_KeepsTheStoredRoles()
+    {
+        await File.WriteAllTextAsync(_directory["more.csv"], "ts,room,lid,v\n1713009600,hall,open,1\n");
+        Assert.That(await ImportAsync("more.csv"), Is.Zero);
+        await File.WriteAllTextAsync(_directory["more.csv"], "ts,room,lid,v\n1713009660,101,ajar,2\n");
+
+        Assert.That(await ImportAsync("more.csv"), Is.Zero);
+
+        Assert.That(await StoredAsync("more.csv"), Does.Match("more,room=101 .*lid=\"ajar\""));
+    }
+
     [TestCase("1 1 2 1", "1 2 3 4", 0)]
     [TestCase("90 80 70 60 50 40 30 20 20", "90 80 70 60 50 40 30 20 21", 0)]
     [TestCase("1 2 3 4 5 6 7 8 1", "1 2 3 4 5 6 7 8 1", 1)]

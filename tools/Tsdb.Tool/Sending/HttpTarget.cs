@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Threading.Channels;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Sending;
@@ -32,6 +33,10 @@ internal sealed class HttpTarget : ILineTarget
 
     /// <summary>False if the client is shared, and must not be disposed with the target.</summary>
     public bool OwnsClient { get; init; } = true;
+
+    /// <inheritdoc cref="StoredKeys.ReadAsync"/>
+    public Task<StoredKeys?> ReadKeysAsync(TableRequest table, CancellationToken cancellationToken) =>
+        StoredKeys.ReadAsync(_client, _address, table, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask SendAsync(TextChunk chunk, CancellationToken cancellationToken)

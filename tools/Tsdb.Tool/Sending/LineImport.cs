@@ -22,6 +22,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 {
     private const string ParquetNeedsFile = "Parquet must be a complete file, and cannot be read from a pipe or through gzip or zstd";
 
+    private readonly Dictionary<string, StoredKeys> _keys = [];
     private double _readBytes; // written without a lock: a progress bar that reads an old value is right again a moment later
 
     /// <summary>The files' format; null to detect it per file.</summary>
@@ -127,7 +128,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         {
             IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, lineFile, notice, cancellationToken)
                 : bytes.CanSeek ? new ParquetFile(name, Parameters, notice, visit)
-                    .ReadAsync(bytes, new TableFile(name, Parameters, TargetOptions, notice), TableFile.IsDescribedBy(Parameters), cancellationToken)
+                    .ReadAsync(bytes, OpenTable(name, notice), TableFile.IsDescribedBy(Parameters), cancellationToken)
                 : throw new InvalidDataException(ParquetNeedsFile);
             await foreach (TextChunk chunk in chunks)
             {
@@ -193,13 +194,16 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         }
 
         IAsyncEnumerable<TextChunk> chunks = IsTable(name, plain.Sample)
-            ? ReadTableAsync(new TableFile(name, Parameters, TargetOptions, notice), bytes, plain, cancellationToken)
+            ? ReadTableAsync(OpenTable(name, notice), bytes, plain, cancellationToken)
             : OpenFormatted(name, plain.Sample, notice)?.ReadAsync(text, cancellationToken) ?? file.ReadAsync(text, linesPerRequest, cancellationToken);
         await foreach (TextChunk chunk in chunks)
         {
             yield return chunk;
         }
     }
+
+    private TableFile OpenTable(string name, Action<string> notice) =>
+        new(name, Parameters, TargetOptions, notice) { Server = target as HttpTarget, Keys = _keys };
 
     private bool IsTable(string name, TextSample sample)
     {

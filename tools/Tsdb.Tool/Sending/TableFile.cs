@@ -23,6 +23,12 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     private const int ChunkBytes = 1 << 20;
     private const int ComparedRows = 300_000;
 
+    /// <summary>Where the rows go; null for a data directory.</summary>
+    public HttpTarget? Server { get; init; }
+
+    /// <summary>The known keys by measurement, shared by the files of a command.</summary>
+    public Dictionary<string, StoredKeys> Keys { get; init; } = [];
+
     /// <summary>Returns true if the parameters can only describe a table.</summary>
     public static bool IsDescribedBy(IReadOnlyDictionary<string, string> parameters) => parameters.ContainsKey(TableRequest.MeasurementParameter)
         || (parameters.GetValueOrDefault(ImportParameters.Columns) is { } columns
@@ -53,7 +59,8 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         TableRequest request, TableSource source, IAsyncEnumerable<TableRow>? again, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using IAsyncEnumerator<TableRow> first = source.Rows.GetAsyncEnumerator(cancellationToken);
-        TableMapping mapping = await TableMapping.InferAsync(source, first, request);
+        StoredKeys keys = Keys.GetValueOrDefault(request.Measurement) ?? await ReadKeysAsync(request, cancellationToken);
+        TableMapping mapping = await TableMapping.InferAsync(source, first, request with { StoredRole = keys.RoleOf });
         while (again is not null && mapping.Notation.NeedsMoreRows && await first.MoveNextAsync())
         {
             mapping.Notation.Add(first.Current);
@@ -65,6 +72,8 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         }
 
         note($"{name}: read as {Join(OptionsOf([new(TableRequest.MeasurementParameter, request.Measurement), .. mapping.ToParameters()]))}");
+        keys.Add(mapping.Columns);
+        Keys[request.Measurement] = keys;
         var converter = new RowConverter(mapping);
         var text = new ArrayBufferWriter<byte>();
         var lines = new List<long>();
@@ -121,6 +130,17 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
 
     private static string Quote(string word) =>
         OperatingSystem.IsWindows() ? $"\"{word}\"" : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private async Task<StoredKeys> ReadKeysAsync(TableRequest request, CancellationToken cancellationToken)
+    {
+        if (Server is not null && await Server.ReadKeysAsync(request, cancellationToken) is { } keys)
+        {
+            return keys;
+        }
+
+        note($"{name}: not compared with stored tags and fields; to add further files to {request.Measurement}, reuse --columns");
+        return new StoredKeys([], []);
+    }
 
     private string Describe(TableQuestion[] questions)
     {

@@ -1,6 +1,7 @@
 using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Tool.Sending;
 
@@ -51,6 +52,19 @@ internal sealed class WriteAddress(Uri baseUri)
             Add(address, ImportParameters.RetentionPolicy, policy);
         }
 
+        return address.Uri;
+    }
+
+    /// <summary>The address of InfluxQL statements about the database that lines go to.</summary>
+    public Uri ForQuery(string? database, string statements)
+    {
+        Uri write = WithoutFormat(V1);
+        var address = new UriBuilder(new Uri(write, write.AbsolutePath.EndsWith(V2, StringComparison.Ordinal) ? "../../query" : "query"))
+        {
+            Query = string.Join('&', write.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "u" or "p")),
+        };
+        Add(address, "db", HttpUtility.ParseQueryString(write.Query)["bucket"]?.Split('/')[0] ?? database ?? SchemaNames.DefaultDatabase);
+        Add(address, "q", statements);
         return address.Uri;
     }
 

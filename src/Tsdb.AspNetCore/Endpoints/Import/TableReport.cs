@@ -46,7 +46,7 @@ internal sealed record TableReport(
         IEnumerable<TableReportColumn> columns =
             from sample in mapping.Columns.Samples
             let column = mapping.Columns[sample.Key]
-            let isNumeric = column.TakesNumbers && sample.Values.Any(CellValues.IsNumber)
+            let isNumeric = column.Role == ColumnRole.Float || (column.TakesNumbers && sample.Values.Any(CellValues.IsNumber))
             select new TableReportColumn(
                 sample.Header, sample.Key, column.StoredName, column.RoleName, isNumeric, [.. Enumerable.Range(0, examples).Select(sample.TextAt)]);
         bool hasRows = converter.ConvertedRows > 0;

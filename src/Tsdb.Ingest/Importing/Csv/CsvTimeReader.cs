@@ -26,6 +26,9 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
     /// <summary>Whether a time has been rejected because of <see cref="RequiresZone"/>.</summary>
     public bool LacksZone { get; private set; }
 
+    /// <summary>The two meanings of the last time, if it was rejected because the clocks were set back.</summary>
+    public (long FirstNs, long SecondNs)? Repeated { get; private set; }
+
     /// <summary>Reads the time of a row. Several time columns, such as date and time of day, are joined with a space.</summary>
     public bool TryRead(CsvFields row, out long timestampNs)
     {
@@ -42,6 +45,7 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
     public bool TryRead(ReadOnlySpan<byte> text, out long timestampNs)
     {
         timestampNs = 0;
+        Repeated = null;
         string? fault = text.IsEmpty ? "is not a valid time"
             : !table.TimeFormat.IsDate && TryReadNumber(text, out decimal number) ? ReadTimestamp(text, number, out timestampNs)
             : table.TimeFormat.Unit is null ? ReadDate(text, out timestampNs)
@@ -120,12 +124,15 @@ internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, Times
             return "has no time zone; specify timezone (tsdb import: --timezone)";
         }
 
-        if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time) is { } fault)
+        if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time, out TimeSpan repeatsAfter) is { } fault)
         {
+            Repeated = repeatsAfter > TimeSpan.Zero ? (ToNs(time), ToNs(time + repeatsAfter)) : null;
             return fault;
         }
 
-        timestampNs = long.CreateSaturating(((Int128)(time - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick) + fractionNs);
+        timestampNs = ToNs(time);
         return null;
+
+        long ToNs(DateTime utc) => long.CreateSaturating(((Int128)(utc - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick) + fractionNs);
     }
 }

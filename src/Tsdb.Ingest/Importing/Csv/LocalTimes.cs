@@ -24,9 +24,9 @@ internal static partial class LocalTimes
         static int Number(Group digits) => digits.Success ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
 
-    /// <summary>Converts a local time from 1677 to 2262.</summary>
+    /// <summary>Converts a local time from 1677 to 2262. One that occurs twice is converted to the first, and occurs again after the time given.</summary>
     /// <returns>Null on success; otherwise a sentence fragment that explains why the time is nonexistent or ambiguous.</returns>
-    public static string? ToUtc(DateTime local, TimeZoneInfo zone, out DateTime utc)
+    public static string? ToUtc(DateTime local, TimeZoneInfo zone, out DateTime utc, out TimeSpan repeatsAfter)
     {
         // TimeZoneInfo.IsInvalidTime and IsAmbiguousTime miss changes of the standard offset, so both offsets around the time are tried.
         DateTime wall = DateTime.SpecifyKind(local, DateTimeKind.Utc);
@@ -35,6 +35,7 @@ internal static partial class LocalTimes
         bool isBefore = before == after || zone.GetUtcOffset(wall - before) == before;
         bool isAfter = before != after && zone.GetUtcOffset(wall - after) == after;
         utc = wall - (isBefore ? before : after);
+        repeatsAfter = isBefore && isAfter ? before - after : TimeSpan.Zero;
         return isBefore != isAfter ? null
             : isBefore ? $"occurs twice in {zone.Id} because the clocks were set back; add {Text(before)} to the first and {Text(after)} to the second"
             : $"does not exist in {zone.Id} because the clocks were set forward; if the file ignores daylight saving time, set timezone={Text(before)}";

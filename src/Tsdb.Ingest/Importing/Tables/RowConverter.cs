@@ -15,16 +15,20 @@ namespace Tsdb.Ingest.Importing.Tables;
 internal sealed class RowConverter
 {
     private const int MaxErrors = 100;
+    private const long ClockToleranceNs = 10 * TimeSpan.TicksPerMinute * TimeSpan.NanosecondsPerTick;
 
     private readonly TableMapping _mapping;
     private readonly CsvTimeReader _times;
     private readonly FieldWriter _values;
     private readonly RecentRows _recent;
+    private readonly SeriesSteps? _steps;
     private readonly byte[] _measurement;
     private readonly ArrayBufferWriter<byte> _line = new();
     private readonly Dictionary<string, FieldUse> _fields = [];
     private readonly List<WriteError> _errors = [];
     private long _emptyRows;
+    private long _repeatedRows;
+    private long _futureRows;
 
     public RowConverter(TableMapping mapping)
     {
@@ -32,6 +36,7 @@ internal sealed class RowConverter
         _times = mapping.Notation.CreateTimeReader();
         _values = new FieldWriter(mapping.Notation.Options.DecimalSeparator, mapping.Notation.PrefersPoint);
         _recent = new RecentRows(mapping.Request);
+        _steps = mapping.Notation.Options.TimeZone is { SupportsDaylightSavingTime: true } ? new SeriesSteps() : null;
         _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(mapping.Request.Measurement));
     }
 
@@ -72,6 +77,8 @@ internal sealed class RowConverter
             (_mapping.Columns.TimeKeys.Count == 0 ? ConvertedRows : 0, "rows that got the current time, because the table has none"),
             (_mapping.TitleRows, "rows above the header, which were skipped"),
             (_emptyRows, "rows without a value, which were skipped"),
+            (_repeatedRows, "rows whose local time occurs twice, which were placed by the step of the rows before them"),
+            (_futureRows, "rows with a time in the future, which alerts do not see until then; check the clock and the time zone"),
             (_recent.EqualRows, $"rows with the tags and time of an earlier row, which {outcome}"),
             (_recent.UncertainRows, "rows that overwrote any much earlier row with the same tags and time; sort the table by time to have them compared"),
             .. _fields.Where(field => field.Value.HasOthers).Select(field =>
@@ -90,18 +97,18 @@ internal sealed class RowConverter
     private string? Write(TableRow row)
     {
         RowShape shape = _mapping.Columns.ShapeOf(row);
-        long timeNs = _mapping.Request.ReceivedNs;
-        if (_mapping.Columns.TimeKeys.Count > 0 && !_times.TryRead(shape.TimeOf(row), out timeNs))
-        {
-            return _times.Fault;
-        }
-
         if (WriteSeries(row, shape) is { } invalidTag)
         {
             return invalidTag;
         }
 
         ulong tags = System.IO.Hashing.XxHash3.HashToUInt64(_line.WrittenSpan);
+        long timeNs = _mapping.Request.ReceivedNs;
+        if (_mapping.Columns.TimeKeys.Count > 0 && !TryReadTime(shape.TimeOf(row), tags, out timeNs))
+        {
+            return _times.Fault;
+        }
+
         if (WriteFields(row, shape, out ulong fields) is { } invalidField)
         {
             return invalidField;
@@ -119,8 +126,25 @@ internal sealed class RowConverter
         FieldWriter.Format(timeNs, _line);
         MinTimeNs = Math.Min(MinTimeNs, timeNs);
         MaxTimeNs = Math.Max(MaxTimeNs, timeNs);
+        _futureRows += timeNs > _mapping.Request.ReceivedNs + ClockToleranceNs ? 1 : 0;
         ConvertedRows++;
         return null;
+    }
+
+    private bool TryReadTime(byte[] text, ulong tags, out long timeNs)
+    {
+        if (!_times.TryRead(text, out timeNs))
+        {
+            if (_times.Repeated is not { } both || _steps is null || !_steps.TryChoose(tags, both.FirstNs, both.SecondNs, out timeNs))
+            {
+                return false;
+            }
+
+            _repeatedRows++;
+        }
+
+        _steps?.Add(tags, timeNs);
+        return true;
     }
 
     private string? WriteSeries(TableRow row, RowShape shape)
@@ -181,7 +205,7 @@ internal sealed class RowConverter
     {
         if (column.TakesNumbers)
         {
-            cell = CellValues.WithoutSymbol(cell, out string? symbol);
+            cell = CellValues.WithoutSymbol(cell, column.Role, out string? symbol);
             use.Symbol ??= symbol;
             if (symbol is not null && symbol != use.Symbol)
             {

@@ -22,18 +22,26 @@ internal static partial class CellValues
     public static bool IsDigits(TableCell cell) => !cell.Text.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
     public static bool IsNumber(TableCell cell) =>
-        cell.Kind != CellKind.String && CsvNumbers.Read(WithoutSymbol(cell, out _).Text, out _) != CsvNumberKind.None;
+        cell.Kind != CellKind.String && CsvNumbers.Read(WithoutSymbol(cell, ColumnRole.Field, out _).Text, out _) != CsvNumberKind.None;
 
-    /// <summary>Whether a cell is a number with a unit that may change from row to row, such as <c>5 kW</c>.</summary>
+    /// <summary>Whether a cell is a number whose unit or sign is uncertain, such as <c>5 kW</c> or <c>(5)</c>.</summary>
     public static bool IsQuantity(TableCell cell) => Quantity().IsMatch(cell.ToString());
 
-    /// <summary>Returns the number in a formatted cell such as <c>40%</c> or <c>−$1.50</c>, and any other cell as it is.</summary>
+    /// <summary>Returns the number in a formatted cell such as <c>+40%</c>, <c>−$1.50</c> or <c>($1.50)</c>, and any other cell as it is.</summary>
     /// <param name="cell">The cell.</param>
+    /// <param name="role">Only a stated float may have a unit in letters, or parentheses without a currency, which can also mark an estimate.</param>
     /// <param name="symbol">The unit or currency that was removed; null if none.</param>
-    public static TableCell WithoutSymbol(TableCell cell, out string? symbol)
+    public static TableCell WithoutSymbol(TableCell cell, ColumnRole role, out string? symbol)
     {
         symbol = null;
-        if ((Ascii.IsValid(cell.Text) && !cell.Text.AsSpan().ContainsAny("%$"u8)) || Formatted().Match(cell.ToString()) is not { Success: true } parts)
+        if (cell.Text is not [.., (byte)'-'] && Ascii.IsValid(cell.Text) && !cell.Text.AsSpan().ContainsAny(role == ColumnRole.Float ? "%$ ("u8 : "%$"u8))
+        {
+            return cell;
+        }
+
+        Match parts = Formatted().Match(AccountingNegative().Replace(cell.ToString(), "-$1$2$3"));
+        bool isUncertain = parts.Groups["unit"].Success || (cell.Text is [(byte)'(', ..] && !Currency().IsMatch(cell.ToString()));
+        if (!parts.Success || (isUncertain && role != ColumnRole.Float))
         {
             return cell;
         }
@@ -51,9 +59,17 @@ internal static partial class CellValues
     /// <summary>Whether a cell is a word that sensors report, also in place of a number.</summary>
     public static bool IsState(TableCell cell) => States.Contains(cell.ToString());
 
-    [GeneratedRegex(@"^(?<sign>[-−])?((?<symbol>\p{Sc})\s?)?(?<number>-?[0-9]([0-9.,'\s]{0,30}[0-9])?)(\s?(?<symbol>[%\p{Sc}]|°[CF]?))?\z")]
+    [GeneratedRegex(
+        @"^(?<sign>[-+−])?((?<symbol>\p{Sc})\s?)?(?<number>-?[0-9]([0-9.,'\s]{0,30}[0-9])?)" +
+        @"(\s?(?<symbol>[%\p{Sc}]|°[CF]?)|\s(?<symbol>(?<unit>[\p{L}/²³]{1,5})))?\z")]
     private static partial Regex Formatted();
 
-    [GeneratedRegex(@"^-?[0-9]+([.,][0-9]+\s?|\s)[\p{L}/²³]{1,5}\z")]
+    [GeneratedRegex(@"\p{Sc}")]
+    private static partial Regex Currency();
+
+    [GeneratedRegex(@"^(\p{Sc})?\s*\(([^-+−()]+)\)\z|^([^-+−()]+)-\z")]
+    private static partial Regex AccountingNegative();
+
+    [GeneratedRegex(@"^-?[0-9]+([.,][0-9]+\s?|\s)[\p{L}/²³]{1,5}\z|^\([0-9.,]+\)\z")]
     private static partial Regex Quantity();
 }

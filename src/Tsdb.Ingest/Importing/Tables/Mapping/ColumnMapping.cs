@@ -167,6 +167,16 @@ internal sealed class ColumnMapping
             inferred.AddRange(stored is null ? [sample] : []);
         }
 
+        // An occasional remark, such as a logger's "Stopped", must not move its row to another series, unless it tells rows apart.
+        foreach (ColumnSample sample in inferred.Where(IsOccasionalTag).Take(MaxTagCandidates))
+        {
+            Assign(sample.Key, ColumnRole.String);
+            if (CountEqualRows() > CountEqualRows(sample))
+            {
+                Assign(sample.Key, ColumnRole.Tag);
+            }
+        }
+
         // A row needs a field. Of events such as "time, door, person", the last column says what happened.
         if (!_columns.Values.Any(column => column.IsField)
             && inferred.OrderBy(sample => !ColumnNames.IsIdentifier(sample.Key)).LastOrDefault(CanBeField) is { } last)
@@ -185,6 +195,10 @@ internal sealed class ColumnMapping
             }
         }
     }
+
+    private bool IsOccasionalTag(ColumnSample sample) =>
+        _columns[sample.Key].Role == ColumnRole.Tag && !ColumnNames.IsIdentifier(sample.Key) && 2 * sample.Cells.Count < _rowCount
+        && _request.StoredRole(sample.Key, ColumnRole.String) is null;
 
     // A device's post without readings must not turn its name into a field for all later posts.
     private bool CanBeField(ColumnSample sample) =>

@@ -62,7 +62,7 @@ internal sealed class TableNotation
         {
             if (column.TakesNumbers && row.Cells[index].Kind == CellKind.Text)
             {
-                _evidence.AddNumber(CellValues.WithoutSymbol(row.Cells[index], out _).Text, row.Line, index);
+                _evidence.AddNumber(CellValues.WithoutSymbol(row.Cells[index], column.Role, out _).Text, row.Line, index);
             }
         }
 
@@ -122,7 +122,8 @@ internal sealed class TableNotation
         }
 
         string[] formats = TimeShapes.FormatsFor(Encoding.UTF8.GetString(_times[^1].Text));
-        return new TableQuestion(ImportParameters.TimeFormat, $"Line {_times[^1].Line}: {reader.Fault}.", formats);
+        string uptime = _times.Count == 1 && _columns.TimeKeys is [var key] ? $" For the current time instead, specify columns={key}:ignore." : "";
+        return new TableQuestion(ImportParameters.TimeFormat, $"Line {_times[^1].Line}: {reader.Fault}.{uptime}", formats);
     }
 
     private CsvTimeReader CreateTimeReader(CsvOptions options)

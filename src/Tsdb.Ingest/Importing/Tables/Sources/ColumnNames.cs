@@ -39,7 +39,7 @@ internal static partial class ColumnNames
     public static bool IsOrigin(string key) => Origin().IsMatch(key);
 
     /// <summary>Whether even a whole number under this name identifies something.</summary>
-    public static bool IsIdentifier(string key) => IsOrigin(key) || Identifier().IsMatch(key);
+    public static bool IsIdentifier(string key) => IsOrigin(key) || (Identifier().IsMatch(key) && !IsText(key));
 
     /// <summary>Whether the name means a reading, even if its values are words.</summary>
     public static bool IsReading(string key) => Reading().IsMatch(key);
@@ -67,10 +67,11 @@ internal static partial class ColumnNames
     [GeneratedRegex(@"(^|_)(id|serial|serial_number|zip|mac|imei)\z")]
     private static partial Regex Identifier();
 
-    [GeneratedRegex(@"(^|_)(state|status|value|reading|result|mode|action|event|error|alarm|conditions?|weather|direction)\z|^(temp|temperature|humidity)\z")]
+    [GeneratedRegex(
+        @"(^|_)(state|status|value|reading|result|mode|action|event|error|alarm|conditions?|weather|direction|wind(_?dir)?)\z|^(temp|temperature|humidity)\z")]
     private static partial Regex Reading();
 
-    [GeneratedRegex(@"(^|_)(message|msg|text|notes?|comment|remarks?|description|summary|reason|version|firmware)\z")]
+    [GeneratedRegex(@"(^|_)(message|msg|text|notes?|comment|remarks?|description|summary|reason|version|firmware|fw|(entry|msg|message|packet)_id)\z")]
     private static partial Regex Text();
 
     [GeneratedRegex(@"(?<![A-Za-z])(?i:UTC|GMT)(?![A-Za-z])( ?[^\w\s)\]] ?[0-9][0-9:.]*)?")]

@@ -34,7 +34,7 @@ internal static partial class TimeShapes
         return TimeOfDay().IsMatch(cell) ? TimeShape.DateAndTime : TimeShape.Date;
     }
 
-    /// <summary>Returns the formats that can read a time with a 2-digit year, or without separators.</summary>
+    /// <summary>Returns the formats that can read a time with a 2-digit year, without separators, or without minutes.</summary>
     public static string[] FormatsFor(string time)
     {
         string[] dates = ["d/M/yy", "M/d/yy", "yy/MM/dd", "d.M.yy", "yy.MM.dd", "d-M-yy", "M-d-yy", "yy-MM-dd", "d-MMM-yy", "yyyyMMdd"];
@@ -42,6 +42,7 @@ internal static partial class TimeShapes
         return
         [
             .. dates.SelectMany(date => clocks.Select(clock => date + clock)).Concat(["yyyy", "yyyyMMddHH", "yyyyMMddHHmm", "yyyyMMddHHmmss"])
+                .Concat(["yyyy-M-d H", "yyyy/M/d H", "d.M.yyyy H", "d/M/yyyy H", "M/d/yyyy H"])
                 .Where(format => time.Length <= CsvDates.MaxLength && CsvDates.TryRead(time.ToCharArray(), format, null, out _, out _)),
         ];
     }
