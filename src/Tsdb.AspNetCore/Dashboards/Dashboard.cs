@@ -20,7 +20,7 @@ internal sealed record Dashboard(
 
 /// <summary>A panel, or the heading of a section.</summary>
 internal sealed record Panel(
-    [property: Description("timeseries, stat, gauge, bargauge, table, heatmap, or section for a heading.")] string Type,
+    [property: Description("timeseries, stat, gauge, bargauge, table, heatmap, text for its description, or section for a heading.")] string Type,
     string Title = "",
     string? Description = null,
     [property: Description("The smallest step, such as 1m, or a variable.")] string? Interval = null,
@@ -30,7 +30,7 @@ internal sealed record Panel(
     [property: Description("In rows of 38 px, 2 to 40. Default: 8.")] int? Height = null,
     IReadOnlyList<PanelQuery>? Queries = null,
     [property: Description("By default it is inferred from the metric names.")] string? Unit = null,
-    [property: Description("The value of a stat, gauge or table, such as mean over the time range. Default: the value at its end.")] string? Reduce = null,
+    [property: Description("The value of a stat, gauge or table, such as mean over the time range. Default: the last value.")] string? Reduce = null,
     bool? Stack = null,
     bool? Log = null,
     double? Min = null,
@@ -48,7 +48,8 @@ internal sealed record Panel(
     [property: Description("For a table: the names of the first columns.")] IReadOnlyList<string>? Order = null,
     [property: Description("For a table: the name of a column.")] string? SortBy = null,
     bool? Descending = null,
-    [property: Description("Warnings that the panel shows, such as what an import could not convert.")] IReadOnlyList<string>? Notes = null)
+    [property: Description("Warnings that the panel shows, such as what an import could not convert.")] IReadOnlyList<string>? Notes = null,
+    [property: Description("About how many steps the time range has, 1 to 5,000. Default: one per pixel.")] int? Steps = null)
 {
     public const string TimeSeries = "timeseries";
     public const string Stat = "stat";
@@ -56,12 +57,14 @@ internal sealed record Panel(
     public const string BarGauge = "bargauge";
     public const string Table = "table";
     public const string Heatmap = "heatmap";
+    public const string Text = "text";
     public const string Section = "section";
 
     public const int Columns = 24;
     public const int MinHeight = 2;
     public const int MaxHeight = 40;
     public const int MaxQueries = 26;
+    public const int MaxSteps = 5000; // rounding may double them, and a query has at most 11,000
 }
 
 /// <summary>A query of a panel.</summary>

@@ -15,7 +15,8 @@ internal static class DashboardFormat
         return IsVersion1(dashboard) ? 1 : 2;
     }
 
-    private static bool NeedsVersion3(Dashboard dashboard) => dashboard.End is not null;
+    private static bool NeedsVersion3(Dashboard dashboard) =>
+        dashboard.End is not null || dashboard.Panels.Any(panel => panel is { Steps: not null } or { Reduce: "last" } or { Type: Panel.Text });
 
     // Each compares a record with a copy of its members of version 1.
     private static bool IsVersion1(Dashboard all) =>

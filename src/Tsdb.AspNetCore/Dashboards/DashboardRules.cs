@@ -16,8 +16,8 @@ internal static class DashboardRules
     private const int MaxVariables = 50;
 
     private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
-    private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Gauge, Panel.BarGauge, Panel.Table, Panel.Heatmap, Panel.Section];
-    private static readonly string[] Reductions = ["mean", "min", "max", "sum", "first", "difference", "range"];
+    private static readonly string[] Types = [Panel.TimeSeries, Panel.Stat, Panel.Gauge, Panel.BarGauge, Panel.Table, Panel.Heatmap, Panel.Text, Panel.Section];
+    private static readonly string[] Reductions = ["mean", "min", "max", "sum", "first", "difference", "range", "last"];
     private static readonly string[] Units =
         ["number", "per-second", "bytes", "bytes-per-second", "bits", "bits-per-second", "seconds", "milliseconds", "ratio", "percent", "time"];
 
@@ -69,9 +69,10 @@ internal static class DashboardRules
         Require(panel.Height is null or (>= Panel.MinHeight and <= Panel.MaxHeight), $"{path}.height", $"must be {Panel.MinHeight} to {Panel.MaxHeight}");
         Require(panel.Interval is null || IsInterval(panel.Interval), $"{path}.interval", "must be a duration, such as 1m, or a variable");
         Require(panel.Repeat is null || IsVariableName(panel.Repeat), $"{path}.repeat", "must be the name of a variable");
-        bool isSection = panel.Type == Panel.Section;
-        Require(!isSection || panel.Queries is null or [], $"{path}.queries", "must be omitted for a section");
-        Require(isSection || panel.Queries?.Count > 0 || panel.Notes?.Count > 0, $"{path}.queries", "must have a query");
+        Require(panel.Steps is null or (>= 1 and <= Panel.MaxSteps), $"{path}.steps", $"must be 1 to {Panel.MaxSteps}");
+        bool isStatic = panel.Type is Panel.Section or Panel.Text;
+        Require(!isStatic || panel.Queries is null or [], $"{path}.queries", $"must be omitted for a {panel.Type}");
+        Require(isStatic || panel.Queries?.Count > 0 || panel.Notes?.Count > 0, $"{path}.queries", "must have a query");
         CheckEach(panel.Queries, $"{path}.queries", Panel.MaxQueries, (query, at) => Require(query.Query.Trim() != "", $"{at}.query", "must not be empty"));
         var defaults = new Override(Unit: panel.Unit, Scale: panel.Scale, Min: panel.Min, Max: panel.Max, Color: panel.Color);
         Check(defaults with { Thresholds = panel.Thresholds, Mappings = panel.Mappings }, panel, path);

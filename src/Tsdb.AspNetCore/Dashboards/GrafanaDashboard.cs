@@ -20,13 +20,7 @@ internal static class GrafanaDashboard
 
         var skipped = new List<string>();
         var panels = new GrafanaPanel(source, skipped);
-        string? from = source.Member("time", "from").Text();
-        string? range = from?.StartsWith("now-", StringComparison.Ordinal) == true && DashboardRules.IsDuration(from[4..]) ? from[4..] : null;
-        if (from is not null && (range is null || source.Member("time", "to").Text() is not (null or "now")))
-        {
-            skipped.Add($"The time range from {from} was replaced by the last {range ?? "1h"}.");
-        }
-
+        (string? range, string? end) = TimeRangeOf(source, skipped);
         Variable[] variables = GrafanaVariables.Convert(source, skipped);
         int firstPanelNote = skipped.Count;
         Panel[] converted =
@@ -43,7 +37,9 @@ internal static class GrafanaDashboard
             source.Member("description").Text(),
             range,
             source.Member("refresh").Text() is var refresh && DashboardRules.IsDuration(refresh) ? refresh : null,
-            variables.Length > 0 ? variables : null);
+            variables.Length > 0 ? variables : null,
+            End: end);
+        skipped.AddRange(panels.Omissions.Report());
         skipped.AddRange(source.Member("annotations", "list").Items().Where(annotation => annotation.Member("builtIn").Number() != 1)
             .Select(annotation => $"Annotation \"{annotation.Member("name").Text()}\" was skipped."));
         if (source.Member("links").Items().Length > 0)
@@ -52,6 +48,25 @@ internal static class GrafanaDashboard
         }
 
         return new DashboardDocument(dashboard, skipped);
+    }
+
+    private static (string? Range, string? End) TimeRangeOf(JsonElement source, List<string> skipped)
+    {
+        string? from = source.Member("time", "from").Text();
+        string? to = source.Member("time", "to").Text();
+        if (DashboardRules.TryParseTime(from, out DateTimeOffset start) && DashboardRules.TryParseTime(to, out DateTimeOffset end)
+            && $"{(long)Math.Ceiling((end - start).TotalSeconds)}s" is var length && DashboardRules.IsDuration(length))
+        {
+            return (length, to);
+        }
+
+        string? range = from?.StartsWith("now-", StringComparison.Ordinal) == true && DashboardRules.IsDuration(from[4..]) ? from[4..] : null;
+        if (from is not null && (range is null || to is not (null or "now")))
+        {
+            skipped.Add($"The time range from {from} was replaced by the last {range ?? "1h"}.");
+        }
+
+        return (range, null);
     }
 
     private static bool IsDashboard(JsonElement value) => value.Member("schemaVersion").Number() is not null || value.Member("rows").Items().Length > 0

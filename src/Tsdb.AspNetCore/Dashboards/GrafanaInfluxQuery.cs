@@ -40,7 +40,11 @@ internal static class GrafanaInfluxQuery
     /// and with a shorter one <c>fill(0)</c> or <c>count</c> would drop to 0 between samples.
     /// </summary>
     public static string? DefaultInterval(IEnumerable<PanelQuery> queries) =>
-        queries.Any(entry => IsStatement(entry.Query) && StepMacros.Any(macro => entry.Query.Contains(macro, StringComparison.Ordinal))) ? "10s" : null;
+        queries.Any(entry => IsStatement(entry.Query) && UsesStep(entry.Query)) ? "10s" : null;
+
+    /// <summary>Returns true if a query has a macro for the step. In PromQL, <c>$interval</c> is an ordinary variable.</summary>
+    public static bool UsesStep(string query) =>
+        StepMacros.Any(macro => query.Contains(macro, StringComparison.Ordinal) && (macro != "$interval" || IsStatement(query)));
 
     private static string Build(JsonElement target, string measurement)
     {

@@ -52,6 +52,12 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             notes.Add("the values are shown over time, not as a histogram");
         }
 
+        bool hasBuckets = source.Member("dataFormat").Text() == "tsbuckets" || source.Member("options", "calculate").Flag() == false;
+        if (panel.Type == Panel.Heatmap && hasBuckets && panel.Queries!.Any(query => GrafanaInfluxQuery.IsStatement(query.Query)))
+        {
+            notes.Add("series without the tag le are not shown as rows: their values are counted");
+        }
+
         var fields = new GrafanaFieldConfig(panel, source, _letters, notes);
         panel = source.Member("type").Text() switch
         {
@@ -81,6 +87,12 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
     // An InfluxQL statement that groups by time, or that selects no function.
     [GeneratedRegex(@"\btime\s*\(|^\s*select[^(]*\sfrom\b", RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
     private static partial Regex RowsOverTime();
+
+    // An InfluxQL statement with several columns or measurements, a wildcard, or a tag in GROUP BY.
+    [GeneratedRegex(
+        @"(,|(select|\()\s*[*/]).*\sfrom\s|\sfrom\s+\S*[/,]|group\s+by\s+(.*,|[^\s(]+(\s|$))|;\s*\S",
+        RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.NonBacktracking)]
+    private static partial Regex SeveralSeries();
 
     // Grafana ignores the legend of such a query, and its overrides refer to this name.
     private string ValueColumnOf(JsonElement target) => targets.Count(IsTable) > 1 ? $"Value #{target.Member("refId").Text()}" : "Value";
@@ -123,7 +135,7 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             {
                 (isNameOnly, panel) = (true, panel with { Queries = [.. panel.Queries!.Select(query => query with { Legend = $"{{{{{label}}}}}" })] });
             }
-            else
+            else if (panel.Queries is not [var only] || !GrafanaInfluxQuery.IsStatement(only.Query) || SeveralSeries().IsMatch(only.Query))
             {
                 notes.Add($"it shows all values, not only the field {field}");
             }
@@ -149,6 +161,7 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             "mean" or "avg" => "mean",
             "sum" or "total" => "sum",
             "first" or "firstNotNull" => "first",
+            "lastNotNull" or "current" when !panel.Queries!.All(query => GrafanaInfluxQuery.IsStatement(query.Query)) => "last",
             "diff" => "difference",
             "min" or "max" or "range" => name,
             _ => null,

@@ -7,6 +7,8 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <param name="skipped">Receives what was left out or changed. What changes the meaning of a panel is also in its notes; styling is in neither.</param>
 internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
 {
+    public GrafanaOmissions Omissions { get; } = new();
+
     /// <summary>Converts a row, without its panels.</summary>
     public static Panel Section(JsonElement row)
     {
@@ -34,6 +36,12 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             Height = (int)Math.Clamp(height ?? 8, Panel.MinHeight, Panel.MaxHeight),
         };
 
+        if (original == Panel.Text && GrafanaText.Of(source) is { } text)
+        {
+            skipped.Add($"Panel \"{title}\" is shown as plain text, without formatting, links or images.");
+            return [placed with { Type = Panel.Text, Description = text, Repeat = RepeatOf(source) }];
+        }
+
         // The panel keeps its place, because its query can be rewritten in InfluxQL.
         if (type is not null && queries.Length == 0
             && source.Member("targets").Items().Select(GrafanaInfluxQuery.OtherLanguageOf).FirstOrDefault(name => name is not null) is { } language)
@@ -57,8 +65,8 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             return [];
         }
 
-        string? interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(queries);
-        Panel panel = placed with { Interval = interval, Repeat = RepeatOf(source), Queries = queries };
+        Panel panel = WithStep(placed with { Repeat = RepeatOf(source), Queries = queries }, source, notes);
+        Omissions.Add(source, title);
         panel = new GrafanaOptions(source, [.. converted.Select(one => one.Target)], notes).AddTo(panel);
         panel = panel with { Notes = notes.Count > 0 ? [.. notes.Distinct().Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.")] : null };
         notes.AddRange(source.Member("targets").Items().Where(IsHidden).Select(target => $"skipped query {target.Member("refId").Text()}, which is hidden"));
@@ -80,6 +88,23 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
     private static bool IsHidden(JsonElement target) => target.Member("hide").IsTrue();
 
     private static string? RepeatOf(JsonElement source) => source.Member("repeat").Text() is var name && DashboardRules.IsVariableName(name) ? name : null;
+
+    // Without an interval, Grafana's steps of PromQL are at least 15 s. Old stats all have maxDataPoints, so it is kept only where it has an effect.
+    private static Panel WithStep(Panel panel, JsonElement source, List<string> notes)
+    {
+        bool usesStep = panel.Queries!.Any(query => GrafanaInfluxQuery.UsesStep(query.Query));
+        if (usesStep && source.Member("targets").Items().Any(target => target.Member("intervalFactor").Number() > 1))
+        {
+            notes.Add("the step is not multiplied by the query's resolution");
+        }
+
+        double? steps = usesStep || panel.Type is Panel.TimeSeries or Panel.Heatmap ? source.Member("maxDataPoints").Number() : null;
+        return panel with
+        {
+            Interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(panel.Queries!) ?? (usesStep ? "15s" : null),
+            Steps = steps >= 1 ? (int)Math.Min(steps.Value, Panel.MaxSteps) : null,
+        };
+    }
 
     // A query's minimum interval precedes the panel's. Old versions write it as >10s.
     private static string? IntervalOf(JsonElement source) => source.Member("targets").Items().Where(target => !IsHidden(target)).Append(source)

@@ -26,6 +26,8 @@ public sealed class DashboardDocumentTests
     [TestCase("'type': 'stat', 'reduce': 'sum'", 2)]
     [TestCase("'type': 'stat', 'notes': []", 2)]
     [TestCase("'type': 'stat', 'interval': '1m'", 2)]
+    [TestCase("'type': 'stat', 'reduce': 'last'", 3)]
+    [TestCase("'type': 'stat', 'steps': 100", 3)]
     public void Parse_AnyVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
         Enumerable.Range(1, 3).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
         Has.All.StartWith($"{{\"formatVersion\":{stored},"));
@@ -130,6 +132,16 @@ public sealed class DashboardDocumentTests
         """,
         "The time range from now/d was replaced by the last 1h.",
         "Panel 'L' was skipped: it has no PromQL or InfluxQL query.");
+
+    [Test]
+    public void Parse_AbsoluteGrafanaRange_IsFixed() => Check(
+        "{'schemaVersion': 39, 'title': 'a', 'time': {'from': '2026-11-24T10:00:00.000Z', 'to': '2026-11-24T10:30:00.000Z'}}",
+        "{'formatVersion': 3, 'title': 'a', 'panels': [], 'range': '1800s', 'end': '2026-11-24T10:30:00.000Z'}");
+
+    [Test]
+    public void Parse_GrafanaText_LosesOnlyItsMarkup() => Assert.That(
+        Parse("{'panels': [{'type': 'text', 'content': '<h1>A &amp; B</h1>1 < 2'}, {'type': 'stat', 'targets': [{'expr': 'a'}]}]}").Dashboard.Panels[0],
+        Is.EqualTo(new Panel(Panel.Text, Description: "A & B\n1 < 2", Width: 12, Height: 8)));
 
     [TestCase("utf-8")]
     [TestCase("utf-16")]

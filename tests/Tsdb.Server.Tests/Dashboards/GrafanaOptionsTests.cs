@@ -99,6 +99,11 @@ public sealed class GrafanaOptionsTests
         'type': 'table', 'queries': [{'query': 'a', 'legend': 'Value #A'}, {'query': 'b', 'legend': 'Value #Mem'}], 'sortBy': '#3', 'descending': true,
         'overrides': [{'pattern': '.*', 'hidden': true}, {'pattern': '^Value #Mem$', 'rename': 'RAM', 'hidden': false, 'unit': 'percent', 'mappings': [],
         """ + Converted + "}]")]
+    [TestCase("'type': 'stat', 'maxDataPoints': 100, 'options': {'reduceOptions': {'calcs': ['lastNotNull']}}", "'type': 'stat', 'reduce': 'last'")]
+    [TestCase("'type': 'stat', 'options': {'reduceOptions': {'calcs': ['lastNotNull']}}, 'targets': [{'expr': 'a', 'instant': true}]", "'type': 'stat'")]
+    [TestCase("'type': 'timeseries', 'maxDataPoints': 50, 'targets': [{'expr': 'increase(a[$__interval])'}]",
+        "'type': 'timeseries', 'interval': '15s', 'steps': 50")]
+    [TestCase("'type': 'gauge', 'options': {'reduceOptions': {'fields': 'm.mean'}}, 'targets': [{'measurement': 'm'}]", "'type': 'gauge', 'interval': '10s'")]
     public void Parse_GrafanaOptions_AreConvertedWithoutNotes(string members, string options)
     {
         DashboardDocument document = Parse(members);
@@ -123,12 +128,23 @@ public sealed class GrafanaOptionsTests
     [TestCase(
         "'type': 'gauge', 'fieldConfig': {'overrides': [{'matcher': {'id': 'byValue'}, 'properties': [{'id': 'unit', 'value': 's'}]}]}",
         "Skipped an override that selects byValue.")]
+    [TestCase("'type': 'stat', 'options': {'reduceOptions': {'fields': 'a'}}, 'targets': [{'rawQuery': true, 'query': 'SELECT a, b FROM m'}]",
+        "It shows all values, not only the field a.")]
+    [TestCase("'type': 'stat', 'options': {'reduceOptions': {'fields': 'a'}}, 'targets': [{'rawQuery': true, 'query': 'SELECT a FROM m GROUP BY t'}]",
+        "It shows all values, not only the field a.")]
+    [TestCase("'type': 'heatmap', 'dataFormat': 'tsbuckets', 'targets': [{'measurement': 'm'}]",
+        "Series without the tag le are not shown as rows: their values are counted.")]
     public void Parse_UnconvertedOption_IsStoredWithThePanelAndListed(string members, string note)
     {
         DashboardDocument document = Parse(members);
         Assert.That(DashboardDocument.OfStored("a", document.ToJson()).Dashboard.Panels[0].Notes, Is.EqualTo(new[] { note }));
         Assert.That(document.Skipped.Single(), Does.EndWith(note[1..]));
     }
+
+    [Test]
+    public void Parse_PartsThatAreNotDrawn_AreListed() => Assert.That(
+        Parse("'type': 'graph', 'title': 'P', 'timeRegions': [{}], 'alert': {}").Skipped,
+        Is.EqualTo(new[] { "Time regions were skipped in \"P\".", "Alerts were skipped in \"P\"." }));
 
     // Of two members with one name, the last is read.
     private static DashboardDocument Parse(string members) => DashboardDocument.Parse(

@@ -1,9 +1,9 @@
 import { call, get, getEnvelope, send } from "./client";
 
-export type PanelType = "timeseries" | "stat" | "gauge" | "bargauge" | "table" | "heatmap" | "section";
+export type PanelType = "timeseries" | "stat" | "gauge" | "bargauge" | "table" | "heatmap" | "text" | "section";
 export type NamedUnit = "number" | "per-second" | `${"bytes" | "bits"}${"" | "-per-second"}` | "seconds" | "milliseconds" | "ratio" | "percent" | "time";
 export type UnitName = NamedUnit | `suffix:${string}`;
-export type Reduction = "mean" | "min" | "max" | "sum" | "first" | "difference" | "range";
+export type Reduction = "last" | "mean" | "min" | "max" | "sum" | "first" | "difference" | "range";
 
 export interface Threshold {
   color: string;
@@ -56,6 +56,7 @@ export interface Panel extends ValueOptions {
   title: string;
   description?: string;
   interval?: string;
+  steps?: number;
   repeat?: string;
   database?: string;
   width?: number;

@@ -1,29 +1,30 @@
-import { labelsText, nameLabel, without } from "../promql/labels";
 import { selectorsOf } from "../promql/selectors";
 import type { Grid } from "../series/grid";
 import { maxLines, onGrid } from "../series/lines";
-import type { QueryResponse, Series } from "../series/response";
+import { keyOf, type QueryResponse, type Series } from "../series/response";
 import { peaksOf, summarize } from "../series/thinning";
 import { formatDuration } from "../text/duration";
+import { orPlain, queryConnected } from "./histories";
 import { queryInstant, queryRange } from "./queries";
 
 const limit = { limit: maxLines };
-const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabel));
 
 /**
  * Evaluates PromQL for a graph. A selector yields only the last sample of each step, so the extremes and the mean of the others are requested too. Any other
  * expression has no samples but its values at the steps.
  */
 export async function queryGraph(query: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
-  const response = await queryRange(query, grid, limit, signal);
+  const response = await queryConnected(query, grid, signal);
   const selector = selectorsOf(query).find(({ name, text }) => name && text === query.trim());
 
   // The limit cuts only the response: these requests would read all series.
   if (!selector || response.isTruncated || !response.series.some(({ values }) => values.length) || grid.end === grid.start) return response;
-  return withSkippedSamples(response, selector.text, grid, signal).catch((error: Error) => {
-    if (signal.aborted) throw error;
-    return { ...response, warnings: [...response.warnings, `Only the last sample of each step is shown, without the extremes: ${error.message}`] };
-  });
+  return orPlain(
+    withSkippedSamples(response, selector.text, grid, signal),
+    response,
+    "Only the last sample of each step is shown, without the extremes",
+    signal,
+  );
 }
 
 async function withSkippedSamples(response: QueryResponse, selector: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {

@@ -1,7 +1,9 @@
+import { latestOf, newestRowStatements, selectsRows } from "../influxql/ages";
 import { expandMacros } from "../influxql/statements";
 import { seriesOf, TableCollector } from "../influxql/tables";
+import { labelsText } from "../promql/labels";
 import type { Grid } from "../series/grid";
-import type { QueryResponse } from "../series/response";
+import type { QueryResponse, Table } from "../series/response";
 import { formatCount } from "../text/numbers";
 import { ApiError, type Parameters, send, serverUnreachable } from "./client";
 import { createTimeSlicer } from "./pacing";
@@ -26,6 +28,21 @@ export async function queryInflux(query: string, database: string, grid: Grid, i
   const db = database || defaultDatabase(await listDatabases(signal));
   const { tables, warnings } = await collect({ q: expandMacros(query, grid), db, read_only: String(!isConfirmed) }, signal);
   return { tables, series: tables.flatMap(seriesOf), isTruncated: false, samplesRead: 0, warnings, infos: [] };
+}
+
+/** Adds to each series of a response the time of its newest stored row. */
+export async function withRowAges(response: QueryResponse, query: string, database: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
+  if (selectsRows(query)) return { ...response, series: response.series.map((one) => ({ ...one, latest: latestOf(one.times, grid.end) })) };
+  const statements = newestRowStatements(query);
+  if (!statements.length || !response.tables?.length) return response;
+
+  const { tables = [] } = await queryInflux(statements.join(";"), database, grid, false, signal);
+  const keyOf = ({ name, tags }: Table, column: number) => `${column} ${name}${labelsText(tags)}`;
+  const ages = new Map(tables.map((table) => [keyOf(table, table.statement), latestOf(seriesOf(table)[0].times, grid.end)]));
+  return {
+    ...response,
+    series: response.tables.flatMap((table) => seriesOf(table).map((one, column) => ({ ...one, latest: ages.get(keyOf(table, column)) }))),
+  };
 }
 
 async function collect(parameters: Parameters, signal?: AbortSignal): Promise<TableCollector> {

@@ -31,8 +31,10 @@ type ResponseData = { stats?: { samples: { totalQueryableSamples: number } } } &
 
 const truncated = "results truncated due to limit";
 
+export const defaultLookback = 5 * minute;
+
 /** With a step of 5 min or more, the lookback extends to the previous step, so that no sample falls between two steps. */
-export const lookbackOf = (step: number) => (step >= 5 * minute ? formatDuration(step) : undefined);
+export const lookbackOf = (step: number) => (step >= defaultLookback ? formatDuration(step) : undefined);
 
 const parametersOf = ({ start, end, step }: Grid) => ({
   start: start / second,
@@ -42,7 +44,7 @@ const parametersOf = ({ start, end, step }: Grid) => ({
 });
 
 export const queryRange = (query: string, grid: Grid, extra: Parameters & { limit: number }, signal: AbortSignal) =>
-  sendQuery("query_range", { query, ...extra, ...parametersOf(grid) }, signal);
+  sendQuery("query_range", { query, ...parametersOf(grid), ...extra }, signal);
 
 export const queryInstant = (query: string, time: number, extra: Parameters & { limit: number }, signal?: AbortSignal) =>
   sendQuery("query", { query, time: time / second, ...extra }, signal);

@@ -33,7 +33,7 @@ function travelOf(ys: Float64Array, height: number): number {
   return travel;
 }
 
-/** Paints a line with its gaps. An isolated sample is drawn as a dot, and an infinity as a triangle at the edge. */
+/** Paints a line with its gaps. An isolated sample is drawn as a dot, and a value beyond the axis as a triangle at the edge. */
 export function paintLine(surface: Surface, trace: Trace, widthPx: number, color = trace.color ?? colorOf(trace.style)) {
   const { axis, tops, bases, style } = trace;
   const { context, ratio } = surface;
@@ -41,8 +41,8 @@ export function paintLine(surface: Surface, trace: Trace, widthPx: number, color
   context.lineWidth = widthPx * ratio;
   context.lineJoin = "bevel";
   context.setLineDash(dashOf(style).map((length) => length * ratio));
+  paintOverflows(surface, trace);
   for (let from = surface.first; from <= surface.last; from++) {
-    if (Math.abs(tops[from]) === Infinity) paintInfinity(surface, from, tops[from] > 0);
     if (!Number.isFinite(surface.y(axis, tops[from]))) continue;
     let to = from;
     while (to < surface.last && Number.isFinite(surface.y(axis, tops[to + 1]))) to++;
@@ -79,7 +79,19 @@ function paintArea(surface: Surface, { axis, tops }: Trace, bases: Float64Array,
   context.globalAlpha = 1;
 }
 
-function paintInfinity(surface: Surface, index: number, isAbove: boolean) {
+/** A stack that exceeds its axis still shows its area. */
+function paintOverflows(surface: Surface, { axis, tops, bases }: Trace) {
+  let nextX = -Infinity;
+  for (let i = surface.first; i <= surface.last; i++) {
+    const y = surface.y(axis, tops[i]);
+    const isBeyond = Math.abs(tops[i]) === Infinity || (!bases && (y < -1 || y > surface.height + 1));
+    if (!isBeyond || surface.x(i) < nextX) continue;
+    paintTriangle(surface, i, y < 0);
+    nextX = surface.x(i) + 10 * surface.ratio;
+  }
+}
+
+function paintTriangle(surface: Surface, index: number, isAbove: boolean) {
   const { context, ratio } = surface;
   const [x, tip, size] = [surface.x(index), isAbove ? 0 : surface.height, (isAbove ? 6 : -6) * ratio];
   context.beginPath();

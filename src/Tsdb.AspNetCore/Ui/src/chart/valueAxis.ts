@@ -1,4 +1,4 @@
-import { formatValue, multipleFor, type Unit } from "../text/numbers";
+import { formatValue, multipleFor, roundStep, type Unit } from "../text/numbers";
 
 /** Heights are fractions of the plot: 0 at the bottom, 1 at the top. */
 export interface Tick {
@@ -65,11 +65,6 @@ export function ticksThatFit(ticks: Tick[], pixels: number): Tick[] {
     if (fits) previous = height * pixels;
     return fits;
   });
-}
-
-function roundStep(minStep: number): number {
-  const power = 10 ** Math.floor(Math.log10(minStep));
-  return power * ([1, 2, 5].find((factor) => factor * power >= minStep) ?? 10);
 }
 
 /** Rows of equal height, labeled with as many bounds as fit. */

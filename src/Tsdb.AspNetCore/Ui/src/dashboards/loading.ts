@@ -1,6 +1,8 @@
 import type { Panel } from "../api/dashboards";
 import { queryGraph } from "../api/graphs";
-import { queryInflux } from "../api/influx";
+import { orPlain, queryConnected } from "../api/histories";
+import { queryInflux, withRowAges } from "../api/influx";
+import { type LatestRequest, withLatest } from "../api/latest";
 import { queryInstant, queryRange } from "../api/queries";
 import { measureSampleInterval } from "../api/sampling";
 import { findDatabase } from "../api/schema";
@@ -9,9 +11,10 @@ import { isInfluxQL, usesTimeFilter } from "../influxql/statements";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, stepFor } from "../series/grid";
+import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { Series, TargetResponse } from "../series/response";
-import { minute, parseDuration, second } from "../text/duration";
+import { hour, minute, parseDuration, second } from "../text/duration";
 import type { Period } from "../text/time";
 import { aliasOf } from "./aliases";
 import { createLimiter } from "./createLimiter";
@@ -46,25 +49,43 @@ export interface PanelRequest extends Period {
   step: number | undefined;
   /** The value of `$__interval`. */
   interval: number;
-  /** How the values are used: as lines, as a stack or heatmap, which adds them up, or as figures. */
-  use: "lines" | "sums" | "figures";
+  /** How the values are used: as lines, as a stack, which adds them up, as the cells of a heatmap, or as figures. */
+  use: "lines" | "sums" | "cells" | "figures";
+  /** True if the steps are added up or counted, so that a slow series must not fill them. */
+  countsSteps: boolean;
+  /** Which series have a last value. */
+  includes: LatestRequest["includes"];
 }
 
 export interface PanelData {
   grid: Grid;
   responses: TargetResponse[];
+  /** Defined if the time range is fixed. */
+  end?: number;
+  /** The value of `$__interval`. */
+  interval: number;
+}
+
+function usageOf(panel: Panel): PanelRequest["use"] {
+  if (panel.type === "heatmap") return "cells";
+  if (panel.type !== "timeseries") return "figures";
+  return [panel, ...(panel.overrides ?? [])].some(({ stack }) => stack) ? "sums" : "lines";
+}
+
+function includedBy({ type, reduce }: Panel): PanelRequest["includes"] {
+  if (reduce === "last") return "ended";
+  return type === "table" ? "reporting" : "silent";
 }
 
 /** @param drawnStep The step that suits the panel's width. */
 export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, database }: Scope, drawnStep: number): PanelRequest {
-  const { type, reduce, queries = [] } = panel;
-  const isStacked = type === "timeseries" && [panel, ...(panel.overrides ?? [])].some(({ stack }) => stack);
-  const use = type === "heatmap" || isStacked ? "sums" : type === "timeseries" ? "lines" : "figures";
-  const isInstant = use === "figures" && !reduce;
+  const { reduce, steps, queries = [] } = panel;
+  const use = usageOf(panel);
+  const isInstant = use === "figures" && (!reduce || reduce === "last");
 
   // A figure over the range must not depend on the width of its panel.
   const minStep = parseDuration(expandMacros(interpolateText(panel.interval ?? "", bindings), { step: 0, range, sampleInterval })) ?? 0;
-  const step = Math.max(minStep, use === "figures" && reduce ? stepFor(range, Infinity) : drawnStep);
+  const step = Math.max(minStep, use === "figures" && !isInstant && !steps ? stepFor(range, Infinity) : drawnStep);
   const expanded = queries.map(({ query }) => {
     const text = interpolateQuery(query, bindings);
     return isInfluxQL(text) ? text : expandMacros(text, { step, range, sampleInterval });
@@ -82,10 +103,13 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
     step: isInstant ? undefined : use === "figures" ? Math.min(step, searchStep) : step,
     interval: step,
     use,
+    countsSteps: use === "cells" || (use === "figures" && reduce === "sum"),
+    includes: includedBy(panel),
   };
 }
 
-export async function loadPanel({ queries, aliases, database, range, end, step, interval, use }: PanelRequest, signal: AbortSignal): Promise<PanelData> {
+export async function loadPanel(request: PanelRequest, signal: AbortSignal): Promise<PanelData> {
+  const { queries, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
   const time = end ?? Date.now();
 
   // A step in the future shows the newest sample of a gauge, but would make a rate dip.
@@ -94,10 +118,17 @@ export async function loadPanel({ queries, aliases, database, range, end, step, 
 
   // A graph starts with a whole interval. A figure covers exactly the range.
   const filter = { start: use === "figures" ? time - range : requested.start, end: time, step: interval };
+  const sendStatement = async (query: string) => {
+    const db = database || (await findDatabase([query], signal));
+    const response = await queryInflux(query, db, filter, false, signal);
+    if (step || includes === "reporting") return response;
+    return orPlain(withRowAges(response, query, db, filter, signal), response, "The age of the values is unknown", signal);
+  };
   const send = async (query: string) => {
-    if (isInfluxQL(query)) return queryInflux(query, database || (await findDatabase([query], signal)), filter, false, signal);
-    if (!step) return queryInstant(query, time, { limit: maxLines }, signal);
-    return use === "sums" ? queryRange(query, requested, { limit: maxLines }, signal) : queryGraph(query, requested, signal);
+    if (isInfluxQL(query)) return sendStatement(query);
+    if (!step) return withLatest(await queryInstant(query, time, { limit: maxLines }, signal), { query, time, range, includes }, signal);
+    if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
+    return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);
   };
   const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
 
@@ -106,13 +137,13 @@ export async function loadPanel({ queries, aliases, database, range, end, step, 
   const keepsRange = responses.some(({ query, series }) => usesTimeFilter(query) || series.some(isInRange));
   const grid = step ? gridOf(responses, requested, keepsRange, (extent) => (keepsRange ? step : stepFor(extent, innerWidth / 2))) : requested;
   const fitted = (response: TargetResponse): TargetResponse => {
-    if (!response.tables) return response;
+    if (!response.tables || (use === "cells" && !distributionsOf([response]).length)) return response;
     const drawn = step ? resampled(response, grid) : newest(response);
     const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
     const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
     return { ...drawn, series: [...drawn.series, ...texts].map(named) };
   };
-  return { grid, responses: responses.map(fitted) };
+  return { grid, responses: responses.map(fitted), end, interval };
 }
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */
@@ -123,6 +154,7 @@ export function sampledSelectors(panels: Panel[], bindings: Bindings): string[] 
 
 /** Rounded up, so that jitter does not change the queries. It is not cached, because the first samples of a process are not typical. */
 export async function loadSampleInterval(selectors: string[], end: number | undefined, signal: AbortSignal): Promise<number> {
-  const intervals = await Promise.all(selectors.map((selector) => limited(() => measureSampleInterval(selector, 15 * minute, end ?? Date.now(), signal))));
+  const measure = (selector: string, window: number) => limited(() => measureSampleInterval(selector, window, end ?? Date.now(), signal));
+  const intervals = await Promise.all(selectors.map(async (selector) => (await measure(selector, 15 * minute)) ?? measure(selector, 6 * hour)));
   return minSampleInterval * Math.max(1, ...intervals.map((interval = 0) => Math.ceil(interval / minSampleInterval - 0.1)));
 }

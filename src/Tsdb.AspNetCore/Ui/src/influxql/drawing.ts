@@ -1,3 +1,4 @@
+import { maxDistanceOf } from "../series/cadence";
 import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import { maxLines } from "../series/lines";
 import type { Series, Table, TargetResponse } from "../series/response";
@@ -53,28 +54,36 @@ function ascending(series: Series): Series {
 /** Where several rows are nearest to a step, its value is their mean, and their extremes are kept beside it. */
 function onSteps(series: Series, grid: Grid, steps: Float64Array): Series {
   const { times, values } = series;
-  const [sums, counts, lows, highs] = [0, 0, NaN, NaN].map((initial) => new Float64Array(steps.length).fill(initial));
+  const [sums, counts, lows, highs, firsts, lasts] = [0, 0, NaN, NaN, NaN, NaN].map((initial) => new Float64Array(steps.length).fill(initial));
   for (let i = 0; i < times.length; i++) {
     const index = indexAt(grid, times[i]);
     if (Math.abs(steps[index] - times[i]) > grid.step || Number.isNaN(values[i])) continue; // outside the grid, or not a number
     sums[index] += values[i];
+    if (!counts[index]) firsts[index] = times[i];
+    lasts[index] = times[i];
     counts[index]++;
     if (!(lows[index] <= values[i])) lows[index] = values[i];
     if (!(highs[index] >= values[i])) highs[index] = values[i];
   }
-  const means = bridged(sums.map((sum, index) => sum / counts[index]));
+  const means = bridged(
+    sums.map((sum, index) => sum / counts[index]),
+    firsts,
+    lasts,
+  );
   return { ...series, times: steps, values: means, texts: undefined, peaks: peaksOf(means, lows, highs), summary: summarize(values) };
 }
 
-/** Connects the values of a series that has fewer rows than the grid has steps. A gap remains where it is much longer than usual. */
-function bridged(values: Float64Array): Float64Array {
+/**
+ * Connects the values of a series that has fewer rows than the grid has steps. An outage remains a gap.
+ * @param firsts The time of the first row of each step. Distances in steps would mistake a late row for a missing one.
+ */
+function bridged(values: Float64Array, firsts: Float64Array, lasts: Float64Array): Float64Array {
   const present = [...values.keys()].filter((index) => !Number.isNaN(values[index]));
-  const distances = Int32Array.from(present.slice(1), (index, i) => index - present[i]);
-  const usual = distances.length < 3 ? 0 : distances.toSorted()[((distances.length - 1) * 3) >> 2];
-  for (const [i, distance] of distances.entries()) {
-    if (distance > 1.5 * usual) continue;
-    const [from, to] = [present[i], present[i + 1]];
-    for (let index = from + 1; index < to; index++) values[index] = values[from] + ((values[to] - values[from]) * (index - from)) / distance;
+  const maxDistance = maxDistanceOf(present.map((index) => lasts[index]));
+  for (const [i, to] of present.slice(1).entries()) {
+    const from = present[i];
+    if (firsts[to] - lasts[from] > maxDistance) continue;
+    for (let index = from + 1; index < to; index++) values[index] = values[from] + ((values[to] - values[from]) * (index - from)) / (to - from);
   }
   return values;
 }

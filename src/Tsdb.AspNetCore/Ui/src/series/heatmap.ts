@@ -1,12 +1,13 @@
 import { type Labels, labelsText, without } from "../promql/labels";
 import { selectorsOf } from "../promql/selectors";
 import { unitOfName } from "../promql/units";
-import { parseValue, type Unit } from "../text/numbers";
+import { parseValue, plain, roundStep, type Unit } from "../text/numbers";
 import { compare, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
 import { onGrid } from "./lines";
 import type { Series, TargetResponse } from "./response";
+import { summarize } from "./thinning";
 
 /** A native histogram, or the series of a classic histogram (identical except for `le`). */
 export interface Distribution {
@@ -32,6 +33,10 @@ export interface Heatmap {
   countUnit: Unit;
 }
 
+const countedRows = 20;
+const countedColumns = 60;
+
+const maxCountOf = (columns: Cell[][]) => columns.flat().reduce((maxCount, cell) => Math.max(maxCount, cell.count), 0);
 const upperBound = (series: Series) => parseValue(series.labels.get("le") ?? "NaN");
 const isNative = (series: Series) => series.histograms.length > 0;
 
@@ -55,10 +60,30 @@ export function heatmapOf({ query, series }: Distribution, grid: Grid): Heatmap 
   return {
     bounds: bounds.length > 1 ? bounds : [-Infinity, Infinity],
     columns,
-    maxCount: columns.flat().reduce((maxCount, cell) => Math.max(maxCount, cell.count), 0),
+    maxCount: maxCountOf(columns),
     boundUnit: unitOfName(selectorsOf(query).at(0)?.name),
     countUnit: { of: "plain", perSecond: /\bi?rate\s*\(/.test(query) },
   };
+}
+
+/** Counts plain values in buckets of equal width. Neighboring steps are merged, because a cell needs many values. Undefined if there are no numbers. */
+export function countedHeatmap(series: Series[], { start, end, step }: Grid): { heatmap: Heatmap; grid: Grid } | undefined {
+  const { min, max } = summarize(Float64Array.from(series.map(({ values }) => summarize(values)).flatMap(({ min, max }) => [min, max])));
+  const width = roundStep(Math.max(max / countedRows - min / countedRows, Math.abs(max) * 1e-3) || 1);
+  if (Number.isNaN(min)) return undefined;
+
+  const rowOf = (value: number) => Math.floor(value / width + 1e-9);
+  const bounds = Array.from({ length: rowOf(max) - rowOf(min) + 2 }, (_, row) => (rowOf(min) + row) * width);
+  const merged = Math.ceil((end - start) / step / countedColumns) * step;
+  const grid = { start, end: start + Math.ceil((end - start) / merged) * merged, step: merged };
+  const cells = Array.from({ length: stepCount(grid) }, () => bounds.slice(1).map((_, row): Cell => ({ from: row, to: row + 1, count: 0 })));
+  for (const { times, values } of series) {
+    for (const [i, value] of values.entries()) {
+      if (Number.isFinite(value) && times[i] >= start && times[i] <= end) cells[indexAt(grid, times[i])][rowOf(value) - rowOf(min)].count++;
+    }
+  }
+  const columns = cells.map((column) => column.filter(({ count }) => count));
+  return { grid, heatmap: { bounds, columns, maxCount: maxCountOf(columns), boundUnit: plain, countUnit: plain } };
 }
 
 function fillClassic(columns: Cell[][], series: Series[], grid: Grid): number[] {

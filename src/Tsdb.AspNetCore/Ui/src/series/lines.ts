@@ -4,7 +4,7 @@ import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
-import type { Series, TargetResponse } from "./response";
+import type { Latest, Series, TargetResponse } from "./response";
 import { type Summary, summarize } from "./thinning";
 
 export const maxLines = 500;
@@ -25,6 +25,7 @@ export interface Line extends Summary {
   column?: string;
   /** The last value of an InfluxQL column, if it is not a number. */
   text?: string;
+  latest?: Latest;
   /** From 0 to 1: the size of the mean, relative to the largest among the lines on the same axis. */
   prominence: number;
 }
@@ -43,13 +44,13 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
     const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
-      const { labels, peaks, summary, alias, source, texts } = series;
+      const { labels, peaks, summary, alias, source, texts, latest } = series;
       const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
       const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
       const figures = summary ?? summarize(values);
       const text = source && Number.isNaN(figures.last) ? texts?.at(-1) : undefined;
-      const drawn = { values: peaks ?? values, stackable: peaks && values };
+      const drawn = { values: peaks ?? values, stackable: peaks && values, latest };
       return { id, position, labels, alias, column: source?.column, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
     });
   });

@@ -1,4 +1,4 @@
-import type { Labels } from "../promql/labels";
+import { type Labels, labelsText, nameLabel, without } from "../promql/labels";
 import { exactValue } from "../text/numbers";
 import type { Summary } from "./thinning";
 
@@ -7,6 +7,13 @@ export interface Histogram {
   count: string;
   sum: string;
   buckets?: [rule: number, lower: string, upper: string, count: string][];
+}
+
+/** The sample behind a last value. */
+export interface Latest {
+  time: number;
+  /** True if the series has ended, or has missed a sample since. */
+  isOverdue: boolean;
 }
 
 export interface Series {
@@ -24,7 +31,11 @@ export interface Series {
   summary?: Summary;
   /** Defined if `values` hide extremes: one value per step, with the extremes. */
   peaks?: Float64Array;
+  latest?: Latest;
 }
+
+/** Identifies a series also in the result of a function, which drops the metric name. */
+export const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabel));
 
 export type Cell = string | number | bigint | boolean | null;
 

@@ -61,3 +61,9 @@ export const formatBytes = (bytes: number) => formatValue(bytes, { of: "bytes" }
 export const formatSeconds = (seconds: number) => formatValue(seconds, { of: "seconds" }, 3);
 export const pluralize = (count: number, one: string, many = `${one}s`) => `${formatCount(count)} ${count === 1 ? one : many}`;
 export const clamp = (value: number, min: number, max: number) => Math.max(min, Math.min(max, value));
+
+/** Rounds up to 1, 2 or 5 times a power of 10. */
+export function roundStep(minStep: number): number {
+  const power = 10 ** Math.floor(Math.log10(minStep));
+  return power * ([1, 2, 5].find((factor) => factor * power >= minStep) ?? 10);
+}

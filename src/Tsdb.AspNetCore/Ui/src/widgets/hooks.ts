@@ -47,11 +47,11 @@ export function useRequest<T>(load: (signal: AbortSignal) => Promise<T>, inputs:
 export const retryUntilSuccess = { every: () => undefined };
 
 /** The current time, for elapsed-time displays. */
-export function useNow(isCounting = true): number {
+export function useNow(isCounting = true, every = 250): number {
   const [, setNow] = useState(0);
   useEffect(() => {
     if (!isCounting) return;
-    const timer = setInterval(() => setNow(Date.now()), 250);
+    const timer = setInterval(() => setNow(Date.now()), every);
     return () => clearInterval(timer);
   }, [isCounting]);
   return Date.now();

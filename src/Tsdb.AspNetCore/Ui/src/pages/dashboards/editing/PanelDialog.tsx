@@ -23,10 +23,12 @@ const types = Object.entries({
   bargauge: "Bar gauge",
   table: "Table",
   heatmap: "Heatmap",
+  text: "Text of the description",
   section: "Section heading",
 });
 const reductions = Object.entries({
-  "": "At the end of the range",
+  "": "Last",
+  last: "Last, also of ended series",
   mean: "Mean",
   min: "Minimum",
   max: "Maximum",
@@ -43,9 +45,10 @@ interface Props {
   onClose: () => void;
 }
 
-/** Drops empty queries, and the members that a section does not have. */
+/** Drops empty queries, and the members that a section or a text does not have. */
 function cleaned(panel: Panel): Panel {
   if (panel.type === "section") return { ...panel, queries: undefined, overrides: undefined, width: undefined, height: undefined };
+  if (panel.type === "text") return { ...panel, queries: undefined, overrides: undefined, collapsed: undefined };
   const empty = panel.queries?.findIndex(({ query }) => !query.trim()) ?? -1;
   return empty < 0 ? { ...panel, collapsed: undefined } : cleaned({ ...panel, ...withoutQuery(panel, empty) });
 }
@@ -62,7 +65,7 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
 
   const apply = () => {
     const result = cleaned(panel);
-    if (!isSection && !result.queries?.length) throw new Error("Enter a query.");
+    if (!isSection && panel.type !== "text" && !result.queries?.length) throw new Error("Enter a query.");
     onApply({ ...checkedOptions(result), overrides: result.overrides?.map(checkedOptions) });
     onClose();
   };
@@ -75,9 +78,8 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
           {!isSection && <TextInput label="Description" value={panel.description} onChange={(description) => set({ description })} />}
         </div>
         <SourceFields panel={panel} scope={scope} set={set} />
-        {isSection ? (
-          <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />
-        ) : (
+        {isSection && <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />}
+        {!isSection && panel.type !== "text" && (
           <>
             <Queries panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
             <Options panel={panel} set={set} />

@@ -1,18 +1,19 @@
 import type { Panel } from "../../../api/dashboards";
 import type { Scope } from "../../../dashboards/loading";
 import { isInfluxQL } from "../../../influxql/statements";
-import { Select, TextInput } from "./inputs";
+import { NumberInput, Select, TextInput } from "./inputs";
 
 /** The options of a panel that determine its requests. */
 export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope; set: (changes: Partial<Panel>) => void }) {
   const names = [...new Set([...scope.bindings.keys(), panel.repeat ?? ""])].filter(Boolean).map((name): [string, string] => [name, `$${name}`]);
+  const hasQueries = panel.type !== "section" && panel.type !== "text";
   const hasDatabase = panel.database || panel.queries?.some(({ query }) => isInfluxQL(query));
   return (
     <div class="fields">
       {names.length > 0 && (
         <Select label="Repeat for each" value={panel.repeat} options={[["", "No repeat"], ...names]} onChange={(repeat) => set({ repeat })} />
       )}
-      {panel.type !== "section" && (
+      {hasQueries && (
         <TextInput
           label="Minimum interval"
           placeholder="none"
@@ -21,6 +22,7 @@ export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope
           onChange={(interval) => set({ interval })}
         />
       )}
+      {hasQueries && <NumberInput label="Steps" placeholder="one per pixel" min={1} max={5000} value={panel.steps} onChange={(steps) => set({ steps })} />}
       {hasDatabase && <TextInput label="Database" placeholder={scope.database} value={panel.database} onChange={(database) => set({ database })} />}
     </div>
   );

@@ -1,3 +1,4 @@
+import { Age } from "./Age";
 import { useReadings } from "./readings";
 import { Name } from "./StatPanel";
 import type { BodyProps } from "./useLines";
@@ -15,7 +16,7 @@ export function GaugePanel(props: BodyProps) {
   const readings = useReadings(props);
   return (
     <div class="gauges" tabIndex={readings.length > 1 ? 0 : undefined}>
-      {readings.map(({ id, name, isNamed, text, style, fraction, range, zones }) => (
+      {readings.map(({ id, name, isNamed, text, latest, style, fraction, range, zones }) => (
         <div key={id} title={range}>
           <svg viewBox="-50 -50 100 78" role="img" aria-label={`${text}, on a scale of ${range}`}>
             {zones.map((zone, i) => (
@@ -28,6 +29,7 @@ export function GaugePanel(props: BodyProps) {
             </text>
           </svg>
           {isNamed && <Name name={name} />}
+          <Age latest={latest} end={props.data.end} />
         </div>
       ))}
     </div>
@@ -38,13 +40,14 @@ export function BarGaugePanel(props: BodyProps) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a long list scrolls
     <div class="bar-gauges" tabIndex={0}>
-      {useReadings(props).map(({ id, name, isNamed, text, style, fraction, range }) => (
+      {useReadings(props).map(({ id, name, isNamed, text, latest, style, fraction, range }) => (
         <div key={id}>
           <Name name={isNamed ? name : ""} />
           <span class="track" title={range}>
             <span class="level" style={{ ...style, width: `${100 * fraction}%` }} />
           </span>
           <strong style={style}>{text}</strong>
+          <Age latest={latest} end={props.data.end} />
         </div>
       ))}
     </div>

@@ -4,9 +4,9 @@ import type { Panel } from "../../../api/dashboards";
 import { columns, heightOf, widthOf } from "../../../dashboards/layout";
 import { loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
 import { invalidPatterns } from "../../../dashboards/overrides";
+import { panelStep } from "../../../dashboards/steps";
 import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
 import { hasRows } from "../../../influxql/rows";
-import { stepFor } from "../../../series/grid";
 import { maxLines } from "../../../series/lines";
 import { isWide } from "../../../state/preferences";
 import { navigate } from "../../../state/url";
@@ -20,6 +20,7 @@ import { HeatmapPanel } from "./HeatmapPanel";
 import { RowsPanel } from "./RowsPanel";
 import { StatPanel } from "./StatPanel";
 import { TablePanel } from "./TablePanel";
+import { TextPanel } from "./TextPanel";
 import { TimeSeriesPanel } from "./TimeSeriesPanel";
 
 const bodies = {
@@ -29,6 +30,7 @@ const bodies = {
   bargauge: BarGaugePanel,
   table: TablePanel,
   heatmap: HeatmapPanel,
+  text: TextPanel,
   section: () => null,
 };
 
@@ -38,7 +40,7 @@ const minHeightForNotes = 4;
 /** Each panel refreshes by itself, one interval after its last response, so a slow one neither delays the others nor piles up requests. */
 export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope; tools?: ComponentChildren }) {
   const { bindings, live, round } = scope;
-  const step = stepFor(scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns - 100 : innerWidth - 100);
+  const step = panelStep(panel, scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns : innerWidth);
   const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step]);
   const { data: last, error } = useRequest((signal) => loadPanel(request, signal), [JSON.stringify(request), live, round], { every: live });
 
@@ -46,8 +48,8 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const data = request.step && last?.grid.start === last?.grid.end ? undefined : last;
   const listsRows = panel.type === "table" && !panel.reduce && data?.responses.every(({ tables }) => tables) && hasRows(data.responses);
   const Body = listsRows ? RowsPanel : bodies[panel.type];
-  const hasSeries = listsRows || data?.responses.some((response) => response.series.length);
-  const body = useMemo(() => data && hasSeries && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);
+  const hasContent = panel.type === "text" || listsRows || data?.responses.some((response) => response.series.length);
+  const body = useMemo(() => data && hasContent && <Body panel={panel} bindings={bindings} data={data} />, [panel, bindings, data]);
 
   const hasQueries = Boolean(panel.queries?.length);
   const title = interpolateText(panel.title, bindings);
@@ -75,11 +77,11 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
             <bdi>{title}</bdi>
           </h3>
         ) : null}
-        {panel.description && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
+        {panel.description && panel.type !== "text" && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
         {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
         <span class="grow" />
-        {!tools && hasRoomForAlert && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
-        {tools ?? <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />}
+        {!tools && hasQueries && hasRoomForAlert && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
+        {tools ?? (hasQueries && <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />)}
       </div>
       {notes.length > 0 && hasQueries && heightOf(panel) >= minHeightForNotes && (
         <p class="panel-notes" title={notes.join("\n")}>

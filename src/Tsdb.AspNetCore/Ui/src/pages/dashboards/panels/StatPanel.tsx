@@ -1,3 +1,4 @@
+import { Age } from "./Age";
 import { useReadings } from "./readings";
 import type { BodyProps } from "./useLines";
 
@@ -12,7 +13,7 @@ export function StatPanel(props: BodyProps) {
   const hasSeveral = readings.length > 1;
   return (
     <div class={hasSeveral ? "stats several" : "stats"} tabIndex={hasSeveral ? 0 : undefined}>
-      {readings.map(({ id, name, isNamed, text, style }) => {
+      {readings.map(({ id, name, isNamed, text, latest, style }) => {
         const shown = props.panel.nameOnly ? name : text;
         return (
           <div key={id}>
@@ -20,6 +21,7 @@ export function StatPanel(props: BodyProps) {
               {shown}
             </strong>
             {isNamed && !props.panel.nameOnly && <Name name={name} />}
+            <Age latest={latest} end={props.data.end} />
           </div>
         );
       })}

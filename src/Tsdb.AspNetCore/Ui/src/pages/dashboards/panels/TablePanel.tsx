@@ -38,7 +38,11 @@ export function TablePanel(props: BodyProps) {
             const line = row.lines.find((line) => columnKeyOf(line) === key);
             return line ? present(line) : missing;
           };
-        const display = ofLine((line) => displayOfLine(line, panel.reduce, field, utc.value), { text: field.noValue ?? formatValue(NaN) });
+        const shown = (line: Line) => {
+          const value = displayOfLine(line, panel.reduce, field, utc.value);
+          return line.latest?.isOverdue ? { text: `${value.text} (ended)` } : value;
+        };
+        const display = ofLine(shown, { text: field.noValue ?? formatValue(NaN) });
         return { ...columnOf(key, field, rows, display), isNumber: true, sortBy: ofLine((line) => line.text ?? reduced(line, panel.reduce), NaN) };
       });
     });

@@ -3,11 +3,13 @@ import { Chart } from "../../../chart/Chart";
 import { highlightedLineId } from "../../../chart/cursor";
 import { Swatch } from "../../../chart/Swatch";
 import { lineScene } from "../../../chart/scene";
+import { addsUpSteps } from "../../../dashboards/steps";
 import { traceOf } from "../../../dashboards/traces";
 import { factorOf } from "../../../dashboards/units";
 import { nameLabel } from "../../../promql/labels";
 import { assignStyles, colorCount, gray, styleCount } from "../../../series/styles";
 import { utc } from "../../../state/url";
+import { humanizeDuration } from "../../../text/duration";
 import { formatCount } from "../../../text/numbers";
 import { zoomBack, zoomTo } from "../../query/model/zoom";
 import { type BodyProps, useLines } from "./useLines";
@@ -58,6 +60,7 @@ export function TimeSeriesPanel(props: BodyProps) {
     <>
       <Chart scene={scene} interval={data.grid} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
+        {addsUpSteps(panel) && <span class="muted">Per {humanizeDuration(data.interval)}:</span>}
         {entries.map(({ line, name, style, color, isHidden, isNegative }) => (
           <button
             key={line.id}

@@ -1,5 +1,6 @@
 import { queryGraph } from "../../../api/graphs";
 import { queryInflux } from "../../../api/influx";
+import { withLatest } from "../../../api/latest";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
 import { expandQuery } from "../../../api/sampling";
 import { gridOf, resampled } from "../../../influxql/drawing";
@@ -58,9 +59,10 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const fetchSeries = async ({ query }: QueryTarget) => {
     if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
     if (display === "chart") return queryGraph(await expanded(query), grid, signal);
-    return instant === undefined
-      ? queryRange(await expanded(query), grid, { limit: maxLines }, signal)
-      : queryInstant(await expanded(query), instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
+    const text = await expanded(query);
+    if (instant === undefined) return queryRange(text, grid, { limit: maxLines }, signal);
+    const plain = await queryInstant(text, instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
+    return withLatest(plain, { query: text, time: instant, range, includes: "reporting" }, signal);
   };
   const fetchPlan = async ({ query }: QueryTarget) =>
     isInfluxQL(query) ? Promise.reject(new Error("Only PromQL queries can be explained.")) : explain(await expanded(query), grid, signal);

@@ -26,7 +26,9 @@ function rowsOf(responses: TargetResponse[], search: string): Row[] {
   const rows: Row[] = [];
   for (const { position, series: all } of responses) {
     for (const series of all.filter(({ labels }) => !search || matchesSearch([...labels].map((pair) => pair.join("=")).join(" "), search))) {
-      for (const [time, value] of exactSamples(series)) if (rows.push({ labels: series.labels, position, time, value }) > maxRows) return rows;
+      for (const [time, value] of exactSamples(series)) {
+        if (rows.push({ labels: series.labels, position, time: series.latest?.time ?? time, value }) > maxRows) return rows;
+      }
     }
   }
   return rows;
