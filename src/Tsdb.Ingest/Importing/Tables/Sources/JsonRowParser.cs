@@ -104,9 +104,23 @@ internal sealed class JsonRowParser : IRowParser
             return TableRow.Unreadable(_line, json, $"a string is not valid Unicode; {ImportText.EncodingRemedy}");
         }
 
-        _lastNames = _names.SequenceEqual(_lastNames) ? _lastNames : [.. _names];
+        if (!_names.SequenceEqual(_lastNames))
+        {
+            if (_names.Exists(IsCellOfTable))
+            {
+                return TableRow.Unreadable(_line, json, "the object holds many rows; send an object for each, as pandas writes with orient=\"records\"");
+            }
+
+            _lastNames = [.. _names];
+        }
+
         return new TableRow(_line, _lastNames, [.. _cells]);
     }
+
+    // A whole table in one object has times as names, or a time for each row number.
+    private static bool IsCellOfTable(string path) => path.Split('.') is [_, _, ..] parts
+        && (parts.Any(part => TimeShapes.Of(part) is TimeShape.Epoch or TimeShape.Date or TimeShape.DateAndTime)
+            || (parts.Contains("1") && parts.Any(part => ColumnNames.SuggestsTime(ColumnNames.Normalize(part)))));
 
     private bool TryAddMembers(ref Utf8JsonReader reader, ReadOnlySpan<byte> json, string path)
     {
