@@ -1,23 +1,16 @@
-import { ActivityPage } from "../pages/activity/ActivityPage";
-import { CardinalityPage } from "../pages/cardinality/CardinalityPage";
-import { ConnectPage } from "../pages/connect/ConnectPage";
 import { DashboardsPage } from "../pages/dashboards/DashboardsPage";
-import { AlertsPage } from "../pages/monitoring/AlertsPage";
-import { RulesPage } from "../pages/monitoring/RulesPage";
-import { TargetsPage } from "../pages/monitoring/TargetsPage";
 import { QueryPage } from "../pages/query/QueryPage";
-import { ServerPage } from "../pages/server/ServerPage";
-import { UploadPage } from "../pages/upload/UploadPage";
+import { lazy } from "../widgets/lazy";
 
 export const routes = {
   query: { title: "Query", Page: QueryPage },
   dashboards: { title: "Dashboards", Page: DashboardsPage },
-  alerts: { title: "Alerts", Page: AlertsPage },
-  rules: { title: "Rules", Page: RulesPage },
-  targets: { title: "Targets", Page: TargetsPage },
-  cardinality: { title: "Cardinality", Page: CardinalityPage },
-  activity: { title: "Activity", Page: ActivityPage },
-  connect: { title: "Connect", Page: ConnectPage },
-  upload: { title: "Upload", Page: UploadPage },
-  server: { title: "Server", Page: ServerPage },
+  alerts: { title: "Alerts", Page: lazy(async () => (await import("../pages/monitoring/AlertsPage")).AlertsPage) },
+  rules: { title: "Rules", Page: lazy(async () => (await import("../pages/monitoring/RulesPage")).RulesPage) },
+  targets: { title: "Targets", Page: lazy(async () => (await import("../pages/monitoring/TargetsPage")).TargetsPage) },
+  cardinality: { title: "Cardinality", Page: lazy(async () => (await import("../pages/cardinality/CardinalityPage")).CardinalityPage) },
+  activity: { title: "Activity", Page: lazy(async () => (await import("../pages/activity/ActivityPage")).ActivityPage) },
+  connect: { title: "Connect", Page: lazy(async () => (await import("../pages/connect/ConnectPage")).ConnectPage) },
+  upload: { title: "Upload", Page: lazy(async () => (await import("../pages/upload/UploadPage")).UploadPage) },
+  server: { title: "Server", Page: lazy(async () => (await import("../pages/server/ServerPage")).ServerPage) },
 };

@@ -3,8 +3,7 @@ import { isApplication } from "../../state/host";
 import type { Period } from "../../text/time";
 import { Button, type ButtonProps } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
+import { lazy } from "../../widgets/lazy";
 
 export interface ChartSource extends Period {
   queries: string[];
@@ -29,7 +28,4 @@ export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefin
   );
 }
 
-function LazyEditor({ chart }: { chart: ChartSource }) {
-  const { data: loaded, error } = useRequest(() => import("./AlertEditor"), []);
-  return loaded ? <loaded.AlertEditor chart={chart} /> : <ErrorNotice error={error} />;
-}
+const LazyEditor = lazy(async () => (await import("./AlertEditor")).AlertEditor);
