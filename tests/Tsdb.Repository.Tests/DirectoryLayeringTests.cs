@@ -52,6 +52,13 @@ public sealed class DirectoryLayeringTests
             "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Analysis", "Scanning", "Windows", "Rows",
             "Results", "Statements", TypeUse.Root,
         ],
+        ["Tsdb.Sql"] =
+        [
+            "Types", "Time", "Syntax", "Expressions", "Functions", "Evaluation", "Plans",
+            "Aggregates", "Windows", "Operators",
+            "Scans", "Catalog", "Optimizing",
+            "Binding", TypeUse.Root,
+        ],
         ["Tsdb.Embedded"] = [TypeUse.Root, "Configuration", "DependencyInjection"],
         ["Tsdb.Client"] = ["Configuration", "Errors", "Transport", "Reading", "Writing", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],

@@ -1,0 +1,101 @@
+using Tsdb.Model.Schema;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Time;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Storage;
+
+namespace Tsdb.Sql.Plans;
+
+/// <summary>A node of a query's tree of operations. Its expressions refer to the columns of its inputs.</summary>
+internal abstract record Plan
+{
+    /// <summary>The columns of its batches, in order. None occurs twice.</summary>
+    public abstract IReadOnlyList<ColumnRef> Output { get; }
+
+    public virtual IReadOnlyList<Plan> Inputs => [];
+
+    /// <summary>Returns a copy with each input replaced.</summary>
+    public virtual Plan MapInputs(Func<Plan, Plan> map) => this;
+}
+
+/// <summary>A leaf that produces its own rows.</summary>
+internal abstract record SourcePlan : Plan
+{
+    public abstract IEnumerable<RowBatch> Read(StatementContext context);
+}
+
+/// <summary>Constant rows. A query without <c>FROM</c> reads one row without columns.</summary>
+internal sealed record ValuesPlan(IReadOnlyList<ColumnRef> Columns, IReadOnlyList<FieldValue[]> Rows) : Plan
+{
+    public override IReadOnlyList<ColumnRef> Output => Columns;
+}
+
+internal abstract record UnaryPlan(Plan Input) : Plan
+{
+    public override IReadOnlyList<ColumnRef> Output => Input.Output;
+
+    public override IReadOnlyList<Plan> Inputs => [Input];
+
+    public override Plan MapInputs(Func<Plan, Plan> map) => this with { Input = map(Input) };
+}
+
+internal sealed record FilterPlan(Plan Input, Expr Condition) : UnaryPlan(Input);
+
+internal sealed record ProjectPlan(Plan Input, IReadOnlyList<Projection> Items) : UnaryPlan(Input)
+{
+    public override IReadOnlyList<ColumnRef> Output => [.. Items.Select(item => item.Column)];
+}
+
+/// <summary>Also <c>DISTINCT</c>, which has no aggregates. Without keys, there is always one row.</summary>
+internal sealed record AggregatePlan(Plan Input, IReadOnlyList<Projection> Keys, IReadOnlyList<Aggregation> Aggregates) : UnaryPlan(Input)
+{
+    public override IReadOnlyList<ColumnRef> Output => [.. Keys.Select(key => key.Column), .. Aggregates.Select(aggregate => aggregate.Column)];
+}
+
+/// <summary>Adds the missing bins of each group, from that of the first time to that of the last, inclusive.</summary>
+internal sealed record GapFillPlan(
+    Plan Input, ColumnRef Time, IReadOnlyList<ColumnRef> Keys, IReadOnlyList<Fill> Fills, Bins Bins, long MinTimeNs, long MaxTimeNs) : UnaryPlan(Input)
+{
+    public override IReadOnlyList<ColumnRef> Output => [Time, .. Keys, .. Fills.Select(fill => fill.Column)];
+}
+
+internal sealed record WindowPlan(Plan Input, IReadOnlyList<Expr> PartitionBy, IReadOnlyList<SortKey> OrderBy, IReadOnlyList<WindowCall> Calls)
+    : UnaryPlan(Input)
+{
+    public override IReadOnlyList<ColumnRef> Output => [.. Input.Output, .. Calls.Select(call => call.Column)];
+}
+
+internal sealed record SortPlan(Plan Input, IReadOnlyList<SortKey> Keys) : UnaryPlan(Input);
+
+internal sealed record LimitPlan(Plan Input, long Offset, long? Count) : UnaryPlan(Input);
+
+/// <summary><c>UNION ALL</c>. The columns of the branches correspond by position, and have the same types.</summary>
+internal sealed record UnionPlan(IReadOnlyList<ColumnRef> Columns, IReadOnlyList<Plan> Branches) : Plan
+{
+    public override IReadOnlyList<ColumnRef> Output => Columns;
+
+    public override IReadOnlyList<Plan> Inputs => Branches;
+
+    public override Plan MapInputs(Func<Plan, Plan> map) => this with { Branches = [.. Branches.Select(map)] };
+}
+
+internal enum JoinKind
+{
+    Inner,
+    Left,
+    Right,
+    Full,
+}
+
+/// <summary>A join; without a condition, of all pairs.</summary>
+internal sealed record JoinPlan(Plan Left, Plan Right, JoinKind Kind, Expr? Condition) : Plan
+{
+    /// <summary>The inequality of an as-of join, with its sides in the order of the inputs. The condition then has only such equalities.</summary>
+    public Compare? AsOf { get; init; }
+
+    public override IReadOnlyList<ColumnRef> Output => [.. Left.Output, .. Right.Output];
+
+    public override IReadOnlyList<Plan> Inputs => [Left, Right];
+
+    public override Plan MapInputs(Func<Plan, Plan> map) => this with { Left = map(Left), Right = map(Right) };
+}

@@ -1,0 +1,34 @@
+using Tsdb.Model.Schema;
+using Tsdb.Query;
+
+namespace Tsdb.Sql;
+
+/// <summary>The parameters of a SQL query.</summary>
+internal sealed record SqlRequest
+{
+    public string? Database { get; init; }
+
+    public string? RetentionPolicy { get; init; }
+
+    /// <summary>Returns a parameter by its name without the dollar sign; null if there is none.</summary>
+    public Func<string, BoundValue?>? Values { get; init; }
+
+    /// <summary>How long the query may take; never longer than the engine's timeout, unless it <see cref="IsStreamed"/>.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>True if the reader sets the pace. The engine's timeout then applies to each batch.</summary>
+    public bool IsStreamed { get; init; }
+
+    public QueryMemory? Memory { get; init; }
+
+    public QueryProgress? Progress { get; init; }
+
+    public bool AllowsPartial { get; init; }
+
+    public Action<CancellationToken>? GiveWay { get; init; }
+
+    /// <summary>False to read whole tables, which must give the same result.</summary>
+    public bool PushesDown { get; init; } = true;
+
+    public int BatchRows { get; init; } = 4096;
+}
