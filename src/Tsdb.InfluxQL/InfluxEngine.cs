@@ -8,7 +8,6 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query;
-using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
@@ -230,47 +229,5 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         }
 
         return [];
-    }
-
-    /// <summary>Combines the timeout with the caller's cancellation.</summary>
-    private sealed class Deadline : IDisposable
-    {
-        private readonly TimeSpan _timeout;
-        private readonly CancellationToken _caller;
-        private readonly CancellationTokenSource _timer;
-        private readonly CancellationTokenSource _either;
-
-        public Deadline(TimeSpan timeout, TimeProvider time, CancellationToken caller)
-        {
-            (_timeout, _caller) = (timeout, caller);
-            _timer = new CancellationTokenSource(_timeout, time);
-            _either = CancellationTokenSource.CreateLinkedTokenSource(_timer.Token, caller);
-        }
-
-        public CancellationToken Token => _either.Token;
-
-        /// <summary>Runs a statement, and returns its error, if any.</summary>
-        public TsdbException? Try(Action statement)
-        {
-            try
-            {
-                statement();
-                return null;
-            }
-            catch (OperationCanceledException) when (_timer.IsCancellationRequested && !_caller.IsCancellationRequested)
-            {
-                return new QueryTimeoutException(_timeout);
-            }
-            catch (TsdbException error) when (error is StatementException or LimitExceededException)
-            {
-                return error;
-            }
-        }
-
-        public void Dispose()
-        {
-            _either.Dispose();
-            _timer.Dispose();
-        }
     }
 }

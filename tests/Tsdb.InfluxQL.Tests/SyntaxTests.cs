@@ -3,6 +3,7 @@ using Tsdb.InfluxQL.Syntax;
 using Tsdb.InfluxQL.Syntax.Lexing;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
+using Tsdb.Tables.Values;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.InfluxQL.Tests;

@@ -1,4 +1,5 @@
 using Tsdb.Embedded.Configuration;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Server.Configuration;
 
@@ -37,7 +38,8 @@ internal static class SettingNames
 
     /// <summary>Returns true if a name is within two letters of another, or has only words that resemble the other's.</summary>
     public static bool IsMistakeFor(string name, string intended) => name.Length <= MaxNameLength
-        && (Distance(LettersOf(name), LettersOf(intended)) <= 2 || WordsOf(name).All(word => WordsOf(intended).Any(other => IsSimilar(word, other))));
+        && (Spelling.Distance(LettersOf(name), LettersOf(intended)) <= 2
+            || WordsOf(name).All(word => WordsOf(intended).Any(other => IsSimilar(word, other))));
 
     /// <summary>The settings that share most words with a name, nearest first; none when no word is shared.</summary>
     public static IReadOnlyList<Setting> Nearest(string name)
@@ -56,7 +58,7 @@ internal static class SettingNames
             var shared = settings.Select(entry => (entry.Setting, Count: words.Count(word => entry.Words.Any(other => IsSimilar(word, other))))).ToList();
             int maxShared = shared.Max(entry => entry.Count);
             return maxShared == 0 ? [] : [.. shared.Where(entry => entry.Count == maxShared).Select(entry => entry.Setting)
-                .OrderBy(setting => Distance(LettersOf(setting.Key), LettersOf(name))).Take(MaxSuggestions)];
+                .OrderBy(setting => Spelling.Distance(LettersOf(setting.Key), LettersOf(name))).Take(MaxSuggestions)];
         }
     }
 
@@ -88,24 +90,5 @@ internal static class SettingNames
     }
 
     // One letter in three may differ.
-    private static bool IsSimilar(string word, string other) => Distance(word, other) <= Math.Min(word.Length, other.Length) / 3;
-
-    // Levenshtein distance.
-    private static int Distance(string left, string right)
-    {
-        int[] previous = [.. Enumerable.Range(0, right.Length + 1)];
-        for (int i = 1; i <= left.Length; i++)
-        {
-            int[] current = new int[right.Length + 1];
-            current[0] = i;
-            for (int j = 1; j <= right.Length; j++)
-            {
-                current[j] = Math.Min(Math.Min(previous[j], current[j - 1]) + 1, previous[j - 1] + (left[i - 1] == right[j - 1] ? 0 : 1));
-            }
-
-            previous = current;
-        }
-
-        return previous[^1];
-    }
+    private static bool IsSimilar(string word, string other) => Spelling.Distance(word, other) <= Math.Min(word.Length, other.Length) / 3;
 }

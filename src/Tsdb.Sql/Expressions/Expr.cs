@@ -59,6 +59,15 @@ internal sealed record ColumnRef(string Name, SqlType Type, ColumnRole Role = Co
 
 internal sealed record Constant(FieldValue Value, SqlType Type) : Expr(Type)
 {
+    /// <summary>Set for an interval, whose value lacks the months.</summary>
+    public SqlInterval? Interval { get; init; }
+
+    public static Constant Of(SqlInterval interval) => new(FieldValue.From(interval.FixedNs), SqlType.Duration) { Interval = interval };
+
+    public static Constant Of(bool value) => Of(FieldValue.From(value));
+
+    public static Constant Null(SqlType type) => new(default, type);
+
     public static Constant Of(FieldValue value) => new(value, SqlType.Of(value.Type));
 
     public override string ToString() => Value.Type switch { FieldType.None => "NULL", FieldType.Text => $"'{Value}'", _ => Value.ToString() };

@@ -3,6 +3,7 @@ using System.Text;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Syntax.Lexing;
 

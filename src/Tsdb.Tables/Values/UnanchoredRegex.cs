@@ -1,9 +1,9 @@
 using Tsdb.Model.Matching;
 using Tsdb.Model.Matching.Expressions;
 
-namespace Tsdb.InfluxQL.Syntax.Lexing;
+namespace Tsdb.Tables.Values;
 
-/// <summary>Translates InfluxQL's regular expressions, which match anywhere and whose dot excludes newlines, to the anchored ones of label matchers.</summary>
+/// <summary>Translates a query's regular expressions, which match anywhere and whose dot excludes newlines, to the anchored ones of label matchers.</summary>
 internal static class UnanchoredRegex
 {
     /// <exception cref="ArgumentException">The expression is invalid.</exception>
