@@ -12,10 +12,11 @@ internal sealed record Dashboard(
     [property: Description("The default time range, such as 1h.")] string? Range = null,
     [property: Description("The default refresh interval, such as 30s.")] string? Refresh = null,
     IReadOnlyList<Variable>? Variables = null,
-    [property: Description("The database of the InfluxQL queries. Default: one that has their measurements.")] string? Database = null,
+    [property: Description("The database of InfluxQL and SQL queries. Default: one that has their measurements.")] string? Database = null,
     [property: Description("The end of the default time range, such as 2026-11-24T10:55:00Z. Default: now.")] string? End = null)
 {
     public const int CurrentFormat = 3;
+    public const string SqlLanguage = "sql";
 }
 
 /// <summary>A panel, or the heading of a section.</summary>
@@ -25,7 +26,7 @@ internal sealed record Panel(
     string? Description = null,
     [property: Description("The smallest step, such as 1m, or a variable.")] string? Interval = null,
     [property: Description("The name of a variable. The panel or section is shown once for each selected value.")] string? Repeat = null,
-    [property: Description("The database of the InfluxQL queries. Default: the dashboard's.")] string? Database = null,
+    [property: Description("The database of InfluxQL and SQL queries. Default: the dashboard's.")] string? Database = null,
     [property: Description("In columns, 1 to 24. Default: 12.")] int? Width = null,
     [property: Description("In rows of 38 px, 2 to 40. Default: 8.")] int? Height = null,
     IReadOnlyList<PanelQuery>? Queries = null,
@@ -49,7 +50,8 @@ internal sealed record Panel(
     [property: Description("For a table: the name of a column.")] string? SortBy = null,
     bool? Descending = null,
     [property: Description("Warnings that the panel shows, such as what an import could not convert.")] IReadOnlyList<string>? Notes = null,
-    [property: Description("About how many steps the time range has, 1 to 5,000. Default: one per pixel.")] int? Steps = null)
+    [property: Description("About how many steps the time range has, 1 to 5,000. Default: one per pixel.")] int? Steps = null,
+    [property: Description("sql if the queries are SQL. Default: PromQL or InfluxQL, as each text tells.")] string? Language = null)
 {
     public const string TimeSeries = "timeseries";
     public const string Stat = "stat";
@@ -69,10 +71,10 @@ internal sealed record Panel(
 
 /// <summary>A query of a panel.</summary>
 internal sealed record PanelQuery(
-    [property: Description("PromQL or InfluxQL, with variables and macros.")] string Query,
+    [property: Description("PromQL, InfluxQL or SQL, with variables and macros.")] string Query,
     [property: Description("The name of each series, with {{label}} for the value of a label.")] string? Legend = null);
 
-/// <summary>A variable: a choice among a label's values, the results of an InfluxQL statement or fixed values, or else free text.</summary>
+/// <summary>A variable: a choice among a label's values, the results of a statement or fixed values, or else free text.</summary>
 internal sealed record Variable(
     string Name,
     [property: Description("The label whose values are offered.")] string? Label = null,
@@ -82,5 +84,6 @@ internal sealed record Variable(
     [property: Description("True to allow several values, or all.")] bool? Multiple = null,
     [property: Description("The regular expression for all values. Default: their alternation.")] string? All = null,
     bool? Hidden = null,
-    [property: Description("An InfluxQL statement whose results are offered, such as SHOW TAG VALUES.")] string? Query = null,
-    [property: Description("Keeps the options that match, or their first group.")] string? Regex = null);
+    [property: Description("A statement whose results are offered, such as SHOW TAG VALUES.")] string? Query = null,
+    [property: Description("Keeps the options that match, or their first group.")] string? Regex = null,
+    [property: Description("sql if the query is SQL. Default: InfluxQL.")] string? Language = null);

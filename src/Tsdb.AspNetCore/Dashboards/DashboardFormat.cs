@@ -16,7 +16,9 @@ internal static class DashboardFormat
     }
 
     private static bool NeedsVersion3(Dashboard dashboard) =>
-        dashboard.End is not null || dashboard.Panels.Any(panel => panel is { Steps: not null } or { Reduce: "last" } or { Type: Panel.Text });
+        dashboard.End is not null
+        || dashboard.Panels.Any(panel => panel is { Steps: not null } or { Reduce: "last" } or { Type: Panel.Text } or { Language: not null })
+        || (dashboard.Variables ?? []).Any(variable => variable.Language is not null);
 
     // Each compares a record with a copy of its members of version 1.
     private static bool IsVersion1(Dashboard all) =>

@@ -54,6 +54,8 @@ internal static class DashboardRules
             Require(variable.Label is null || variable.Values is null, path, "must not have both a label and values");
             Require(variable.Query is null || (variable.Label is null && variable.Values is null), path, "must not have a query beside a label or values");
             Require(variable.Query?.Trim() is not "", $"{path}.query", "must not be empty");
+            RequireOneOf([Dashboard.SqlLanguage], variable.Language, $"{path}.language");
+            Require(variable.Language is null || variable.Query is not null, $"{path}.language", "needs a query");
             Require(variable.Regex is null || (variable.Label ?? variable.Query) is not null, $"{path}.regex", "needs a label or a query");
             Require(variable.Match is null || variable.Label is not null, $"{path}.match", "needs a label");
             CheckEach(variable.Values, $"{path}.values", int.MaxValue);
@@ -64,6 +66,7 @@ internal static class DashboardRules
     private static void Check(Panel panel, string path)
     {
         RequireOneOf(Types, panel.Type, $"{path}.type");
+        RequireOneOf([Dashboard.SqlLanguage], panel.Language, $"{path}.language");
         RequireOneOf(Reductions, panel.Reduce, $"{path}.reduce");
         Require(panel.Width is null or (>= 1 and <= Panel.Columns), $"{path}.width", $"must be 1 to {Panel.Columns}");
         Require(panel.Height is null or (>= Panel.MinHeight and <= Panel.MaxHeight), $"{path}.height", $"must be {Panel.MinHeight} to {Panel.MaxHeight}");

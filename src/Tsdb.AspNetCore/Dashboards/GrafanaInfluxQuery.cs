@@ -6,7 +6,7 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>Reads the InfluxQL of a Grafana target: its text, or the statement that Grafana's query builder makes of its parts.</summary>
 internal static class GrafanaInfluxQuery
 {
-    private static readonly string[] StepMacros = ["$__interval", "${__interval}", "$interval"];
+    private static readonly string[] StepMacros = ["$__interval", "${__interval}", "$interval", "$__dateBin"];
 
     /// <summary>Returns the name of a target's language, if it is another one that Grafana offers for InfluxDB.</summary>
     public static string? OtherLanguageOf(JsonElement target) =>
@@ -39,8 +39,8 @@ internal static class GrafanaInfluxQuery
     /// Returns Telegraf's default interval for statements that group by the step. Grafana takes the minimum from the data source, which is not exported,
     /// and with a shorter one <c>fill(0)</c> or <c>count</c> would drop to 0 between samples.
     /// </summary>
-    public static string? DefaultInterval(IEnumerable<PanelQuery> queries) =>
-        queries.Any(entry => IsStatement(entry.Query) && UsesStep(entry.Query)) ? "10s" : null;
+    public static string? DefaultInterval(Panel panel) =>
+        panel.Queries!.Any(entry => (panel.Language is not null || IsStatement(entry.Query)) && UsesStep(entry.Query)) ? "10s" : null;
 
     /// <summary>Returns true if a query has a macro for the step. In PromQL, <c>$interval</c> is an ordinary variable.</summary>
     public static bool UsesStep(string query) =>

@@ -114,7 +114,12 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             return panel with { Reduce = ReductionOf(first.Member("value").Text(), panel) };
         }
 
-        if (panel.Queries.Any(one => GrafanaInfluxQuery.IsStatement(one.Query) ? RowsOverTime().IsMatch(one.Query) : !IsInstant))
+        if (panel is { Language: not null, Queries.Count: > 1 })
+        {
+            notes.Add("the rows of its queries are not joined");
+        }
+
+        if (panel.Language is null && panel.Queries.Any(one => GrafanaInfluxQuery.IsStatement(one.Query) ? RowsOverTime().IsMatch(one.Query) : !IsInstant))
         {
             notes.Add("it shows the last value of each series, not a row for each time");
         }
@@ -161,7 +166,7 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             "mean" or "avg" => "mean",
             "sum" or "total" => "sum",
             "first" or "firstNotNull" => "first",
-            "lastNotNull" or "current" when !panel.Queries!.All(query => GrafanaInfluxQuery.IsStatement(query.Query)) => "last",
+            "lastNotNull" or "current" when panel.Language is null && !panel.Queries!.All(query => GrafanaInfluxQuery.IsStatement(query.Query)) => "last",
             "diff" => "difference",
             "min" or "max" or "range" => name,
             _ => null,
@@ -170,7 +175,8 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
         {
             notes.Add($"the last value is shown in place of {name}");
         }
-        else if (reduction == "sum" && !IsInstant && !panel.Queries!.All(query => query.Query.Contains("interval", StringComparison.Ordinal)))
+        else if (reduction == "sum" && panel.Language is null && !IsInstant
+            && !panel.Queries!.All(query => query.Query.Contains("interval", StringComparison.Ordinal)))
         {
             notes.Add("the sum depends on the step, which differs from Grafana's");
         }

@@ -16,6 +16,11 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         return new Panel(Panel.Section, title, Repeat: RepeatOf(row), Collapsed: Flag(row.Member("collapsed").IsTrue() || row.Member("collapse").IsTrue()));
     }
 
+    /// <summary>Returns the type of a panel's or a target's data source. An export for sharing replaces its name with ${INPUT}.</summary>
+    public static string? SourceTypeOf(JsonElement dashboard, JsonElement owner) =>
+        owner.Member("datasource", "type").Text() ?? dashboard.Member("__inputs").Items()
+            .FirstOrDefault(input => $"${{{input.Member("name").Text()}}}" == owner.Member("datasource").Text()).Member("pluginId").Text();
+
     /// <summary>Returns the converted panel, or none.</summary>
     public IEnumerable<Panel> Convert(JsonElement source, double? width, double? height)
     {
@@ -46,8 +51,9 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         if (type is not null && queries.Length == 0
             && source.Member("targets").Items().Select(GrafanaInfluxQuery.OtherLanguageOf).FirstOrDefault(name => name is not null) is { } language)
         {
-            skipped.Add($"Panel \"{title}\" is empty: {language} is not supported.");
-            return [placed with { Notes = [$"{language} is not supported. Edit the panel to enter InfluxQL or PromQL."] }];
+            string what = language == "SQL" ? "SQL for other data sources than InfluxDB" : language;
+            skipped.Add($"Panel \"{title}\" is empty: {what} is not supported.");
+            return [placed with { Notes = [$"{what} is not supported. Edit the panel to enter InfluxQL or PromQL."] }];
         }
 
         if (type is null && original is not (null or "text") && queries.Length > 0)
@@ -65,7 +71,14 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             return [];
         }
 
-        Panel panel = WithStep(placed with { Repeat = RepeatOf(source), Queries = queries }, source, notes);
+        Panel panel = placed with { Repeat = RepeatOf(source), Queries = queries };
+        if (IsSql(source, converted[0].Target))
+        {
+            panel = panel with { Language = Dashboard.SqlLanguage };
+            notes.AddRange(queries.SelectMany(query => GrafanaSql.NotesOn(query.Query)));
+        }
+
+        panel = WithStep(panel, source, notes);
         Omissions.Add(source, title);
         panel = new GrafanaOptions(source, [.. converted.Select(one => one.Target)], notes).AddTo(panel);
         panel = panel with { Notes = notes.Count > 0 ? [.. notes.Distinct().Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.")] : null };
@@ -101,7 +114,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
         double? steps = usesStep || panel.Type is Panel.TimeSeries or Panel.Heatmap ? source.Member("maxDataPoints").Number() : null;
         return panel with
         {
-            Interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(panel.Queries!) ?? (usesStep ? "15s" : null),
+            Interval = IntervalOf(source) ?? GrafanaInfluxQuery.DefaultInterval(panel) ?? (usesStep ? "15s" : null),
             Steps = steps >= 1 ? (int)Math.Min(steps.Value, Panel.MaxSteps) : null,
         };
     }
@@ -110,22 +123,26 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
     private static string? IntervalOf(JsonElement source) => source.Member("targets").Items().Where(target => !IsHidden(target)).Append(source)
         .Select(owner => owner.Member("interval").Text()?.TrimStart('>', ' ')).FirstOrDefault(DashboardRules.IsInterval);
 
+    private bool IsSql(JsonElement source, JsonElement target) => GrafanaSql.Of(dashboard, source, target) is not null;
+
     private (PanelQuery, JsonElement)[] QueriesOf(JsonElement source, List<string> notes)
     {
-        var queries = new List<(PanelQuery, JsonElement)>();
+        var queries = new List<(PanelQuery Query, JsonElement Target)>();
         foreach (JsonElement target in source.Member("targets").Items().Where(target => !IsHidden(target) && target.Member("expr").Scalar() != ""))
         {
-            string? sourceType = SourceTypeOf(target) ?? SourceTypeOf(source);
+            string? sourceType = SourceTypeOf(dashboard, target) ?? SourceTypeOf(dashboard, source);
             string? promQL = sourceType is "loki" or "__expr__" or "influxdb" ? null : target.Member("expr").Text(); // others have no member expr
-            string? query = promQL ?? (sourceType is null or "influxdb" ? GrafanaInfluxQuery.Of(target) : null);
+            string? sql = GrafanaSql.Of(dashboard, source, target);
+            string? query = sql ?? promQL ?? (sourceType is null or "influxdb" ? GrafanaInfluxQuery.Of(target) : null);
             string? language = GrafanaInfluxQuery.OtherLanguageOf(target);
             string? reason = query is null ? language is null ? "is not PromQL or InfluxQL" : $"is {language} and not supported"
+                : queries.Count > 0 && IsSql(source, queries[0].Target) != IsSql(source, target) ? "has another language: SQL and others cannot share a panel"
                 : queries.Count == Panel.MaxQueries ? $"exceeds the limit of {Panel.MaxQueries}"
                 : null;
             if (reason is null)
             {
                 string? legend = target.Member(promQL is null ? "alias" : "legendFormat").Text();
-                queries.Add((new PanelQuery(query!, legend == "__auto" ? null : legend), target));
+                queries.Add((new PanelQuery(query!, legend == "__auto" || sql is not null ? null : legend), target));
             }
             else
             {
@@ -135,8 +152,4 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
 
         return [.. queries];
     }
-
-    // An export for sharing replaces the name of each data source with ${INPUT}.
-    private string? SourceTypeOf(JsonElement owner) => owner.Member("datasource", "type").Text() ?? dashboard.Member("__inputs").Items()
-        .FirstOrDefault(input => $"${{{input.Member("name").Text()}}}" == owner.Member("datasource").Text()).Member("pluginId").Text();
 }

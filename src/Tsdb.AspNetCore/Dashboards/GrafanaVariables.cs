@@ -20,13 +20,15 @@ internal static partial class GrafanaVariables
                where input.Member("type").Text() == "constant" && DashboardRules.IsVariableName(name)
                select new Variable(name, Default: [input.Member("value").Text() ?? ""], Hidden: true),
         ];
-        return [.. inputs, .. dashboard.Member("templating", "list").Items().Select(source => VariableOf(source, skipped)).OfType<Variable>()];
+        var sql = new GrafanaSql(dashboard);
+        return [.. inputs, .. dashboard.Member("templating", "list").Items().Select(source => VariableOf(source, sql, skipped)).OfType<Variable>()];
     }
 
-    private static Variable? VariableOf(JsonElement source, List<string> skipped)
+    private static Variable? VariableOf(JsonElement source, GrafanaSql sql, List<string> skipped)
     {
         (string? name, string? type) = (source.Member("name").Text(), source.Member("type").Text());
-        string query = source.Member("query").Text() ?? source.Member("query", "query").Text() ?? source.Member("definition").Text() ?? "";
+        string query = source.Member("query").Text() ?? source.Member("query", "query").Text() ?? source.Member("query", "rawSql").Text()
+            ?? source.Member("definition").Text() ?? "";
         if (type == "datasource")
         {
             return null; // there is only one
@@ -47,6 +49,18 @@ internal static partial class GrafanaVariables
             Multiple: isMultiple ? true : null,
             All: isMultiple ? source.Member("allValue").Text() : null,
             Hidden: type == "constant" || source.Member("hide").Number() == 2 ? true : null);
+        if (variable.All is not (null or ".*") && sql.Uses(name))
+        {
+            skipped.Add($"Variable \"{name}\": All stands for its options, not for {variable.All}.");
+            variable = variable with { All = null };
+        }
+
+        if (type == "query" && sql.IsLanguageOf(source, query))
+        {
+            skipped.AddRange(GrafanaSql.NotesOn(query).Select(note => $"Variable \"{name}\": {note}."));
+            variable = variable with { Language = Dashboard.SqlLanguage };
+        }
+
         return type switch
         {
             "query" => OfQuery(variable, query, source.Member("regex").Text(), skipped),
@@ -66,7 +80,7 @@ internal static partial class GrafanaVariables
     {
         // The saved selection is dropped: it names the hosts of the dashboard's author.
         Variable listed = variable with { Regex = filter?.Trim('/') is null or ".*" or "(.*)" ? null : filter, Default = null };
-        if (GrafanaInfluxQuery.IsStatement(query))
+        if (variable.Language is not null || GrafanaInfluxQuery.IsStatement(query))
         {
             return listed with { Query = query.Trim() };
         }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-const order = ["frame", "pages", "alerts", "dashboards", "editor", "chart", "widgets", "api", "state", "influxql", "series", "promql", "text"];
+const order = ["frame", "pages", "alerts", "dashboards", "editor", "chart", "widgets", "api", "state", "sql", "influxql", "series", "promql", "text"];
 const sources = Object.entries(import.meta.glob<string>("./*/**/*.{ts,tsx}", { query: "?raw", import: "default", eager: true }));
 
 test("each directory imports only from lower layers", () => {

@@ -61,6 +61,7 @@ export interface Panel extends ValueOptions {
   database?: string;
   width?: number;
   height?: number;
+  language?: "sql";
   queries?: PanelQuery[];
   reduce?: Reduction;
   normalize?: boolean;
@@ -84,6 +85,7 @@ export interface Variable {
   all?: string;
   hidden?: boolean;
   query?: string;
+  language?: "sql";
   regex?: string;
 }
 

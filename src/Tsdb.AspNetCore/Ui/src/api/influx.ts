@@ -1,16 +1,14 @@
 import { latestOf, newestRowStatements, selectsRows } from "../influxql/ages";
-import { expandMacros } from "../influxql/statements";
+import { expandMacros, usesTimeFilter } from "../influxql/statements";
 import { seriesOf, TableCollector } from "../influxql/tables";
 import { labelsText } from "../promql/labels";
 import type { Grid } from "../series/grid";
 import type { QueryResponse, Table } from "../series/response";
-import { formatCount } from "../text/numbers";
-import { ApiError, type Parameters, send, serverUnreachable } from "./client";
-import { createTimeSlicer } from "./pacing";
+import { ApiError, type Parameters, send } from "./client";
+import { collectLines } from "./collectLines";
 
 /** The database of the series that were written without one. */
 export const builtInDatabase = "tsdb";
-const maxCells = 1_000_000;
 
 export const readTables = async (statements: string, db: string | undefined, signal?: AbortSignal) =>
   (await collect({ q: statements, db, read_only: "true" }, signal)).tables;
@@ -27,7 +25,7 @@ export const needsConfirmation = (error: Error) => error instanceof ApiError && 
 export async function queryInflux(query: string, database: string, grid: Grid, isConfirmed: boolean, signal?: AbortSignal): Promise<QueryResponse> {
   const db = database || defaultDatabase(await listDatabases(signal));
   const { tables, warnings } = await collect({ q: expandMacros(query, grid), db, read_only: String(!isConfirmed) }, signal);
-  return { tables, series: tables.flatMap(seriesOf), isTruncated: false, samplesRead: 0, warnings, infos: [] };
+  return { tables, series: tables.flatMap(seriesOf), usesRange: usesTimeFilter(query), isTruncated: false, samplesRead: 0, warnings, infos: [] };
 }
 
 /** Adds to each series of a response the time of its newest stored row. */
@@ -47,27 +45,7 @@ export async function withRowAges(response: QueryResponse, query: string, databa
 
 async function collect(parameters: Parameters, signal?: AbortSignal): Promise<TableCollector> {
   const response = await send("POST", "query", { ...parameters, epoch: "ms", chunked: "true" }, signal);
-  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   const collector = new TableCollector();
-  const maybeYield = createTimeSlicer();
-  let unfinished = "";
-  while (reader) {
-    const { done, value } = await reader.read().catch(() => {
-      throw serverUnreachable();
-    });
-    if (done) break;
-    const lines = value.split("\n");
-    lines[0] = unfinished + lines[0];
-    unfinished = lines.pop() ?? "";
-    for (const line of lines) {
-      if (collector.cellCount > maxCells) {
-        collector.warnings.push(`Only the first ${formatCount(collector.cellCount)} values were loaded. Add $timeFilter, GROUP BY time or LIMIT.`);
-        await reader.cancel();
-        return collector;
-      }
-      collector.add(line);
-    }
-    await maybeYield();
-  }
+  await collectLines(response, collector, "Add $timeFilter, GROUP BY time or LIMIT.");
   return collector;
 }

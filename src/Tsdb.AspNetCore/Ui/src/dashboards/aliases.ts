@@ -7,6 +7,7 @@ const placeholder = /\$(\w+)|\[\[([^[\]]+)\]\]|\{\{\s*([^{}]*?)\s*\}\}/g;
 export function aliasOf({ labels, source }: Series, alias: string): string | undefined {
   if (!source) return undefined;
   const { measurement, column, tags } = source;
+  if (!alias.trim() && !measurement) return [column, ...tags.values()].join(" "); // SQL
   if (!alias.trim()) return `${measurement}${column === "value" ? "" : `.${column}`}${tagsText(tags)}`;
   return alias.replace(placeholder, (whole, bare?: string, bracketed?: string, label?: string) => {
     const name = bare ?? bracketed;

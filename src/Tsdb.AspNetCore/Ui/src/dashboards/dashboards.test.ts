@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import type { Panel, Variable } from "../api/dashboards";
 import type { Line } from "../series/lines";
+import { allValues } from "../sql/selections";
 import { createLimiter } from "./createLimiter";
 import { keyOf, moved, visiblePanels, withNewKey } from "./layout";
 import { namesOf } from "./legends";
 import { withUnit } from "./units";
-import { allValues, type Bindings, bind, interpolateQuery, interpolateText } from "./variables";
+import { type Bindings, bind, interpolateQuery, interpolateText } from "./variables";
 
 const bindings: Bindings = new Map([
   ["host", { values: ["a.b", "c"], isLiteral: true }],

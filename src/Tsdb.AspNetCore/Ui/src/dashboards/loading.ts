@@ -7,18 +7,20 @@ import { queryInstant, queryRange } from "../api/queries";
 import { measureSampleInterval } from "../api/sampling";
 import { findDatabase } from "../api/schema";
 import { gridOf, newest, resampled } from "../influxql/drawing";
-import { isInfluxQL, usesTimeFilter } from "../influxql/statements";
+import { isInfluxQL } from "../influxql/statements";
+import { isTimeless } from "../influxql/tables";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, stepFor } from "../series/grid";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { Series, TargetResponse } from "../series/response";
+import type { Selections } from "../sql/selections";
 import { hour, minute, parseDuration, second } from "../text/duration";
 import type { Period } from "../text/time";
 import { aliasOf } from "./aliases";
 import { createLimiter } from "./createLimiter";
-import { type Bindings, interpolateQuery, interpolateText } from "./variables";
+import { type Bindings, interpolateQuery, interpolateText, selectionsFor } from "./variables";
 
 /** Assumed until it is measured, and the least that is used. */
 export const minSampleInterval = 15 * second;
@@ -31,7 +33,7 @@ const limited = createLimiter(5);
 /** What the panels of a dashboard share. */
 export interface Scope extends Period {
   bindings: Bindings;
-  /** The database of InfluxQL; empty if the dashboard has none. */
+  /** The database of InfluxQL and SQL; empty if the dashboard has none. */
   database: string;
   sampleInterval: number;
   /** The refresh interval, if any. */
@@ -42,7 +44,10 @@ export interface Scope extends Period {
 
 export interface PanelRequest extends Period {
   queries: string[];
-  /** The legend of each query, which names the series of InfluxQL. */
+  sql: boolean;
+  /** For SQL. The other languages have the values in their text. */
+  variables: Selections;
+  /** The legend of each query, which names the series of InfluxQL and SQL. */
   aliases: string[];
   database: string;
   /** Undefined for the values at the end of the range. */
@@ -80,6 +85,7 @@ function includedBy({ type, reduce }: Panel): PanelRequest["includes"] {
 /** @param drawnStep The step that suits the panel's width. */
 export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, database }: Scope, drawnStep: number): PanelRequest {
   const { reduce, steps, queries = [] } = panel;
+  const sql = panel.language === "sql";
   const use = usageOf(panel);
   const isInstant = use === "figures" && (!reduce || reduce === "last");
 
@@ -87,6 +93,7 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
   const minStep = parseDuration(expandMacros(interpolateText(panel.interval ?? "", bindings), { step: 0, range, sampleInterval })) ?? 0;
   const step = Math.max(minStep, use === "figures" && !isInstant && !steps ? stepFor(range, Infinity) : drawnStep);
   const expanded = queries.map(({ query }) => {
+    if (sql) return query;
     const text = interpolateQuery(query, bindings);
     return isInfluxQL(text) ? text : expandMacros(text, { step, range, sampleInterval });
   });
@@ -96,6 +103,8 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
   const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
   return {
     queries: expanded,
+    sql,
+    variables: sql ? selectionsFor(expanded, bindings) : [],
     aliases,
     database: panel.database ?? database,
     range,
@@ -109,7 +118,7 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
 }
 
 export async function loadPanel(request: PanelRequest, signal: AbortSignal): Promise<PanelData> {
-  const { queries, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
+  const { queries, sql, variables, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
   const time = end ?? Date.now();
 
   // A step in the future shows the newest sample of a gauge, but would make a rate dip.
@@ -120,21 +129,24 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const filter = { start: use === "figures" ? time - range : requested.start, end: time, step: interval };
   const sendStatement = async (query: string) => {
     const db = database || (await findDatabase([query], signal));
+    if (sql) return (await import("../api/sql")).querySql({ query, database: db, grid: filter, variables }, signal);
     const response = await queryInflux(query, db, filter, false, signal);
     if (step || includes === "reporting") return response;
     return orPlain(withRowAges(response, query, db, filter, signal), response, "The age of the values is unknown", signal);
   };
   const send = async (query: string) => {
-    if (isInfluxQL(query)) return sendStatement(query);
+    if (sql || isInfluxQL(query)) return sendStatement(query);
     if (!step) return withLatest(await queryInstant(query, time, { limit: maxLines }, signal), { query, time, range, includes }, signal);
     if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
     return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);
   };
   const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
+  if (use !== "figures" && responses.some(({ tables }) => tables?.some(isTimeless)))
+    throw new Error("A graph needs a column of times. Select one, or make this panel a table, a stat or a gauge.");
 
   // A statement that ignores the time range, and has no rows in it, is drawn where its rows are.
   const isInRange = ({ times }: Series) => times.some((at) => at >= requested.start && at <= requested.end);
-  const keepsRange = responses.some(({ query, series }) => usesTimeFilter(query) || series.some(isInRange));
+  const keepsRange = responses.some(({ usesRange, series }) => usesRange || series.some(isInRange));
   const grid = step ? gridOf(responses, requested, keepsRange, (extent) => (keepsRange ? step : stepFor(extent, innerWidth / 2))) : requested;
   const fitted = (response: TargetResponse): TargetResponse => {
     if (!response.tables || (use === "cells" && !distributionsOf([response]).length)) return response;
@@ -148,7 +160,10 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */
 export function sampledSelectors(panels: Panel[], bindings: Bindings): string[] {
-  const queries = panels.flatMap((panel) => panel.queries ?? []).map(({ query }) => interpolateQuery(query, bindings));
+  const queries = panels
+    .filter((panel) => !panel.language)
+    .flatMap((panel) => panel.queries ?? [])
+    .map(({ query }) => interpolateQuery(query, bindings));
   return [...new Set(selectorsOf(queries.find((query) => usesRateInterval(query) && !isInfluxQL(query)) ?? "").map(({ text }) => text))].slice(0, 2);
 }
 

@@ -5,7 +5,7 @@ import type { Table } from "../series/response";
 import { minute } from "../text/duration";
 import { compareNaturally } from "../text/strings";
 import type { Period } from "../text/time";
-import { type Bindings, filtered, interpolatePattern, interpolateQuery } from "./variables";
+import { type Bindings, filtered, interpolatePattern, interpolateQuery, selectionsFor } from "./variables";
 
 export const maxOptions = 1000;
 
@@ -16,12 +16,15 @@ export async function loadOptions(
   { range, end = Date.now(), database }: Period & { database: string },
   signal: AbortSignal,
 ) {
-  const { name, label, match, query, regex, values = [] } = variable;
+  const { name, label, match, language, query = "", regex, values = [] } = variable;
   const period = { start: end - range, end };
   const find = async () => {
     if (label)
       return (await labelValues(label, { match: match && interpolateQuery(match, bindings), ...period, limit: maxOptions + 1 }, signal)).sort(compareNaturally);
-    const { tables = [] } = await queryInflux(interpolateQuery(query ?? "", bindings), database, { ...period, step: minute }, false, signal);
+    const grid = { ...period, step: minute };
+    const { tables = [] } = language
+      ? await (await import("../api/sql")).querySql({ query, database, grid, variables: selectionsFor([query], bindings) }, signal)
+      : await queryInflux(interpolateQuery(query, bindings), database, grid, false, signal);
     return tables.flatMap(valuesOf);
   };
   if (!label && !query) return { options: values, isTruncated: false };
@@ -34,8 +37,9 @@ export async function loadOptions(
   }
 }
 
-/** The second column follows a time or a tag's key. Other results of SHOW start with the name. */
-function valuesOf({ columns, rows }: Table): string[] {
-  const column = columns.length > 1 && (columns[0] === "time" || columns[0] === "key") ? 1 : 0;
+/** The second column follows a time or a tag's key. Other results of SHOW start with the name. In SQL, Grafana's `__value` or the first column counts. */
+function valuesOf({ columns, types, rows }: Table): string[] {
+  const isSecond = columns.length > 1 && (columns[0] === "time" || columns[0] === "key");
+  const column = types ? Math.max(0, columns.indexOf("__value")) : Number(isSecond);
   return rows.filter((row) => row[column] !== null).map((row) => String(row[column]));
 }

@@ -1,6 +1,11 @@
-import type { Dashboard } from "../api/dashboards";
+import type { Dashboard, Panel } from "../api/dashboards";
 import { isInfluxQL } from "../influxql/statements";
 
-/** The InfluxQL that uses the dashboard's database. */
-export const statementsOf = ({ panels, variables = [] }: Pick<Dashboard, "panels" | "variables">) =>
-  [...variables, ...panels.flatMap((panel) => (panel.database ? [] : (panel.queries ?? [])))].map(({ query = "" }) => query).filter(isInfluxQL);
+/** The queries of a panel that need a database. */
+export const panelStatements = ({ language, queries = [] }: Panel) => queries.map(({ query }) => query).filter((query) => language || isInfluxQL(query));
+
+/** The InfluxQL and SQL that use the dashboard's database. */
+export const statementsOf = ({ panels, variables = [] }: Pick<Dashboard, "panels" | "variables">) => [
+  ...variables.flatMap(({ language, query = "" }) => (language || isInfluxQL(query) ? query : [])),
+  ...panels.filter((panel) => !panel.database).flatMap(panelStatements),
+];

@@ -25,18 +25,19 @@ const rounded = (exact: number) =>
   longSteps.find(({ from }) => exact >= from)?.step ?? shortSteps.findLast((step, i) => exact >= (step + shortSteps[i - 1]) / 2) ?? 1;
 
 /** Returns the step before the panel's `interval` applies: about one per pixel. Queries written for Grafana, such as a sum by `$__interval`, rely on that. */
-export function panelStep({ steps, interval, queries = [] }: Panel, range: number, widthPx: number): number {
+export function panelStep({ steps, interval, language, queries = [] }: Panel, range: number, widthPx: number): number {
   const step = rounded(range / (steps ?? widthPx));
-  if (interval || queries.some(({ query }) => isInfluxQL(query))) return step;
+  if (interval || language || queries.some(({ query }) => isInfluxQL(query))) return step;
 
   // Unlike in Grafana, a short range still shows samples that are more frequent.
   return Math.max(step, Math.min(scrapeInterval, stepFor(range, widthPx - axesPx)));
 }
 
 /** True if the values grow with the step, so that they cannot be read without it. */
-export const addsUpSteps = ({ queries = [] }: Panel) =>
-  queries.some(({ query }) =>
-    isInfluxQL(query)
+export const addsUpSteps = ({ language, queries = [] }: Panel) =>
+  queries.some(({ query }) => {
+    if (language) return /\$__(dateBin|interval\b)/.test(query) && /(select|,)\s*(sum|count)\s*\([^/]*?\bfrom\b/i.test(query);
+    return isInfluxQL(query)
       ? /select\s+(sum|count)\s*\([^/]*?\bfrom\b.*\btime\s*\(\s*\$\{?(__)?interval\b/is.test(query)
-      : /\b(increase|(sum|count)_over_time)\s*\([^[]*\[\$\{?__interval\}?\][^/]*$/.test(query),
-  );
+      : /\b(increase|(sum|count)_over_time)\s*\([^[]*\[\$\{?__interval\}?\][^/]*$/.test(query);
+  });

@@ -2,9 +2,7 @@ import type { Variable } from "../api/dashboards";
 import { isInfluxQL } from "../influxql/statements";
 import { escaped, isSignificant, literal, regexOf, tokensOf } from "../influxql/text";
 import { quote } from "../promql/labels";
-
-/** The value that selects all options, as in Grafana's links. */
-export const allValues = "$__all";
+import { allValues, type Selections, usedBy } from "../sql/selections";
 
 /** What a variable stands for: some values, or a regular expression for all of them. */
 export interface Binding {
@@ -91,6 +89,15 @@ function interpolateInfluxQL(query: string, bindings: Bindings): string {
     texts[i] = ` /^(?:${influxPatternOf(binding)})$/`;
   }
   return texts.join("");
+}
+
+/** The values of the variables that SQL queries mention. They are sent as parameters. */
+export function selectionsFor(queries: string[], bindings: Bindings): Selections {
+  const valuesOf = ({ values: [first = "", ...rest], pattern }: Binding) => (pattern ? [allValues, pattern] : [first, ...rest]);
+  return usedBy(
+    queries,
+    [...bindings].flatMap(([name, binding]) => valuesOf(binding).map((value): [string, string] => [name, value])),
+  );
 }
 
 /** Replaces variables in a title or a legend. */

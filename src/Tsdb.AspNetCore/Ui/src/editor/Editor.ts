@@ -1,6 +1,8 @@
 import {
   acceptCompletion,
   autocompletion,
+  type CompletionContext,
+  type CompletionResult,
   closeBrackets,
   closeBracketsKeymap,
   closeCompletion,
@@ -9,12 +11,13 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewlineAndIndent, standardKeymap } from "@codemirror/commands";
 import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
-import { Compartment, EditorState, StateEffect, StateField } from "@codemirror/state";
+import { Compartment, EditorState, type Extension, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, type KeyBinding, keymap, placeholder } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 import { isInfluxQL } from "../influxql/statements";
-import { queryHistory } from "../state/preferences";
+import { errorRange } from "../promql/selectors";
+import { historyOf } from "../state/preferences";
 import { influxLanguage } from "./influxLanguage";
 import { suggest } from "./suggestions";
 
@@ -23,11 +26,19 @@ interface Options {
   label: string;
   onChange: (text: string) => void;
   onRun: () => void;
-  /** The database whose schema completes InfluxQL; empty for the default. */
+  /** The database whose schema completes InfluxQL and SQL; empty for the default. */
   database: () => string;
 }
 
 type TextRange = { from: number; to: number } | undefined;
+
+export interface Dialect {
+  hint: string;
+  history: { value: string[] };
+  languageOf: (text: string) => Extension;
+  suggest: (context: CompletionContext, database: string) => Promise<CompletionResult | null>;
+  errorRange: (text: string, message: string) => TextRange;
+}
 
 const setErrorRange = StateEffect.define<TextRange>();
 const errorMarks = StateField.define({
@@ -49,13 +60,26 @@ const highlighter = tagHighlighter([
 
 // Only the server marks errors. The linter knows neither macros nor the server's extensions, and its marks outlive the text that they were made for.
 const promQL = new PromQLExtension().activateCompletion(false).activateLinter(false).asExtension();
-const languageOf = (text: string) => (isInfluxQL(text) ? influxLanguage : promQL);
 const startsStatement = (text: string) => isInfluxQL(text) || /^\s*(select|show)\s+$/i.test(text);
+
+/** PromQL or InfluxQL, as the text tells. */
+const detectedDialect: Dialect = {
+  hint: "Enter a metric name, PromQL or InfluxQL",
+  history: historyOf(false).recent,
+  languageOf: (text) => (isInfluxQL(text) ? influxLanguage : promQL),
+  suggest: async (context, database) =>
+    startsStatement(context.state.doc.toString()) ? (await import("./schemaSuggestions")).suggestFromSchema(context, database) : suggest(context),
+  errorRange: (text, message) => (isInfluxQL(text) ? undefined : errorRange(text, message)),
+};
+
+export const loadDialect = async (isSql: boolean) => (isSql ? (await import("./sqlDialect")).sqlDialect : detectedDialect);
+
 const language = new Compartment();
-const languageSwitch = EditorState.transactionExtender.of(({ startState, newDoc }) => {
-  const wanted = languageOf(newDoc.toString());
-  return wanted === language.get(startState) ? null : { effects: language.reconfigure(wanted) };
-});
+const languageSwitch = ({ languageOf }: Dialect) =>
+  EditorState.transactionExtender.of(({ startState, newDoc }) => {
+    const wanted = languageOf(newDoc.toString());
+    return wanted === language.get(startState) ? null : { effects: language.reconfigure(wanted) };
+  });
 
 // A strict content security policy blocks style elements, but not constructed style sheets. CodeMirror uses one if its first root has no head.
 if ("adoptedStyleSheets" in document) {
@@ -70,7 +94,11 @@ export class Editor {
   /** During history navigation: the original text, then the past queries. */
   private historyEntries: string[] = [];
 
-  constructor(parent: HTMLElement, { text, label, onChange, onRun, database }: Options) {
+  constructor(
+    parent: HTMLElement,
+    private readonly dialect: Dialect,
+    { text, label, onChange, onRun, database }: Options,
+  ) {
     this.view = new EditorView({
       parent,
       doc: text,
@@ -79,13 +107,10 @@ export class Editor {
         EditorView.contentAttributes.of({ "aria-label": label, enterkeyhint: "go", tabindex: "0" }),
         EditorView.lineWrapping,
         EditorView.updateListener.of((update) => update.docChanged && onChange(this.text)),
-        language.of(languageOf(text)),
-        languageSwitch,
+        language.of(dialect.languageOf(text)),
+        languageSwitch(dialect),
         autocompletion({
-          override: [
-            async (context) =>
-              startsStatement(context.state.doc.toString()) ? (await import("./influxSuggestions")).suggestInflux(context, database()) : suggest(context),
-          ],
+          override: [(context) => dialect.suggest(context, database())],
           selectOnOpen: false,
           activateOnTypingDelay: 150,
           interactionDelay: 0,
@@ -93,7 +118,7 @@ export class Editor {
           optionClass: ({ type }) => (type === "more" ? "muted" : ""),
         }),
         keymap.of([...this.keys(onRun), ...closeBracketsKeymap, ...standardKeymap, ...historyKeymap]),
-        placeholder("Enter a metric name, PromQL or InfluxQL"),
+        placeholder(dialect.hint),
         syntaxHighlighting(highlighter),
         highlightSpecialChars(),
         bracketMatching(),
@@ -113,8 +138,9 @@ export class Editor {
     if (text !== this.text) this.view.dispatch({ changes: { from: 0, to: this.view.state.doc.length, insert }, selection: { anchor: insert.length } });
   }
 
-  underline(range: TextRange) {
-    this.view.dispatch({ effects: setErrorRange.of(range) });
+  /** Marks the position that an error names, if any. */
+  underline(message: string) {
+    this.view.dispatch({ effects: setErrorRange.of(this.dialect.errorRange(this.text, message)) });
   }
 
   focus() {
@@ -142,7 +168,7 @@ export class Editor {
   }
 
   private navigateHistory(direction: number) {
-    if (!this.historyEntries.includes(this.text)) this.historyEntries = [...new Set([this.text, ...queryHistory.value])];
+    if (!this.historyEntries.includes(this.text)) this.historyEntries = [...new Set([this.text, ...this.dialect.history.value])];
     this.text = this.historyEntries[this.historyEntries.indexOf(this.text) + direction] ?? this.text;
     return true;
   }

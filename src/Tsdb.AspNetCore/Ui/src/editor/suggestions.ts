@@ -7,7 +7,7 @@ import { describeMetric, labelNames, labelValues, metricNames } from "../api/cat
 import { histogramNames, needsHistogram } from "../promql/histograms";
 import { containing, labelText, nameLabel, quote } from "../promql/labels";
 import { braces, metricText, parse, selectorsOf, textOf, unquote } from "../promql/selectors";
-import { queryHistory } from "../state/preferences";
+import { historyOf } from "../state/preferences";
 
 export const maxSuggestions = 50;
 const maxLabelNames = 1000; // the API cannot search them
@@ -95,7 +95,7 @@ function withSignature(word: Completion): Completion {
 }
 
 const fromHistory = (typed: string): Completion[] =>
-  queryHistory.value
-    .filter((query) => query !== typed && query.includes(typed))
+  historyOf(false)
+    .recent.value.filter((query) => query !== typed && query.includes(typed))
     .slice(0, 5)
     .map((label) => ({ label, detail: "history" }));

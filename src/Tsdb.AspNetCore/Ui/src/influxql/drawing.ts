@@ -1,28 +1,37 @@
 import { maxDistanceOf } from "../series/cadence";
 import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import { maxLines } from "../series/lines";
-import type { Series, Table, TargetResponse } from "../series/response";
+import type { Series, TargetResponse } from "../series/response";
 import { peaksOf, summarize } from "../series/thinning";
 import { hasTime } from "./tables";
 
 /** The median distance between rows; undefined for a single row. */
-function spacingOf({ rows }: Table): number | undefined {
-  const distances = Float64Array.from(rows.slice(1), (row, i) => Math.abs(Number(row[0]) - Number(rows[i][0]))).filter(Boolean);
+function spacingOf(times: Float64Array): number | undefined {
+  const distances = times
+    .slice(1)
+    .map((time, i) => Math.abs(time - times[i]))
+    .filter(Boolean);
   return distances.sort().at((distances.length - 1) >> 1);
 }
 
+/** The times of the rows of each series. A table of SQL mixes its series, in any order. */
+function timelinesOf({ tables = [], series }: TargetResponse): Float64Array[] {
+  if (tables.some(({ types }) => types)) return series.map(({ times }) => times).filter((times) => times.length);
+  return tables.filter(hasTime).map(({ rows }) => Float64Array.from(rows, (row) => Number(row[0])));
+}
+
 /**
- * Returns the grid on which to draw results. InfluxQL chooses its own times, so the grid follows the rows: their spacing, which keeps lines connected, and
+ * Returns the grid on which to draw results. A statement chooses its own times, so the grid follows the rows: their spacing, which keeps lines connected, and
  * their extent unless `keepsRange`. PromQL results need the requested grid.
  */
 export function gridOf(responses: TargetResponse[], requested: Grid, keepsRange: boolean, stepFor: (range: number) => number): Grid {
-  const tables = responses.flatMap((response) => response.tables ?? []).filter(hasTime);
-  if (!tables.length || responses.some((response) => !response.tables)) return requested;
+  const timelines = responses.flatMap(timelinesOf);
+  if (!timelines.length || responses.some((response) => !response.tables)) return requested;
 
-  const times = Float64Array.from(tables.flatMap(({ rows }) => [rows[0], rows[rows.length - 1]].map((row) => Number(row[0])))).sort();
+  const times = Float64Array.from(timelines.flatMap((timeline) => [timeline[0], timeline[timeline.length - 1]])).sort();
   const first = times[0];
   const { start, end } = keepsRange ? requested : { start: first, end: times[times.length - 1] };
-  const spacing = tables.reduce((least, table) => Math.min(least, spacingOf(table) ?? Infinity), Infinity);
+  const spacing = timelines.reduce((least, timeline) => Math.min(least, spacingOf(timeline) ?? Infinity), Infinity);
   const finest = end > start ? stepFor(end - start) : requested.step;
   const step = spacing === Infinity ? finest : Math.max(finest, spacing);
   const aligned = first + Math.floor((start - first) / step) * step;

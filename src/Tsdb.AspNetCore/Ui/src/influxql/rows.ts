@@ -7,6 +7,8 @@ export interface RowColumn {
   name: string;
   /** The query of a field. The time, the measurement and the tags belong to all queries. */
   position?: number;
+  /** Defined for SQL. */
+  type?: string;
 }
 
 export const timeKey = "time";
@@ -15,18 +17,22 @@ export const timeKey = "time";
 export const hasRows = (responses: TargetResponse[]) =>
   responses.some(({ tables = [] }) => tables.some((table) => table.rows.length > (hasTime(table) ? 1 : 0)));
 
+/** The rows of several SQL queries follow each other, in the same columns where their names and types agree. */
+function columnAt(table: Table, index: number, position: number): RowColumn {
+  const [name, type] = [table.columns[index], table.types?.[index]];
+  return index === 0 && hasTime(table) ? { key: timeKey, name: "Time" } : { key: `${type ?? position} ${name}`, name, position, type };
+}
+
 /** Returns the rows of several results as one table. Rows of different queries are joined if they have the same time and tags. */
 export function mergedRows(responses: TargetResponse[]): { columns: RowColumn[]; rows: Map<string, Cell>[] } {
   const columns = new Map<string, RowColumn>();
   const rows = new Map<string, Map<string, Cell>>();
-  const declared = (column: RowColumn) => columns.set(column.key, column) && column.key;
+  const declared = (column: RowColumn) => columns.set(column.key, columns.get(column.key) ?? column) && column.key;
   for (const { position, tables = [] } of responses) {
     const occurrences = new Map<string, number>();
     const namesDiffer = tables.some(({ name }) => name !== tables[0].name);
     for (const table of tables) {
-      const keys = table.columns.map((name, i) =>
-        declared(i === 0 && hasTime(table) ? { key: timeKey, name: "Time" } : { key: `${position} ${name}`, name, position }),
-      );
+      const keys = table.columns.map((_, i) => declared(columnAt(table, i, position)));
       const shared = sharedCells(table, namesDiffer).map(([name, value]): [string, Cell] => [declared({ key: `tag ${name}`, name }), value]);
       const series = labelsText(table.tags) + (namesDiffer ? table.name : "");
       for (const cells of table.rows) {

@@ -19,6 +19,8 @@ const wideInteger = /[,[]-?\d{16,}[,\]]/;
 const exactly = (_: string, value: unknown, context?: { source?: string }) =>
   typeof value === "number" && !Number.isSafeInteger(value) && /^-?\d+$/.test(context?.source ?? "") ? BigInt(context?.source ?? "") : value;
 
+export const parseExactly = (line: string) => JSON.parse(line, wideInteger.test(line) ? exactly : undefined);
+
 /** Joins the chunks of a response to tables. */
 export class TableCollector {
   readonly tables: Table[] = [];
@@ -28,7 +30,7 @@ export class TableCollector {
 
   /** Throws the error of a failed statement. */
   add(line: string) {
-    const { results }: Chunk = JSON.parse(line, wideInteger.test(line) ? exactly : undefined);
+    const { results }: Chunk = parseExactly(line);
     for (const { statement_id: statement, series = [], messages = [], error } of results) {
       if (error) throw new Error(error);
       this.warnings.push(...messages.map((message) => message.text));
@@ -44,7 +46,10 @@ export class TableCollector {
 }
 
 export const isNumber = (cell: Cell) => typeof cell === "number" || typeof cell === "bigint";
-export const hasTime = ({ columns, rows }: Table) => columns[0] === "time" && rows.length > 0 && isNumber(rows[0][0]);
+export const hasTime = ({ columns, types, rows }: Table) => !types && columns[0] === "time" && rows.length > 0 && isNumber(rows[0][0]);
+
+/** True for a result of SQL that has no column for a time axis. */
+export const isTimeless = ({ types }: Table) => types?.every((type) => type !== "timestamp" && type !== "date");
 
 /** Returns one series for each column of a `SELECT`, named `measurement.column`. Values other than numbers are NaN, and kept as text. */
 export function seriesOf(table: Table): Series[] {

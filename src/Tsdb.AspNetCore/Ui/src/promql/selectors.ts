@@ -81,5 +81,5 @@ export function errorRange(query: string, message: string): { from: number; to: 
   const lines = query.split("\n").slice(0, Number(position[1]));
   const prefix = new TextDecoder().decode(new TextEncoder().encode(lines.pop()).subarray(0, Number(position[2]) - 1));
   const from = Math.min([...lines, prefix].join("\n").length, query.trimEnd().length - 1);
-  return { from, to: from + (/^\w+/.exec(query.slice(from))?.[0].length ?? 1) };
+  return { from, to: from + (/^\$?\w+/.exec(query.slice(from))?.[0].length ?? 1) };
 }

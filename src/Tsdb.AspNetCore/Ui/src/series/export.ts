@@ -4,7 +4,7 @@ import { exactValue } from "../text/numbers";
 import { isoTime } from "../text/time";
 import { exactSamples, type TargetResponse } from "./response";
 
-function field(text: string): string {
+export function field(text: string): string {
   // Spreadsheets execute text that looks like a formula, and labels are untrusted. An import removes one apostrophe again.
   const escaped = /^'*[=+\-@\t\r]/.test(text) ? `'${text}` : text;
   return /[",\r\n]|^ |[ \t]$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;

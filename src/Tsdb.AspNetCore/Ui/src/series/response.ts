@@ -23,7 +23,7 @@ export interface Series {
   histograms: [time: number, Histogram][];
   /** The raw values, where they may be something else than doubles. */
   texts?: string[];
-  /** Defined for InfluxQL. */
+  /** Defined for InfluxQL and SQL. */
   source?: { measurement: string; column: string; tags: Labels };
   /** The name that an alias gives it. */
   alias?: string;
@@ -39,19 +39,23 @@ export const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabe
 
 export type Cell = string | number | bigint | boolean | null;
 
-/** A series of an InfluxQL response. Times are in milliseconds. */
+/** A series of an InfluxQL response, with times in milliseconds, or the result of SQL, with times as text. */
 export interface Table {
   statement: number;
   name: string;
   tags: Labels;
   columns: string[];
+  /** Defined for SQL. */
+  types?: string[];
   rows: Cell[][];
 }
 
 export interface QueryResponse {
   series: Series[];
-  /** Defined for InfluxQL. */
+  /** Defined for InfluxQL and SQL. */
   tables?: Table[];
+  /** True if a statement refers to the time range. */
+  usesRange?: boolean;
   isTruncated: boolean;
   samplesRead: number;
   warnings: string[];

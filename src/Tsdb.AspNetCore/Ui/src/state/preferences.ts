@@ -50,12 +50,18 @@ export const isPhone = media("(max-width: 600px)");
 export const isTouch = media("(pointer: coarse)");
 export const isDark = computed(() => darkOverride.value ?? systemIsDark.value);
 export const sidebarCollapsed = persisted("metricsFolded", (stored) => stored === true);
-export const queryHistory = persisted("history", strings);
-export const starredQueries = persisted("starred", strings);
+const detectedHistory = { recent: persisted("history", strings), starred: persisted("starred", strings) };
+const sqlHistory = { recent: persisted("sqlHistory", strings), starred: persisted("sqlStarred", strings) };
+
+/** SQL has its own history, because its text could be taken for InfluxQL. */
+export const historyOf = (isSql: boolean) => (isSql ? sqlHistory : detectedHistory);
 
 /** Switching to the theme that the system uses clears the override. */
 export const switchTheme = () => darkOverride.set(isDark.value === systemIsDark.value ? !isDark.value : null);
 
-export const addToHistory = (queries: string[]) => queryHistory.set([...new Set([...queries, ...queryHistory.value])].slice(0, maxHistoryEntries));
+export function addToHistory(queries: string[], isSql: boolean) {
+  const { recent } = historyOf(isSql);
+  recent.set([...new Set([...queries, ...recent.value])].slice(0, maxHistoryEntries));
+}
 
 export const toggled = <T>(list: T[], item: T) => (list.includes(item) ? list.filter((other) => other !== item) : [...list, item]);

@@ -8,7 +8,7 @@ export const offeredPages = pages.filter((page) => !isApplication || application
 export const displays = ["chart", "table", "explain"] as const;
 export const maxQueries = 10;
 
-const switches = ["stack", "zero", "log", "utc", "steps", "noexemplars"] as const;
+const switches = ["stack", "zero", "log", "utc", "steps", "noexemplars", "sql"] as const;
 const lists = ["off", "hide", "colors"] as const;
 const texts = ["tenant", "db", "tab", "match", "only", "heat", "min", "max"] as const;
 
@@ -23,7 +23,7 @@ export interface View
   queries: string[];
   step: number | undefined;
   live: number | undefined;
-  /** The selected values of a dashboard's variables. */
+  /** The selected values of a dashboard's variables, which SQL keeps on the query page. */
   variables: [name: string, value: string][];
 }
 
@@ -73,9 +73,9 @@ export function formatView(view: View): string {
   const parameters = new URLSearchParams(view.page === "query" ? {} : { page: view.page });
   if (view.queries.some(Boolean)) for (const query of view.queries) parameters.append("query", query);
   for (const [name, value] of Object.entries(settings)) if (value) parameters.set(name, value);
-  if (isDashboard) for (const [name, value] of view.variables) parameters.append(`var-${name}`, value);
+  if (isDashboard || view.sql) for (const [name, value] of view.variables) parameters.append(`var-${name}`, value);
   return parameters.size ? `?${parameters}`.replaceAll("%3A", ":") : "";
 }
 
-/** The state change for a new query: opens the query page and resets per-series choices. */
-export const newQueryView: Partial<View> = { page: "query", tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };
+/** The state change for a new query: opens the query page and resets the language and per-series choices. */
+export const newQueryView: Partial<View> = { page: "query", sql: false, tab: "", match: "", off: [], hide: [], only: "", heat: "", min: "", max: "" };

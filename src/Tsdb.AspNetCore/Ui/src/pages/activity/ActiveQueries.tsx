@@ -69,8 +69,8 @@ export function ActiveQueries() {
 
 const queryCell = ({ query, path, client, tenant }: ActiveQuery) => (
   <>
-    {query && /(query|query_range|explain|stream)$/.test(path) ? (
-      <Link to={{ ...newQueryView, queries: [query], tenant }}>
+    {query && /(query|query_range|query_sql|explain|stream)$/.test(path) ? (
+      <Link to={{ ...newQueryView, queries: [query], sql: path.endsWith("query_sql"), tenant }}>
         <code>{query}</code>
       </Link>
     ) : (

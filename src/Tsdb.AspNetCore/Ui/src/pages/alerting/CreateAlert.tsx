@@ -4,9 +4,11 @@ import type { Period } from "../../text/time";
 import { Button, type ButtonProps } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { lazy } from "../../widgets/lazy";
+import { Notice } from "../../widgets/Notice";
 
 export interface ChartSource extends Period {
   queries: string[];
+  sql: boolean;
   /** Empty for the default database. */
   database: string;
   /** The value of `$__interval`. */
@@ -21,7 +23,13 @@ export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefin
       <Button icon="bell" {...button} disabled={!chart?.queries.length} onClick={() => setOpened(chart)} />
       {opened && (
         <Dialog title="Create alert" onClose={() => setOpened(undefined)}>
-          <LazyEditor chart={opened} />
+          {opened.sql ? (
+            <Notice kind="warning" title="Alerts are not available for SQL">
+              Rules run PromQL. Write this query in PromQL or InfluxQL, and create the alert from that chart.
+            </Notice>
+          ) : (
+            <LazyEditor chart={opened} />
+          )}
         </Dialog>
       )}
     </>

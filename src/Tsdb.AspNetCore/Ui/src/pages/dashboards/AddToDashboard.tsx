@@ -1,8 +1,9 @@
 import { useState } from "preact/hooks";
 import { createDashboard, type Dashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
 import { defaultDatabase, listDatabases } from "../../api/influx";
-import { statementsOf } from "../../dashboards/statementsOf";
-import { isInfluxQL } from "../../influxql/statements";
+import { panelStatements, statementsOf } from "../../dashboards/statementsOf";
+import { groupBy } from "../../series/groupBy";
+import { allValues, usedBy } from "../../sql/selections";
 import { navigate, view } from "../../state/url";
 import { minute } from "../../text/duration";
 import { formatPeriod } from "../../text/time";
@@ -13,25 +14,42 @@ import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
 import { targetsOf } from "../query/model/evaluate";
 import { distribution } from "../query/model/presentation";
+import { result } from "../query/model/runner";
 import { Select } from "./editing/inputs";
 import { canEdit } from "./navigation";
 import { periodOf, periodsAfterAdding, storedPeriod } from "./periods";
 
 /** The query page's view as a panel. */
 function currentPanel(title: string): Panel {
-  const { display, stack, log, zero, min, max } = view.value;
+  const { display, stack, log, zero, min, max, sql } = view.value;
+  const language = sql ? "sql" : undefined;
   const queries = targetsOf(view.value).map(({ query }) => ({ query }));
-  if (display === "table" || distribution.value) return { type: display === "table" ? "table" : "heatmap", title, queries };
+  const isTable =
+    display === "table" || (sql && display === "chart" && !result.value?.lines.length && result.value?.responses.some(({ tables }) => tables?.length));
+  if (isTable || distribution.value) return { type: isTable ? "table" : "heatmap", title, language, queries };
   const [low, high] = [min || (zero && !log ? "0" : ""), max].map((limit) => (limit && Number.isFinite(Number(limit)) ? Number(limit) : undefined));
-  return { type: "timeseries", title, queries, stack: stack || undefined, log: log || undefined, min: low, max: high };
+  return { type: "timeseries", title, language, queries, stack: stack || undefined, log: log || undefined, min: low, max: high };
 }
 
-/** The first InfluxQL panel sets the dashboard's database. A later one names its own, if that differs. */
+/** Adds the variables that SQL has brought along from another dashboard, with their present values. */
+function withVariables(dashboard: Dashboard, panel: Panel): Dashboard {
+  const { variables = [] } = dashboard;
+  const missing = usedBy(panelStatements(panel), view.value.variables).filter(([name]) => !variables.some((variable) => variable.name === name));
+  if (!panel.language || !missing.length) return dashboard;
+  const added = [...groupBy(missing, ([name]) => name)].map(([name, pairs]) => {
+    const values = pairs.map(([, value]) => value);
+    if (values[0] === allValues) return { name, multiple: true, all: values[1] };
+    return values.length > 1 ? { name, values, multiple: true } : { name, default: values };
+  });
+  return { ...dashboard, variables: [...variables, ...added] };
+}
+
+/** The first InfluxQL or SQL panel sets the dashboard's database. A later one names its own, if that differs. */
 async function withPanel(dashboard: Dashboard, panel: Panel): Promise<Dashboard> {
-  if (!panel.queries?.some(({ query }) => isInfluxQL(query))) return { ...dashboard, panels: [...dashboard.panels, panel] };
+  if (!panelStatements(panel).length) return { ...dashboard, panels: [...dashboard.panels, panel] };
   const own = view.value.db || defaultDatabase(await listDatabases());
   const database = dashboard.database ?? (statementsOf(dashboard).length ? undefined : own);
-  return { ...dashboard, database, panels: [...dashboard.panels, { ...panel, database: own === database ? undefined : own }] };
+  return { ...withVariables(dashboard, panel), database, panels: [...dashboard.panels, { ...panel, database: own === database ? undefined : own }] };
 }
 
 export function AddToDashboard() {
@@ -62,7 +80,7 @@ function AddDialog({ onClose }: { onClose: () => void }) {
     const chosen = periods[Number(period)];
     const dashboard = await withPanel(chosen === before ? base : { ...base, ...storedPeriod(chosen) }, currentPanel(title));
     const saved = await (present ? replaceDashboard(present, dashboard) : createDashboard(dashboard));
-    navigate({ page: "dashboards", tab: saved.id, db: "", queries: [""], variables: [] });
+    navigate({ page: "dashboards", tab: saved.id, db: "", sql: false, queries: [""], variables: [] });
   };
   return (
     <Dialog title="Add to dashboard" onClose={onClose}>

@@ -2,7 +2,7 @@ import { listDatabases } from "../../api/influx";
 import { navigate, tenant } from "../../state/url";
 import { useRequest } from "../../widgets/hooks";
 
-/** Chooses the database of a dashboard's InfluxQL. The variables are reset, because their selection may not exist there. */
+/** Chooses the database of a dashboard's InfluxQL and SQL. The variables are reset, because their selection may not exist there. */
 export function DatabaseMenu({ selected }: { selected: string }) {
   const { data: names = [] } = useRequest(listDatabases, [tenant.value]);
   return (

@@ -6,7 +6,7 @@ import { periodOf } from "./periods";
 
 export const canEdit = () => /write|dashboards/.test(access.value?.allow ?? "");
 
-export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", db: "", variables: [], live: undefined };
+export const listView: Partial<View> = { page: "dashboards", tab: "", match: "", db: "", sql: false, variables: [], live: undefined };
 
 /** The view of a dashboard with its default time range and refresh interval. */
 export const viewOf = (id: string, dashboard: Pick<Dashboard, "range" | "end" | "refresh">): Partial<View> => ({

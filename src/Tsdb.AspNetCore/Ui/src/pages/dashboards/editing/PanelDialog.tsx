@@ -47,8 +47,8 @@ interface Props {
 
 /** Drops empty queries, and the members that a section or a text does not have. */
 function cleaned(panel: Panel): Panel {
-  if (panel.type === "section") return { ...panel, queries: undefined, overrides: undefined, width: undefined, height: undefined };
-  if (panel.type === "text") return { ...panel, queries: undefined, overrides: undefined, collapsed: undefined };
+  if (panel.type === "section") return { ...panel, language: undefined, queries: undefined, overrides: undefined, width: undefined, height: undefined };
+  if (panel.type === "text") return { ...panel, language: undefined, queries: undefined, overrides: undefined, collapsed: undefined };
   const empty = panel.queries?.findIndex(({ query }) => !query.trim()) ?? -1;
   return empty < 0 ? { ...panel, collapsed: undefined } : cleaned({ ...panel, ...withoutQuery(panel, empty) });
 }
@@ -124,11 +124,19 @@ function Queries({ panel, database, set: setPanel, onRun }: { panel: Panel; data
       <div key={`${removals}.${position}`} class="query-row">
         <div class="field">
           Query {letter}
-          <QueryInput label={`Query ${letter}`} text={entry.query} database={database} onChange={(query) => set({ query })} onRun={onRun} />
+          <QueryInput
+            key={panel.language ?? ""}
+            isSql={panel.language === "sql"}
+            label={`Query ${letter}`}
+            text={entry.query}
+            database={database}
+            onChange={(query) => set({ query })}
+            onRun={onRun}
+          />
         </div>
         <TextInput
           label={`Legend ${letter}`}
-          placeholder={isInfluxQL(entry.query) ? "$tag_host $col" : "{{instance}}"}
+          placeholder={panel.language || isInfluxQL(entry.query) ? "$tag_host $col" : "{{instance}}"}
           value={entry.legend}
           onChange={(legend) => set({ legend })}
         />

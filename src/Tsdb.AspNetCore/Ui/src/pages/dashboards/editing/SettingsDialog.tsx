@@ -7,7 +7,7 @@ import { Button } from "../../../widgets/Button";
 import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { periodOf, storedPeriod } from "../periods";
-import { Checkbox, TextInput } from "./inputs";
+import { Checkbox, LanguageSelect, TextInput } from "./inputs";
 
 const listOf = (text: string | undefined) => text?.split(",").map((item) => item.trim());
 
@@ -39,6 +39,7 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
         ...variable,
         ...(variable.label ? { values: undefined, query: undefined } : { match: undefined }),
         ...(variable.query ? { values: undefined } : !variable.label && { regex: undefined }),
+        language: variable.query && !variable.label ? variable.language : undefined,
         default: variable.default?.slice(0, variable.multiple ? undefined : 1),
       })),
     });
@@ -54,7 +55,7 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
         <div class="fields">
           <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />
           <TextInput label="Default refresh interval" placeholder="off" value={settings.refresh} onChange={(refresh) => set({ refresh })} />
-          <TextInput label="InfluxQL database" placeholder="automatic" value={settings.database} onChange={(database) => set({ database })} />
+          <TextInput label="Database of InfluxQL and SQL" placeholder="automatic" value={settings.database} onChange={(database) => set({ database })} />
         </div>
         <div class="fields">
           <label class="field">
@@ -74,8 +75,8 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
         <TextInput label="Description" value={settings.description} onChange={(description) => set({ description })} />
         <h3>Variables</h3>
         <p class="muted">
-          Queries, titles and legends use a variable as $name. It offers the values of a label, the results of InfluxQL, or fixed values; otherwise it is free
-          text.
+          Queries, titles and legends use a variable as $name. It offers the values of a label, the results of InfluxQL or SQL, or fixed values; otherwise it is
+          free text.
         </p>
         {variables.map((variable, index) => (
           <VariableFields
@@ -99,10 +100,17 @@ const VariableFields = ({ variable, set, onRemove }: { variable: Variable; set: 
   <div class="fields card padded">
     <TextInput label="Name" required pattern="(?!__)[A-Za-z_]\w*" value={variable.name} onChange={(name = "") => set({ name })} />
     <TextInput label="Label" value={variable.label} onChange={(label) => set({ label })} />
+    {!variable.label && <LanguageSelect unset="InfluxQL" value={variable.language} onChange={(language) => set({ language })} />}
     {variable.label ? (
       <TextInput key="match" label="Of the series" placeholder="all" value={variable.match} onChange={(match) => set({ match })} />
     ) : (
-      <TextInput key="query" label="InfluxQL" placeholder="SHOW TAG VALUES WITH KEY = host" value={variable.query} onChange={(query) => set({ query })} />
+      <TextInput
+        key="query"
+        label={variable.language ? "SQL" : "InfluxQL"}
+        placeholder={variable.language ? "SELECT DISTINCT host FROM cpu" : "SHOW TAG VALUES WITH KEY = host"}
+        value={variable.query}
+        onChange={(query) => set({ query })}
+      />
     )}
     {variable.label || variable.query ? (
       <TextInput key="regex" label="Regular expression" placeholder="/^web-(.+)/" value={variable.regex} onChange={(regex) => set({ regex })} />

@@ -1,15 +1,16 @@
 import type { Panel } from "../../../api/dashboards";
 import type { Scope } from "../../../dashboards/loading";
-import { isInfluxQL } from "../../../influxql/statements";
-import { NumberInput, Select, TextInput } from "./inputs";
+import { panelStatements } from "../../../dashboards/statementsOf";
+import { LanguageSelect, NumberInput, Select, TextInput } from "./inputs";
 
 /** The options of a panel that determine its requests. */
 export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope; set: (changes: Partial<Panel>) => void }) {
   const names = [...new Set([...scope.bindings.keys(), panel.repeat ?? ""])].filter(Boolean).map((name): [string, string] => [name, `$${name}`]);
   const hasQueries = panel.type !== "section" && panel.type !== "text";
-  const hasDatabase = panel.database || panel.queries?.some(({ query }) => isInfluxQL(query));
+  const hasDatabase = panel.database || panelStatements(panel).length > 0;
   return (
     <div class="fields">
+      {hasQueries && <LanguageSelect unset="PromQL or InfluxQL" value={panel.language} onChange={(language) => set({ language })} />}
       {names.length > 0 && (
         <Select label="Repeat for each" value={panel.repeat} options={[["", "No repeat"], ...names]} onChange={(repeat) => set({ repeat })} />
       )}

@@ -49,16 +49,28 @@ export function Select<T extends string>({ label, value, onChange, options }: Pr
   );
 }
 
+export const LanguageSelect = ({ unset, ...props }: Omit<Props<"sql">, "label"> & { unset: string }) => (
+  <Select<"sql">
+    label="Language"
+    options={[
+      ["", unset],
+      ["sql", "SQL"],
+    ]}
+    {...props}
+  />
+);
+
 /** The query editor, which loads lazily. */
-export function QueryInput(props: { label: string; text: string; database: string; onChange: (text: string) => void; onRun: () => void }) {
+export function QueryInput(props: { label: string; text: string; isSql: boolean; database: string; onChange: (text: string) => void; onRun: () => void }) {
   const host = useRef<HTMLDivElement>(null);
   const latest = useRef(props);
   latest.current = props;
   useEffect(() => {
     let editor: Editor | undefined;
-    import("../../../editor/Editor").then(({ Editor }) => {
+    import("../../../editor/Editor").then(async ({ Editor, loadDialect }) => {
+      const dialect = await loadDialect(props.isSql);
       if (host.current)
-        editor = new Editor(host.current, {
+        editor = new Editor(host.current, dialect, {
           ...props,
           database: () => latest.current.database,
           onChange: (text) => latest.current.onChange(text),

@@ -59,10 +59,12 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   if (count > maxLines && !listsRows) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
   const hasRoomForAlert = panel.type === "timeseries" || (isWide.value && widthOf(panel) >= 4); // the button would displace a small panel's title
   const explore = () => {
-    const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => interpolateQuery(query, bindings));
+    const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => (request.sql ? query : interpolateQuery(query, bindings)));
     navigate({
       ...newQueryView,
       queries,
+      sql: request.sql,
+      variables: request.variables,
       db: request.database,
       display: request.step ? "chart" : "table",
       stack: Boolean(panel.stack),

@@ -14,13 +14,13 @@ import type { BodyProps } from "./useLines";
 
 type Row = Map<string, Cell>;
 
-/** A table of the rows of InfluxQL. */
+/** A table of the rows of InfluxQL or SQL. */
 export function RowsPanel({ panel, bindings, data }: BodyProps) {
   const { rows, columns, sort, count } = useMemo(() => {
     const merged = mergedRows(data.responses);
     const rows = merged.rows.slice(0, maxRows);
     const resolve = fieldResolver(panel, bindings);
-    const columns = merged.columns.map(({ key, name, position }) => {
+    const columns = merged.columns.map(({ key, name, position, type }) => {
       const field = resolve({ name, position });
       const cellOf = (row: Row) => row.get(key) ?? null;
       const isNumeric = rows.every((row) => cellOf(row) === null || isNumber(cellOf(row)));
@@ -28,13 +28,17 @@ export function RowsPanel({ panel, bindings, data }: BodyProps) {
         const cell = cellOf(row);
         if (cell === null) return { text: field.noValue ?? "" };
         if (key === timeKey) return { text: formatTime(Number(cell), utc.value) };
+        if (type === "timestamp") return { text: formatTime(Date.parse(String(cell)), utc.value) };
 
         // Without a unit, a number may be an identifier, so it is not rounded.
         if (typeof cell !== "number") return displayOfLabel(String(cell), field);
         const shown = displayOf(cell, field, undefined, utc.value);
         return field.unit || field.scale || field.mappings ? shown : { ...shown, text: String(cell) };
       };
-      const sortBy = (row: Row) => (isNumeric ? Number(cellOf(row) ?? NaN) : String(cellOf(row) ?? ""));
+      const sortBy = (row: Row) => {
+        if (type === "timestamp") return Date.parse(String(cellOf(row)));
+        return isNumeric ? Number(cellOf(row) ?? NaN) : String(cellOf(row) ?? "");
+      };
       return { ...columnOf(key, field, rows, display), isNumber: isNumeric && key !== timeKey, sortBy };
     });
     return { rows, count: merged.rows.length, ...arranged(columns, panel, columns.find((_, i) => panel.sortBy === `#${i + 1}`)?.key) };

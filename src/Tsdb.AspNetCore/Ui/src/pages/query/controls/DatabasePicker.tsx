@@ -4,7 +4,7 @@ import { useRequest } from "../../../widgets/hooks";
 import { submit } from "../model/drafts";
 import { result } from "../model/runner";
 
-/** Chooses the database of InfluxQL queries. The list is reloaded after each result, because statements can create and drop databases. */
+/** Chooses the database of InfluxQL and SQL. The list is reloaded after each result, because statements can create and drop databases. */
 export function DatabasePicker() {
   const { db, tenant } = view.value;
   const { data: names = [] } = useRequest(listDatabases, [tenant, result.value]);

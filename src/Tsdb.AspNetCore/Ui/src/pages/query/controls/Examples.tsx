@@ -50,7 +50,7 @@ function Example({ selector }: { selector: string }) {
   if (!data) return <div class="example" />;
   const { query, range, end, newest, lines } = data;
   return (
-    <Button class="example" onClick={() => submit({ queries: [query], off: [], range, end })}>
+    <Button class="example" onClick={() => submit({ queries: [query], sql: false, off: [], range, end })}>
       <span class="grow heading">
         <code>{query}</code>
         {newest !== undefined && <span class="muted">latest sample {timeSince(newest)} ago</span>}

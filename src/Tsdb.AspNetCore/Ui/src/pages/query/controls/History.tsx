@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { queryHistory, starredQueries, toggled } from "../../../state/preferences";
+import { historyOf, toggled } from "../../../state/preferences";
+import { view } from "../../../state/url";
 import { matchesSearch } from "../../../text/strings";
 import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
@@ -7,8 +8,9 @@ import { currentField, submitAt } from "../model/drafts";
 
 export function History() {
   const [search, setSearch] = useState("");
-  const starred = starredQueries.value;
-  const queries = [...new Set([...starred, ...queryHistory.value])].filter((query) => matchesSearch(query, search));
+  const history = historyOf(view.value.sql);
+  const starred = history.starred.value;
+  const queries = [...new Set([...starred, ...history.recent.value])].filter((query) => matchesSearch(query, search));
   return (
     <div class="history">
       <Search label="Search query history" value={search} onInput={setSearch} />
@@ -22,7 +24,7 @@ export function History() {
             icon="star"
             title="Star query"
             aria-pressed={starred.includes(query)}
-            onClick={() => starredQueries.set(toggled(starred, query))}
+            onClick={() => history.starred.set(toggled(starred, query))}
           />
         </div>
       ))}

@@ -11,7 +11,7 @@ import { useRequest } from "../../../widgets/hooks";
 import { openMetric } from "../model/openMetric";
 
 const maxNames = 200;
-const currentName = computed(() => view.value.queries.flatMap((query) => (isInfluxQL(query) ? [] : selectorsOf(query))).at(0)?.name);
+const currentName = computed(() => view.value.queries.flatMap((query) => (view.value.sql || isInfluxQL(query) ? [] : selectorsOf(query))).at(0)?.name);
 
 export function MetricList({ onOpen }: { onOpen: () => void }) {
   const [search, setSearch] = useState("");

@@ -1,5 +1,7 @@
 import { isInfluxQL } from "../../../influxql/statements";
+import { groupBy } from "../../../series/groupBy";
 import { queryLetter } from "../../../series/response";
+import { usedBy } from "../../../sql/selections";
 import { isWide, sidebarCollapsed, toggled } from "../../../state/preferences";
 import { view } from "../../../state/url";
 import { maxQueries } from "../../../state/view";
@@ -16,7 +18,7 @@ import { LiveMenu, TimeControls } from "./TimeControls";
 
 export function QueryBar() {
   const count = drafts.value.length;
-  const { off } = view.value;
+  const { off, sql } = view.value;
   const toggleMetrics = () => {
     if (isWide.value) sidebarCollapsed.set(!sidebarCollapsed.value);
     else sidebarIsOpen.value = true;
@@ -35,10 +37,11 @@ export function QueryBar() {
               {queryLetter(position)}
             </Button>
           )}
-          <QueryField position={position} />
+          <QueryField key={sql} position={position} />
           {count > 1 && <Button class="quiet" icon="close" title={`Remove query ${queryLetter(position)}`} onClick={() => removeField(position)} />}
         </div>
       ))}
+      {sql && <Variables />}
       <div class="row wrapping controls">
         <div class="row tight tools">
           <Button class="quiet" icon="side" title="Metrics" aria-expanded={isWide.value && !sidebarCollapsed.value} onClick={toggleMetrics} />
@@ -48,10 +51,15 @@ export function QueryBar() {
           <Menu class="quiet" icon="clock" title="History" label={<span class="button-text">History</span>}>
             {() => <History />}
           </Menu>
-          <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
-            <span class="button-text">Format</span>
+          {!sql && (
+            <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
+              <span class="button-text">Format</span>
+            </Button>
+          )}
+          <Button class="quiet" aria-pressed={sql} onClick={() => submit({ sql: !sql, variables: [] })}>
+            SQL
           </Button>
-          {drafts.value.some(isInfluxQL) && <DatabasePicker />}
+          {(sql || drafts.value.some(isInfluxQL)) && <DatabasePicker />}
           <span class="grow" />
           <LiveMenu />
         </div>
@@ -62,6 +70,17 @@ export function QueryBar() {
       </div>
     </>
   );
+}
+
+/** The values that SQL has brought along from a dashboard. */
+function Variables() {
+  const used = groupBy(usedBy(drafts.value, view.value.variables), ([name]) => name);
+  const text = [...used].map(([name, pairs]) => `$${name} = ${pairs.map(([, value]) => value).join(", ")}`).join(" · ");
+  return text ? (
+    <p class="muted query-variables" title={text}>
+      <bdi>{text}</bdi>
+    </p>
+  ) : null;
 }
 
 /** The button changes to Stop only after 150 ms, so that fast queries cause no flicker. */

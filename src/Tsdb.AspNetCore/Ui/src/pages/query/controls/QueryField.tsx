@@ -1,7 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Editor } from "../../../editor/Editor";
-import { isInfluxQL } from "../../../influxql/statements";
-import { errorRange } from "../../../promql/selectors";
 import { queryLetter } from "../../../series/response";
 import { view } from "../../../state/url";
 import { currentField, drafts, fieldToFocus, setDraft, submit } from "../model/drafts";
@@ -22,9 +20,10 @@ export function QueryField({ position }: { position: number }) {
   useEffect(() => {
     if (!canLoad) return;
     let created: Editor | undefined;
-    import("../../../editor/Editor").then(({ Editor }) => {
+    import("../../../editor/Editor").then(async ({ Editor, loadDialect }) => {
+      const dialect = await loadDialect(view.peek().sql);
       if (!host.current) return;
-      created = new Editor(host.current, { text: drafts.value[position], label, onChange, onRun: submit, database: () => view.peek().db });
+      created = new Editor(host.current, dialect, { text: drafts.value[position], label, onChange, onRun: submit, database: () => view.peek().db });
       if (document.activeElement === plain.current) created.focus();
       setEditor(created);
     });
@@ -33,7 +32,7 @@ export function QueryField({ position }: { position: number }) {
   useLayoutEffect(() => {
     if (!editor) return;
     editor.text = text;
-    editor.underline(cause?.target.query === editor.text && !isInfluxQL(editor.text) ? errorRange(editor.text, cause.message) : undefined);
+    editor.underline(cause?.target.query === editor.text ? cause.message : "");
   }, [editor, text, cause]);
   useLayoutEffect(() => {
     if (!shouldFocus) return;

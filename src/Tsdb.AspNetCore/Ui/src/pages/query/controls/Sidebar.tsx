@@ -16,7 +16,7 @@ export function closeSidebar() {
 }
 
 export function Sidebar() {
-  const shown = chosen.value ?? (view.value.queries.some(isInfluxQL) ? "Databases" : "Metrics");
+  const shown = chosen.value ?? (view.value.sql || view.value.queries.some(isInfluxQL) ? "Databases" : "Metrics");
   const tab = (name: typeof shown) => {
     const choose = () => {
       chosen.value = name;

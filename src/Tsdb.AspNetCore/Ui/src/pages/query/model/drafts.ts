@@ -29,15 +29,18 @@ export function setDraft(position: number, text: string) {
 export function submit(change: Partial<View> = {}) {
   const before = requestKey.value;
   drafts.value = change.queries ?? drafts.value;
-  addToHistory(drafts.value.filter((draft) => draft.trim()));
+  addToHistory(
+    drafts.value.filter((draft) => draft.trim()),
+    change.sql ?? view.value.sql,
+  );
   navigate({ ...change, queries: drafts.value });
   if (requestKey.value === before) run();
 }
 
-/** Sets the text of a query field and runs the queries. */
+/** Sets the text of a query field and runs the queries. A change of the language removes the other fields. */
 export function submitAt(position: number, query: string, change: Partial<View> = {}) {
   setDraft(Math.min(position, drafts.value.length - 1), query);
-  submit(change);
+  submit(change.sql === !view.value.sql ? { ...change, queries: [query] } : change);
 }
 
 export function addField() {
@@ -53,7 +56,7 @@ export function removeField(position: number) {
 
 export async function formatDrafts() {
   for (const [position, query] of drafts.value.entries()) {
-    if (isInfluxQL(query)) continue;
+    if (view.value.sql || isInfluxQL(query)) continue;
     try {
       const formatted = query.trim() && (await keepingMacros(query, formatQuery));
       if (drafts.value[position] === query) setDraft(position, formatted);

@@ -4,7 +4,8 @@ import { withLatest } from "../../../api/latest";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
 import { expandQuery } from "../../../api/sampling";
 import { gridOf, resampled } from "../../../influxql/drawing";
-import { isInfluxQL, usesTimeFilter } from "../../../influxql/statements";
+import { isInfluxQL } from "../../../influxql/statements";
+import { isTimeless } from "../../../influxql/tables";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
@@ -15,7 +16,7 @@ import type { Period } from "../../../text/time";
 
 export const maxRows = 5000;
 
-export interface Request extends Period {
+export interface Request extends Period, Pick<View, "sql" | "variables"> {
   targets: QueryTarget[];
   tenant: string;
   db: string;
@@ -51,12 +52,13 @@ export const stepOf = ({ range, step }: Pick<View, "range" | "step">) =>
   step ?? stepFor(range, innerWidth - (isWide.peek() && !sidebarCollapsed.value ? 360 : 100));
 
 export async function evaluate(request: Request, signal: AbortSignal): Promise<Result> {
-  const { targets, db, isConfirmed, display, grid, range, instant } = request;
+  const { targets, db, sql, variables, isConfirmed, display, grid, range, instant } = request;
   const startedAt = performance.now();
   const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
     Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
   const expanded = (query: string) => expandQuery(query, grid, signal, range);
   const fetchSeries = async ({ query }: QueryTarget) => {
+    if (sql) return (await import("../../../api/sql")).querySql({ query, database: db, grid, variables, explains: display === "explain" }, signal);
     if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
     if (display === "chart") return queryGraph(await expanded(query), grid, signal);
     const text = await expanded(query);
@@ -65,14 +67,15 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
     return withLatest(plain, { query: text, time: instant, range, includes: "reporting" }, signal);
   };
   const fetchPlan = async ({ query }: QueryTarget) =>
-    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL queries can be explained.")) : explain(await expanded(query), grid, signal);
+    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL and SQL queries can be explained.")) : explain(await expanded(query), grid, signal);
 
-  const plans = display === "explain" ? await forEachQuery(fetchPlan) : [];
-  const responses = display === "explain" ? [] : await forEachQuery(fetchSeries);
+  const plans = display === "explain" && !sql ? await forEachQuery(fetchPlan) : [];
+  const responses = display === "explain" && !sql ? [] : await forEachQuery(fetchSeries);
   const elapsedMs = performance.now() - startedAt;
-  const keepsRange = targets.some(({ query }) => usesTimeFilter(query));
+  const keepsRange = responses.some(({ usesRange }) => usesRange);
   const drawnGrid = gridOf(responses, grid, keepsRange, (drawnRange) => stepOf({ range: drawnRange, step: undefined }));
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
-  const drawn = display === "chart" && !areSingleRows ? responses.map((response) => resampled(response, drawnGrid)) : [];
+  const lacksTime = responses.some((response) => response.tables?.some(isTimeless));
+  const drawn = display === "chart" && !areSingleRows && !lacksTime ? responses.map((response) => resampled(response, drawnGrid)) : [];
   return { ...request, grid: drawnGrid, responses, plans, elapsedMs, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
 }

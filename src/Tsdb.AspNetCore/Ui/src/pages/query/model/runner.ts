@@ -29,8 +29,8 @@ export const styleAssignments = signal<string[]>([]);
 
 /** Changes when a new request is needed, not when only the presentation changes. */
 export const requestKey = computed(() => {
-  const { page, tenant, db, range, end, step, display, steps } = view.value;
-  return JSON.stringify([targetsOf(view.value), page, tenant, db, range, end, step, display, steps]);
+  const { page, tenant, db, sql, variables, range, end, step, display, steps } = view.value;
+  return JSON.stringify([targetsOf(view.value), page, tenant, db, sql, variables, range, end, step, display, steps]);
 });
 
 const live = computed(() => view.value.live);
@@ -40,7 +40,7 @@ let nextRun = 0;
 export function followUrl() {
   requestKey.subscribe(() => {
     if (cursor.value?.isPinned) cursor.value = undefined;
-    if (result.value?.tenant !== view.value.tenant) result.value = undefined;
+    if (result.value?.tenant !== view.value.tenant || result.value.sql !== view.value.sql) result.value = undefined;
     run();
   });
   setTimeout(endInitialLoad, 500);
@@ -55,7 +55,7 @@ export function followUrl() {
 /** @param confirmed A query that may change data. It is run alone, and only this once. */
 export async function run(failures = 0, confirmed?: QueryTarget) {
   abortRun();
-  const { page, tenant, db, display, steps, range, end } = view.value;
+  const { page, tenant, db, sql, variables, display, steps, range, end } = view.value;
   const targets = confirmed ? [confirmed] : targetsOf(view.value);
   if (!targets.length) result.value = failure.value = undefined;
   if (!targets.length || page !== "query") return;
@@ -64,6 +64,8 @@ export async function run(failures = 0, confirmed?: QueryTarget) {
     targets,
     tenant,
     db,
+    sql,
+    variables,
     isConfirmed: confirmed !== undefined,
     display,
     range,

@@ -32,18 +32,26 @@ function columnOf(key: string, title: string, rows: Row[], cellOf: (row: Row) =>
   };
 }
 
+function fieldOf({ columns, types }: Table, index: number, rows: Row[]): Column<Row> {
+  const [key, title] = [`column ${index}`, columns[index]];
+  if (types?.[index] !== "timestamp") return columnOf(key, types?.[index] === "duration" ? `${title} (s)` : title, rows, (row) => row.cells[index]);
+  const hasValue = (row: Row) => row.cells[index] !== null;
+  const column = timeColumn(title, rows.filter(hasValue), (row) => Date.parse(String(row.cells[index])));
+  return { ...column, key, cell: (row) => hasValue(row) && <span title={String(row.cells[index])}>{column.cell(row)}</span> };
+}
+
 function layoutOf(tables: Table[]) {
   const all = tables.flatMap((table) => table.rows.map((cells) => ({ table, cells })));
   const rows = all.slice(0, maxRows);
   const { common, differing } = splitLabels(tables.map(labelsOf));
   const tags = differing.map((name) => columnOf(`tag ${name}`, name === nameLabel ? "name" : name, rows, (row) => labelsOf(row.table).get(name) ?? ""));
-  const fields = tables[0].columns.map((title, i) => columnOf(`column ${i}`, title, rows, (row) => row.cells[i])).slice(Number(hasTime(tables[0])));
+  const fields = tables[0].columns.map((_, i) => fieldOf(tables[0], i, rows)).slice(Number(hasTime(tables[0])));
   const time = hasTime(tables[0]) ? [timeColumn(tables[0].columns[0], rows, (row) => Number(row.cells[0]))] : [];
   const columns = isPhone.value ? [...time, ...tags, ...fields] : [...tags, ...time, ...fields];
   return { common, columns, rows, isCut: all.length > rows.length };
 }
 
-/** The rows of an InfluxQL response. The series of a statement share a table if they have the same columns. */
+/** The rows of an InfluxQL or SQL response. The series of a statement share a table if they have the same columns. */
 export function InfluxTables({ tables }: { tables: Table[] }) {
   const layouts = useMemo(
     () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),

@@ -82,12 +82,14 @@ function Failed({ cause: { target, error, message }, retryAt }: { cause: QueryFa
     );
   }
   const isStepTooSmall = message.includes("maximum resolution");
-  const isTooLarge = !isInfluxQL(target.query) && error instanceof ApiError && error.status > 400 && /Query:|of the tenant\)|timed out/.test(message);
+  const isPromQL = !view.value.sql && !isInfluxQL(target.query);
+  const isTooLarge = isPromQL && error instanceof ApiError && error.status > 400 && /Query:|of the tenant\)|timed out/.test(message);
   return (
     <Notice kind="error">
       {prefix(target)}
       <bdi>{message}</bdi> {isStepTooSmall && <Button onClick={() => submit({ step: undefined })}>Use automatic step</Button>}
       {message.includes("for range query") && <Button onClick={() => submit({ display: "table", steps: false })}>Show as table</Button>}
+      {!view.value.sql && /^\s*(select|with|show\s+tables)\b/i.test(target.query) && <Button onClick={() => submit({ sql: true })}>Run as SQL</Button>}
       {isTooLarge && <LimitSuggestions key={target.query} target={target} />}
     </Notice>
   );

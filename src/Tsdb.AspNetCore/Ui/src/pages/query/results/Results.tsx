@@ -16,6 +16,9 @@ import { Toolbar } from "./Toolbar";
 
 const isEmpty = ({ plans, responses }: Result) => !plans.length && responses.every((response) => !response.series.length && !response.tables?.length);
 
+const planText = ({ responses }: Result) =>
+  responses.map(({ tables = [] }) => tables.flatMap(({ rows }) => rows.map((row) => row.at(-1))).join("\n")).join("\n\n");
+
 export function Results() {
   // After a failure, an earlier graph or table is still of use. The hints of an earlier empty result would mislead.
   const hasFailed = failure.value || wasStopped.value;
@@ -53,7 +56,7 @@ function Tables({ responses }: Pick<Result, "responses">) {
 }
 
 function Body({ shown }: { shown: Result }) {
-  if (shown.display === "explain") return <Explain plans={shown.plans} />;
+  if (shown.display === "explain") return shown.sql ? <pre class="sql-plan">{planText(shown)}</pre> : <Explain plans={shown.plans} />;
   if (shown.isConfirmed && shown.responses.every((response) => !response.series.length)) {
     return (
       <div class="chart empty" role="status">
@@ -67,7 +70,7 @@ function Body({ shown }: { shown: Result }) {
         <h2>No data</h2>
         {shown.responses.map((response) =>
           response.tables ? (
-            <p key={response.position}>No rows. Check the database, the measurement and the time range.</p>
+            <p key={response.position}>No rows. Check the database, the {shown.sql ? "conditions" : "measurement"} and the time range.</p>
           ) : (
             <NoData key={response.position} target={response} />
           ),

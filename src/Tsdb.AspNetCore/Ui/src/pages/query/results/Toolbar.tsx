@@ -1,5 +1,4 @@
 import { createTimeSlicer } from "../../../api/pacing";
-import { toCsv, toJson } from "../../../series/export";
 import type { TargetResponse } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { replaceView, urlOf, view } from "../../../state/url";
@@ -22,7 +21,14 @@ const switches = [
   ["stack", "Stacked"],
 ] as const;
 
-const chartOf = ({ targets, db, range, end, grid }: Result) => ({ queries: targets.map(({ query }) => query), database: db, range, end, interval: grid.step });
+const chartOf = ({ targets, db, sql, range, end, grid }: Result) => ({
+  queries: targets.map(({ query }) => query),
+  sql,
+  database: db,
+  range,
+  end,
+  interval: grid.step,
+});
 
 export function Toolbar() {
   const { display, end } = view.value;
@@ -57,15 +63,15 @@ export function Toolbar() {
       <Menu
         class="quiet"
         icon="download"
-        disabled={responses.every((response) => response.tables && !response.series.length)}
+        disabled={responses.every((response) => response.tables && !(view.value.sql ? response.tables : response.series).length)}
         label={<span class="button-text">Export</span>}
       >
         {() => (
           <>
-            <Button class="item" onClick={() => download("query-result.csv", toCsv, responses)}>
+            <Button class="item" onClick={() => download("query-result.csv", "toCsv", responses)}>
               CSV
             </Button>
-            <Button class="item" onClick={() => download("query-result.json", toJson, responses)}>
+            <Button class="item" onClick={() => download("query-result.json", "toJson", responses)}>
               JSON
             </Button>
           </>
@@ -129,10 +135,11 @@ function Limits({ onDone }: { onDone: () => void }) {
   );
 }
 
-async function download(name: string, write: (responses: TargetResponse[]) => Iterable<string>, responses: TargetResponse[]) {
+async function download(name: string, format: "toCsv" | "toJson", responses: TargetResponse[]) {
+  const writers = await (view.value.sql ? import("../../../sql/export") : import("../../../series/export"));
   const chunks: Blob[] = [];
   const maybeYield = createTimeSlicer();
-  for (const chunk of write(responses)) {
+  for (const chunk of writers[format](responses)) {
     chunks.push(new Blob([chunk]));
     await maybeYield();
   }

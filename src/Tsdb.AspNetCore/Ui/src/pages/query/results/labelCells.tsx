@@ -4,6 +4,7 @@ import { withMatcher } from "../../../promql/selectors";
 import { seriesName } from "../../../series/lines";
 import { type QueryTarget, queryAt, queryLetter } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
+import { view } from "../../../state/url";
 import { clamp } from "../../../text/numbers";
 import { Button, copy } from "../../../widgets/Button";
 import { Menu } from "../../../widgets/Menu";
@@ -66,7 +67,7 @@ export function labelColumns<Row>(all: Labeled[], differing: string[], targets: 
 }
 
 function LabelMenu({ name, value, position }: { name: string; value: string; position: number }) {
-  if (isInfluxQL(drafts.value[position] ?? "")) return <bdi>{value}</bdi>;
+  if (view.value.sql || isInfluxQL(drafts.value[position] ?? "")) return <bdi>{value}</bdi>;
   const add = (operator: string) => submitAt(position, withMatcher(drafts.value[position], name, operator, value));
   return (
     <Menu class="bare" title={value} label={<bdi>{value}</bdi>}>

@@ -1,0 +1,37 @@
+import { formatCount } from "../text/numbers";
+import { serverUnreachable } from "./client";
+import { createTimeSlicer } from "./pacing";
+
+const maxCells = 1_000_000;
+
+interface Collector {
+  cellCount: number;
+  warnings: string[];
+  add(line: string): void;
+}
+
+/** Returns false if the response is too large to read to its end. The collector then has a warning with the `advice`. */
+export async function collectLines(response: Response, collector: Collector, advice: string): Promise<boolean> {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  const maybeYield = createTimeSlicer();
+  let unfinished = "";
+  while (reader) {
+    const { done, value } = await reader.read().catch(() => {
+      throw serverUnreachable();
+    });
+    if (done) break;
+    const lines = value.split("\n");
+    lines[0] = unfinished + lines[0];
+    unfinished = lines.pop() ?? "";
+    for (const line of lines) {
+      if (collector.cellCount > maxCells) {
+        collector.warnings.push(`Only the first ${formatCount(collector.cellCount)} values were loaded. ${advice}`);
+        await reader.cancel();
+        return false;
+      }
+      collector.add(line);
+    }
+    await maybeYield();
+  }
+  return true;
+}

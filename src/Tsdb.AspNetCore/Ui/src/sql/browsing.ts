@@ -1,0 +1,14 @@
+import { identifier, literal } from "./text";
+
+const newestRows = "ORDER BY time DESC LIMIT 100";
+
+export function fieldQuery(table: string, field: string, isNumeric: boolean): string {
+  const column = identifier(field);
+  const source = `FROM ${identifier(table)} WHERE $__timeFilter(time)`;
+  return isNumeric
+    ? `SELECT $__dateBin(time) AS time, avg(${column}) AS ${column} ${source} GROUP BY 1 ORDER BY 1`
+    : `SELECT time, ${column} ${source} AND ${column} IS NOT NULL ${newestRows}`;
+}
+
+export const tagValueQuery = (table: string, tag: string, value: string) =>
+  `SELECT * FROM ${identifier(table)} WHERE ${identifier(tag)} = ${literal(value)} AND $__timeFilter(time) ${newestRows}`;

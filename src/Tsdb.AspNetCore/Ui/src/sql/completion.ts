@@ -1,0 +1,71 @@
+import type { Expectation } from "../influxql/completion";
+import { isSignificant, type Token } from "../influxql/text";
+import { macroExamples } from "./macros";
+import { identifier, isClosed, keywords, tokensOf, unquoted } from "./text";
+
+export const functions = [
+  "abs approx_distinct approx_median approx_percentile_cont atan2 avg bool_and bool_or ceil coalesce concat concat_ws corr cos count date_bin date_bin_gapfill",
+  "date_bin_wallclock date_part date_trunc degrees dense_rank ends_with exp extract first_value floor from_unixtime greatest interpolate isnan lag last_value",
+  "lead least left length ln locf log10 log2 lower lpad ltrim max median min now nullif nvl pi power radians rank regexp_like regexp_replace regr_slope",
+  "replace right round row_number rtrim selector_first selector_last selector_max selector_min sin split_part sqrt starts_with stddev stddev_pop strpos substr",
+  "sum to_char to_local_time to_timestamp to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime trim trunc tz upper var var_pop",
+].flatMap((line) => line.split(" "));
+
+const words = keywords.map((word) => word.toUpperCase());
+const wordOf = (token: Token | undefined) => token?.text.toLowerCase() ?? "";
+const isName = (token: Token | undefined): token is Token => token?.kind === "name" || (token?.kind === "word" && !keywords.includes(wordOf(token)));
+
+function isTablePosition(tokens: Token[], index: number): boolean {
+  const before = wordOf(tokens[index - 1]);
+  if (before === ",") return wordOf(tokens.slice(0, index).findLast((token) => wordOf(token) !== "as" && keywords.includes(wordOf(token)))) === "from";
+  if (before === ".") return isTablePosition(tokens, index - 2);
+  return before === "join" || (before === "from" && wordOf(tokens[index - 4]) !== "extract" && wordOf(tokens[index - 2]) !== "distinct");
+}
+
+/** The tables of a query by their aliases, or else by their names. */
+function tablesOf(tokens: Token[]): Map<string, string> {
+  const tables = new Map<string, string>();
+  for (const [i, token] of tokens.entries()) {
+    if (!isName(token) || wordOf(tokens[i + 1]) === "." || !isTablePosition(tokens, i)) continue;
+    const alias = tokens[wordOf(tokens[i + 1]) === "as" ? i + 2 : i + 1];
+    tables.set(unquoted(isName(alias) ? alias : token), unquoted(token));
+  }
+  return tables;
+}
+
+const commonTablesOf = (tokens: Token[]) => tokens.filter((token, i) => isName(token) && wordOf(tokens[i + 1]) === "as" && wordOf(tokens[i + 2]) === "(");
+
+/** Returns what may be written at the cursor. */
+export function expectationAt(query: string, cursor: number): Expectation | undefined {
+  const all = tokensOf(query);
+  const touched = all.find(({ from, text }) => from < cursor && cursor <= from + text.length);
+  if (touched?.kind === "comment" || /^\d/.test(wordOf(touched))) return undefined;
+  const current = touched?.kind === "space" || touched?.kind === "other" ? undefined : touched;
+  const isQuoted = current !== undefined && current.kind !== "word";
+  const from = current?.from ?? cursor;
+  const to = current && (!isQuoted || isClosed(current)) ? from + current.text.length : cursor;
+  if (isQuoted && isClosed(current) && cursor === to) return undefined;
+
+  const tokens = all.filter(isSignificant);
+  const before = tokens.filter((token) => token.from < from);
+  const tables = tablesOf(tokens);
+  const typed = isQuoted ? unquoted({ ...current, text: query.slice(from, cursor) }) : query.slice(from, cursor);
+  const base = { from, to, typed, measurements: [...new Set(tables.values())], listings: [], words: [] };
+  const [previous, qualifier] = [before.at(-1), before.at(-2)];
+  if (current?.kind === "string") {
+    const tag = before.findLast((token) => token.kind !== "string" && !["=", "!=", "<>", "not", "in", "(", ","].includes(wordOf(token)));
+    const isCompared = isName(tag) && ["=", "!=", "<>", "not", "in"].includes(wordOf(before[before.indexOf(tag) + 1]));
+    return isCompared ? { ...base, listings: ["values"], tag: unquoted(tag) } : undefined;
+  }
+  if (typed.startsWith("$")) return { ...base, words: macroExamples };
+  if (!previous) return { ...base, words: ["SELECT", "WITH", "SHOW TABLES", "EXPLAIN"] };
+  if (isTablePosition(tokens, before.length)) return { ...base, listings: ["measurements"], words: commonTablesOf(tokens).map(unquoted).map(identifier) };
+  if (previous.text === "." && isName(qualifier)) {
+    return { ...base, measurements: [tables.get(unquoted(qualifier)) ?? unquoted(qualifier)], listings: ["fields", "tags"], words: ["time"] };
+  }
+  if (wordOf(previous) === "as") return undefined;
+  const isWildcard = previous.text === "*" && ["select", ",", "."].includes(wordOf(qualifier));
+  if (previous.kind === "string" || previous.text === ")" || isName(previous) || isWildcard) return { ...base, words };
+  const started = typed && !isQuoted ? words.filter((word) => word.startsWith(typed.toUpperCase())) : [];
+  return { ...base, listings: isQuoted ? ["fields", "tags"] : ["fields", "tags", "functions"], words: ["time", ...started] };
+}
