@@ -1,3 +1,4 @@
+using Tsdb.Model.Reading;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Time;
 
@@ -14,6 +15,15 @@ internal abstract class FieldReader
 
     /// <summary>The times of the rest of the current run.</summary>
     public ReadOnlyMemory<long> Times { get; private set; }
+
+    /// <summary>True if the current or described run is known to have no nulls, without decoding it.</summary>
+    public virtual bool HasNoNulls => false;
+
+    /// <summary>Describes the next run once the current one is taken; null if there is none, or if that needs decoding.</summary>
+    public virtual ColumnRun? DescribeNext() => null;
+
+    /// <summary>Skips the run that was described.</summary>
+    public virtual void SkipNext() => throw new InvalidOperationException();
 
     /// <summary>Moves to the next sample at or after a time; returns false if there is none.</summary>
     public bool TrySeek(long timeNs)

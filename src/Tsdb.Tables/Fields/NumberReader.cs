@@ -22,19 +22,31 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
     private long[] _timesNs = [];
     private (ulong Id, int Count) _timeColumn; // identifies the contents of _timesNs
     private bool _hasFloats; // of the current run, in _values
+    private bool? _hasNext; // set if _runs has moved ahead
+
+    public override bool HasNoNulls => PlainTypeOf(_runs.Current) != FieldType.None;
 
     private FieldType Wanted => Field.Request.Type;
 
     public override void Open(SourceSeries series, StoredField field, ISeriesCursor cursor)
     {
         base.Open(series, field, cursor);
-        _runs = cursor.Columns;
+        (_runs, _hasNext) = (cursor.Columns, null);
+    }
+
+    public override ColumnRun? DescribeNext() => Times.IsEmpty && (_hasNext ??= _runs.MoveNext()) ? _runs.Current : null;
+
+    public override void SkipNext()
+    {
+        CountRun(_runs.Current.Count);
+        _hasNext = null;
     }
 
     protected override ReadOnlyMemory<long> NextRun(long fromNs)
     {
-        while (_runs.MoveNext())
+        while (_hasNext ?? _runs.MoveNext())
         {
+            _hasNext = null;
             ref readonly ColumnRun run = ref _runs.Current;
             CountRun(run.Count);
             if (run.MaxTimeNs < fromNs || IsExcluded(run) || Shortcut?.Invoke(Series, Field.Column, run, PlainTypeOf(run)) == true)
@@ -114,6 +126,12 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
     {
         if (double.IsNaN(number) || (Field.BooleanPeriods is { } periods && !IsAmongBooleans(periods, timeNs, number)))
         {
+            return default;
+        }
+
+        if (Field.Request.IsStrict && !Fits(number, Wanted))
+        {
+            Context.Notes.Warn($"the field {Field.Entry.Name} is read as {Wanted.Keyword}, so its values of other types are left out");
             return default;
         }
 

@@ -1,3 +1,4 @@
+using Tsdb.Model.Reading;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
@@ -22,9 +23,17 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
     /// <summary>The reader of each field, which the caller sets for each series; null for one that has no more values.</summary>
     public FieldReader?[] Readers { get; } = new FieldReader?[columns.Fields.Length];
 
+    /// <inheritdoc cref="ScanRequest.RowShortcut"/>
+    public Func<SourceSeries, ColumnRun, bool>? Shortcut { private get; init; }
+
     /// <summary>Reads the next rows; returns false at the end of the series.</summary>
     public bool TryRead(SourceSeries series, out Batch rows)
     {
+        while (Shortcut is not null && DescribeSharedRun() is { } run && Shortcut(series, run))
+        {
+            Array.ForEach(Readers, reader => reader?.SkipNext());
+        }
+
         while (TrySeek(out long endNs))
         {
             context.Budget.ThrowIfStopped();
@@ -43,6 +52,30 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
 
         rows = default;
         return false;
+    }
+
+    // Returns the next run if it has the same times in all fields, and a row at each.
+    private ColumnRun? DescribeSharedRun()
+    {
+        (ColumnRun? shared, bool isFull) = (null, false);
+        foreach (FieldReader? reader in Readers)
+        {
+            if (reader is null)
+            {
+                continue;
+            }
+
+            if (reader.DescribeNext() is not { TimestampColumnId: not 0 } run
+                || (shared is { } other && (other.TimestampColumnId, other.Count) != (run.TimestampColumnId, run.Count)))
+            {
+                return null;
+            }
+
+            shared = run;
+            isFull |= reader.HasNoNulls;
+        }
+
+        return isFull ? shared : null;
     }
 
     // Skips the times at which a required field has no value, and finds the time up to which all fields are at hand.
@@ -64,7 +97,7 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
             if (Readers[column] is { } reader && reader.TrySeek(startNs))
             {
                 endNs = Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]);
-                hasRows |= column < columns.ReturnedCount;
+                hasRows |= column < columns.RowFieldCount;
             }
             else
             {
@@ -117,11 +150,39 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
         }
 
         Decode(_late, batch.TimesNs);
-        _picker.DropEmpty(batch);
+        if (!HasFullField(batch.TimesNs))
+        {
+            _picker.DropEmpty(batch, columns.RowFieldCount);
+        }
+
         return _picker.Pick(batch);
     }
 
-    private void Decode(int[] wanted, ReadOnlySpan<long> timesNs)
+    // Decodes the fields that only make rows exist, until one has a value in each row.
+    private bool HasFullField(ReadOnlySpan<long> timesNs)
+    {
+        for (int column = 0; column < columns.RowFieldCount; column++)
+        {
+            if (column >= columns.ReturnedCount)
+            {
+                if (Readers[column] is { HasNoNulls: true } reader && reader.Times.Span.CountUpTo(timesNs[^1]) == timesNs.Length)
+                {
+                    return true;
+                }
+
+                Decode([column], timesNs);
+            }
+
+            if (!_values[column].MayHaveNulls)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void Decode(ReadOnlySpan<int> wanted, ReadOnlySpan<long> timesNs)
     {
         foreach (int column in wanted)
         {

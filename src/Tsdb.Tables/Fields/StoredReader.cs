@@ -12,6 +12,8 @@ internal abstract class StoredReader(StatementContext context) : FieldReader
 
     public RunShortcut? Shortcut { protected get; init; }
 
+    protected StatementContext Context => context;
+
     protected SourceSeries Series { get; private set; } = null!;
 
     protected StoredField Field { get; private set; } = null!;

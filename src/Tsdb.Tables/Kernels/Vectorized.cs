@@ -72,6 +72,27 @@ internal static class Vectorized
         return sum;
     }
 
+    /// <summary>Sums the upper and lower halves of integers separately, so that nothing overflows.</summary>
+    public static Int128 SumExactly(ReadOnlySpan<long> integers, bool isSigned)
+    {
+        long bias = isSigned ? long.MinValue : 0; // makes them unsigned
+        (Vector<long> uppers, Vector<long> lowers) = (default, default);
+        foreach (Vector<long> some in MemoryMarshal.Cast<long, Vector<long>>(integers))
+        {
+            uppers += (some ^ new Vector<long>(bias)) >>> 32;
+            lowers += some & new Vector<long>(uint.MaxValue);
+        }
+
+        (long upper, long lower) = (Vector.Sum(uppers), Vector.Sum(lowers));
+        foreach (long integer in integers[^(integers.Length % Width)..])
+        {
+            upper += (integer ^ bias) >>> 32;
+            lower += (uint)integer;
+        }
+
+        return ((Int128)(upper + ((bias >> 32) * integers.Length)) << 32) + lower;
+    }
+
     public static double SumAsFloats(ReadOnlySpan<long> integers)
     {
         Vector<double> sums = Vector<double>.Zero;

@@ -21,14 +21,14 @@ internal sealed class MeasurementScan : SeriesScan
         : base(table, columns, context)
     {
         StoredField[] fields = [.. columns.Fields.Select(table.Find).OfType<StoredField>()];
-        (_table, _fields) = (table, fields.Any(IsReturned) ? fields : []);
+        (_table, _fields) = (table, fields.Any(MakesRows) ? fields : []);
     }
 
     public override bool ReadsEnds(ScanRequest request) => Columns.Condition is null && request.Ends?.Count <= MaxEndRows;
 
     public override IEnumerable<(SourceSeries Series, int Column, long TimeNs)> FindBounds(ScanRequest request, bool fromEnd, bool isEstimate)
     {
-        StoredField[] fields = [.. _fields.Where(IsReturned).Take(isEstimate ? 1 : int.MaxValue).Select(field => field with { Needed = null })];
+        StoredField[] fields = [.. _fields.Where(MakesRows).Take(isEstimate ? 1 : int.MaxValue).Select(field => field with { Needed = null })];
         request = request with { Ends = new SampleEnds(1, fromEnd), Shortcut = null };
         foreach (FieldSelection selection in FieldSelection.Of(_table, fields, request, Context))
         {
@@ -59,7 +59,7 @@ internal sealed class MeasurementScan : SeriesScan
         }
 
         using var memory = new BatchMemory(Context.Budget);
-        var joiner = new RowJoiner(Columns, memory, Context);
+        var joiner = new RowJoiner(Columns, memory, Context) { Shortcut = request.RowShortcut };
         ScanRequest whole = request with { IsByColumn = false, IsWanted = (series, _) => IsWanted(series, request, readers: null) };
         FieldSelection[] selections = FieldSelection.Of(_table, _fields, whole, Context);
         try
@@ -78,14 +78,14 @@ internal sealed class MeasurementScan : SeriesScan
         }
     }
 
-    private bool IsReturned(StoredField field) => field.Column < Columns.ReturnedCount;
+    private bool MakesRows(StoredField field) => field.Column < Columns.RowFieldCount;
 
     // Given the readers, only the fields count that have more values.
     private bool IsWanted(SourceSeries series, ScanRequest request, FieldReader?[]? readers)
     {
         foreach (StoredField field in _fields)
         {
-            if (IsReturned(field) && (readers is null || readers[field.Column] is not null) && request.IsWanted(series, field.Column))
+            if (MakesRows(field) && (readers is null || readers[field.Column] is not null) && request.IsWanted(series, field.Column))
             {
                 return true;
             }

@@ -17,10 +17,10 @@ internal sealed class RowPicker(int columnCount, BatchMemory memory)
     /// <summary>Selects the rows for which a condition is true, and returns false if there are none.</summary>
     public bool SelectTrue(in ColumnVector outcomes) => (_count = Vectorized.ListTrue(outcomes.Bits, memory.Reserve(ref _rows, outcomes.Count))) > 0;
 
-    /// <summary>Deselects the rows in which all kept columns are null.</summary>
-    public void DropEmpty(in Batch batch)
+    /// <summary>Deselects the rows in which all of some leading columns are null.</summary>
+    public void DropEmpty(in Batch batch, int testedCount)
     {
-        ReadOnlySpan<ColumnVector> columns = batch.Columns.AsSpan(0, columnCount);
+        ReadOnlySpan<ColumnVector> columns = batch.Columns.AsSpan(0, testedCount);
         foreach (ref readonly ColumnVector column in columns)
         {
             if (!column.MayHaveNulls)
@@ -50,7 +50,7 @@ internal sealed class RowPicker(int columnCount, BatchMemory memory)
     public Batch WithoutNulls(in Batch batch)
     {
         SelectAll(batch.Count);
-        DropEmpty(batch);
+        DropEmpty(batch, columnCount);
         return Pick(batch);
     }
 

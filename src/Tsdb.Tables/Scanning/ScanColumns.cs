@@ -10,6 +10,9 @@ internal sealed record ScanField(string Name, FieldType Type)
     /// <summary>True if the type is not a cast, so that a value which does not fit it keeps its own.</summary>
     public bool IsInferred { get; init; }
 
+    /// <summary>True to leave out a value that does not fit the type, with a warning.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>True to read a tag of a subquery like a field.</summary>
     public bool IsTag { get; init; }
 
@@ -26,4 +29,11 @@ internal sealed record RowCondition(int[] Inputs, Func<SourceSeries, Batch, Colu
 /// <param name="Fields">The fields to return, and then those that only the condition reads.</param>
 /// <param name="ReturnedCount">The number of fields to return.</param>
 /// <param name="Condition">Selects the rows; null for all.</param>
-internal sealed record ScanColumns(ScanField[] Fields, int ReturnedCount, RowCondition? Condition = null);
+internal sealed record ScanColumns(ScanField[] Fields, int ReturnedCount, RowCondition? Condition = null)
+{
+    /// <summary>The number of leading fields of which any makes a row exist: those that are returned, or all.</summary>
+    public int RowFieldCount => HasRowsOfAllFields ? Fields.Length : ReturnedCount;
+
+    /// <summary>True if a row of a measurement also exists where only a field that is not returned has a value.</summary>
+    public bool HasRowsOfAllFields { private get; init; }
+}

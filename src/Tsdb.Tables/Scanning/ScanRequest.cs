@@ -29,6 +29,9 @@ internal sealed record ScanRequest(TimeRange Range)
     /// <summary>May be called if fields are not joined.</summary>
     public RunShortcut? Shortcut { get; init; }
 
+    /// <summary>Like <see cref="Shortcut"/>, for a run of whole rows. Requires a scan without a condition.</summary>
+    public Func<SourceSeries, ColumnRun, bool>? RowShortcut { get; init; }
+
     /// <summary>Returns the <see cref="SeriesSelection.SummaryStepNs"/> of a field, if the shortcut takes every plain run within such a window.</summary>
     public Func<int, long> SummaryStepNs { get; init; } = static _ => 0;
 

@@ -1,0 +1,54 @@
+using Tsdb.Model.Schema;
+using Tsdb.Sql.Scans;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Sql.Catalog;
+
+/// <summary>Gives each name of a measurement one column of one type, and notes what that hides. Single use.</summary>
+internal sealed class TableBuilder
+{
+    private readonly List<SqlColumn> _columns = [new("time", SqlType.Timestamp, ColumnRole.Time)];
+    private readonly List<ScanField> _fields = [];
+    private readonly List<ScanField> _hidden = [];
+    private readonly List<(string Field, string Text)> _warnings = [];
+
+    /// <param name="entries">The field in each scope.</param>
+    /// <param name="held">The types of its stored values.</param>
+    /// <param name="hidesTag">True if a tag has its name.</param>
+    public void AddField(FieldEntry[] entries, FieldType[] held, bool hidesTag)
+    {
+        string name = entries[0].Name;
+        FieldType type = (held is [] ? entries.SelectMany(entry => entry.Types) : held).Aggregate(FieldType.None, FieldTypes.Combine);
+        _columns.Add(new SqlColumn(name, SqlType.Of(type), ColumnRole.Field));
+        _fields.Add(As(type));
+        foreach (FieldType other in held.Distinct().Where(other => other != type && !other.IsNumber))
+        {
+            bool isConverted = other == FieldType.Bool && type.IsNumber && entries.All(entry => entry.NumericType != FieldType.Bool);
+            _hidden.AddRange(isConverted ? [] : [As(other)]);
+            _warnings.Add((name, $"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {(isConverted ? "0 and 1" : "NULL")}: "
+                + $"InfluxQL selects them with \"{name}\"::{other.Keyword}"));
+        }
+
+        if (hidesTag)
+        {
+            _warnings.Add((name, $"{name} is both a field and a tag, and means the field: InfluxQL selects the tag with \"{name}\"::tag"));
+        }
+
+        // Wide integers would keep their type among inferred floats.
+        ScanField As(FieldType read) => new(name, read) { IsInferred = read != FieldType.Float64, IsStrict = true };
+    }
+
+    // Numbers come first, since they show most cheaply that a row exists.
+    public StoredTable Build(string name, Measurement[] parts, IEnumerable<string> tags) => new(
+        name,
+        parts,
+        [.. _fields.OrderBy(field => field.Type), .. _hidden],
+        [
+            .. _columns.Concat(tags.Select(tag => new SqlColumn(tag, SqlType.Text, ColumnRole.Tag))).DistinctBy(column => column.Name)
+                .OrderBy(column => column.Name, Utf8Order.Instance),
+        ],
+        _warnings.ToLookup(warning => warning.Field, warning => warning.Text));
+}

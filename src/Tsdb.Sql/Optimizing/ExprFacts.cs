@@ -1,0 +1,52 @@
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Types;
+
+namespace Tsdb.Sql.Optimizing;
+
+/// <summary>What is known about an expression without evaluating it.</summary>
+internal static class ExprFacts
+{
+    /// <summary>Returns true if it raises no error for any row, so that it may be evaluated for more rows than the query says.</summary>
+    public static bool CannotFail(this Expr expression) => expression.SelfAndDescendants().All(part => part switch
+    {
+        ColumnRef or Constant or Compare or Logical or Not or IsNull or InList or Matches or Case or Coalesce => true,
+        Cast cast => cast.IsTry || (cast.Operand.Type.IsNumber && cast.Type == SqlType.Float64),
+        Call { Name: "+" or "-" or "*" or "abs" } call => call.Type == SqlType.Float64,
+        Call call => call.Name is "tz" or "lower" or "upper" or "starts_with" or "ends_with",
+        _ => false,
+    });
+
+    /// <summary>Returns true if null in place of a value can raise an error, as in <c>1 / coalesce(n, 0)</c>.</summary>
+    public static bool MayFailOnNull(this Expr expression) =>
+        !expression.CannotFail() && expression.SelfAndDescendants().Any(part => part is IsNull or Logical or Case or Coalesce or Call { IsStrict: false });
+
+    /// <summary>Returns true if it is null in a row of a scan whose fields are all null.</summary>
+    public static bool IsNullWithoutFields(this Expr expression) => expression switch
+    {
+        ColumnRef column => column.Role == ColumnRole.Field,
+        Constant constant => constant.Value.IsNull,
+        Compare or Not or InList or Matches or Cast or TimeBin or Call { IsStrict: true } => expression.Children.Any(IsNullWithoutFields),
+        Logical or Coalesce => expression.Children.All(IsNullWithoutFields),
+        Case choice => choice.Results.All(IsNullWithoutFields),
+        _ => false,
+    };
+
+    /// <summary>Returns true if a condition rejects a row of a scan whose fields are all null.</summary>
+    public static bool NeedsField(this Expr condition) => condition switch
+    {
+        Logical { IsAnd: true } all => all.Operands.Any(NeedsField),
+        Logical any => any.Operands.All(NeedsField),
+        Not { Operand: IsNull test } => test.Operand.IsNullWithoutFields(),
+        _ => condition.IsNullWithoutFields(),
+    };
+
+    /// <summary>Returns true if it is the same for all rows of a series of a scan.</summary>
+    public static bool ReadsOnlyTags(this Expr expression) => expression.Columns().All(column => column.Role == ColumnRole.Tag);
+
+    /// <summary>Returns true for the time of a scan, in any zone.</summary>
+    public static bool IsTime(this Expr expression) =>
+        expression is ColumnRef { Role: ColumnRole.Time } or Call { Name: "tz", Arguments: [ColumnRef { Role: ColumnRole.Time }, ..] };
+
+    public static Expr Substitute(this Expr expression, Dictionary<ColumnRef, Expr> values) =>
+        expression.Replace(part => part is ColumnRef column ? values.GetValueOrDefault(column) : null);
+}

@@ -1,0 +1,10 @@
+using Tsdb.Sql.Plans;
+
+namespace Tsdb.Sql.Optimizing;
+
+/// <summary>Rewrites a plan so that it reads less. No rule changes a result or adds an error.</summary>
+internal static class Optimizer
+{
+    /// <summary>Returns a plan with the same columns.</summary>
+    public static Plan Optimize(Plan plan) => Shortcuts.Apply(ColumnPruning.Exactly(ConditionPushDown.Apply(plan, []), plan.Output));
+}

@@ -1,0 +1,42 @@
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Time;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Storage;
+
+namespace Tsdb.Sql.Scans;
+
+/// <summary>Aggregates single fields by tags and bins without joining them, so that statistics and the ends of series can stand in for samples.</summary>
+/// <param name="Selection">What is read.</param>
+/// <param name="Tags">The keys that are tags.</param>
+/// <param name="Bin">The key that is a <see cref="TimeBin"/> of the time, if any.</param>
+/// <param name="Summaries">The aggregates.</param>
+internal sealed record SummaryPlan(TableSelection Selection, IReadOnlyList<Projection> Tags, Projection? Bin, IReadOnlyList<Summary> Summaries) : SourcePlan
+{
+    public override IReadOnlyList<ColumnRef> Output =>
+        [.. Tags.Select(tag => tag.Column), .. Bin is null ? [] : new[] { Bin.Column }, .. Summaries.Select(summary => summary.Column)];
+
+    public Bins? Bins => (Bin?.Value as TimeBin)?.Bins;
+
+    public bool HasKeys => Tags.Count > 0 || Bin is not null;
+
+    public IEnumerable<ColumnRef> Fields => Summaries.Select(summary => summary.Field).OfType<ColumnRef>();
+
+    /// <summary>The fields that only show which groups exist.</summary>
+    public ScanField[] OtherFields =>
+        HasKeys && Summaries.All(summary => summary.Field is not null) ? [.. Selection.Table.Fields.Except(Fields.Select(Selection.Table.FieldOf))] : [];
+
+    /// <summary>Returns the end of each series that suffices for an aggregate, if one does.</summary>
+    public Edge? EdgeOf(Summary summary) => summary.IsAtEnd && Bin is null ? new Edge(1, FromEnd: summary.Kind == SummaryKind.Last) : null;
+
+    public override IEnumerable<RowBatch> Read(StatementContext context)
+    {
+        using var memory = new BatchMemory(context.Budget);
+        foreach (RowBatch batch in new SummaryScan(this, memory, context).Read())
+        {
+            yield return batch;
+        }
+    }
+}

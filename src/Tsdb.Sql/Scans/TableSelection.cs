@@ -1,0 +1,49 @@
+using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Sql.Expressions;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Measurements;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
+
+namespace Tsdb.Sql.Scans;
+
+/// <summary>The series and times of a table that a query reads.</summary>
+internal sealed record TableSelection(StoredTable Table, TimeRange Range)
+{
+    /// <summary>The conditions that the index applies, by the names of tags.</summary>
+    public IReadOnlyList<LabelMatcher> Matchers { get; init; } = [];
+
+    /// <summary>The other conditions on tags, which are tested once for each series.</summary>
+    public Expr? TagCondition { get; init; }
+
+    /// <summary>Returns the parts of the table, and warns of what a read of some columns leaves out.</summary>
+    public MeasurementTable[] Open(IEnumerable<ColumnRef> columns, BatchMemory memory, StatementContext context)
+    {
+        foreach (string warning in columns.SelectMany(column => Table.Warnings[column.Name]))
+        {
+            context.Notes.Warn(warning);
+        }
+
+        Predicate<SourceSeries>? includes = null;
+        if (TagCondition is not null)
+        {
+            RowCondition test = SeriesColumns.Compile(TagCondition, [], memory, context);
+            var oneRow = new Batch(new long[1], []);
+            includes = series => test.Evaluate(series, oneRow).Bits[0] != 0;
+        }
+
+        var policies = new PolicyReader(context);
+        return Range.IsEmpty ? [] : Array.ConvertAll(Table.Parts, part =>
+        {
+            policies.WarnOfUnassigned(part.Scope, Range, FindIn);
+            policies.WarnOfUndeclared(part.Scope, Range, FindIn);
+            LabelMatcher[] matchers = [.. Matchers.Select(matcher => matcher.WithName(part.LabelOf(matcher.Name)))];
+            return new MeasurementTable(part, matchers, Range, memory, context) { Includes = includes };
+        });
+
+        IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);
+    }
+}
