@@ -55,7 +55,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Sql"] =
         [
             "Types", "Time", "Syntax", "Expressions", "Functions", "Evaluation", "Plans",
-            "Aggregates", "Windows", "Operators",
+            "Rows", "Aggregates", "Windows", "Joins", "Operators",
             "Scans", "Catalog", "Optimizing",
             "Binding", TypeUse.Root,
         ],

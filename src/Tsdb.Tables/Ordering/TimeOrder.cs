@@ -13,11 +13,12 @@ internal static class TimeOrder
     /// <param name="rows">The numbers.</param>
     /// <param name="timesNs">The times of all rows.</param>
     /// <param name="spare">A buffer as long as the numbers.</param>
-    public static void Sort(Span<int> rows, ReadOnlySpan<long> timesNs, Span<int> spare)
+    /// <param name="onPass">Called with the number of rows before each pass. It may throw to cancel the sort.</param>
+    public static void Sort(Span<int> rows, ReadOnlySpan<long> timesNs, Span<int> spare, Action<int>? onPass = null)
     {
         if (rows.Length > MaxInsertedRows)
         {
-            Distribute(rows, timesNs, spare);
+            Distribute(rows, timesNs, spare, onPass);
         }
 
         // Each row is now near its place.
@@ -33,8 +34,9 @@ internal static class TimeOrder
         }
     }
 
-    private static void Distribute(Span<int> rows, ReadOnlySpan<long> timesNs, Span<int> spare)
+    private static void Distribute(Span<int> rows, ReadOnlySpan<long> timesNs, Span<int> spare, Action<int>? onPass)
     {
+        onPass?.Invoke(rows.Length);
         (long minNs, long maxNs, bool isSorted) = (long.MaxValue, long.MinValue, true);
         foreach (int row in rows)
         {
@@ -71,7 +73,7 @@ internal static class TimeOrder
         {
             if (places[digit] - start > MaxInsertedRows)
             {
-                Distribute(rows[start..places[digit]], timesNs, spare);
+                Distribute(rows[start..places[digit]], timesNs, spare, onPass);
             }
         }
     }

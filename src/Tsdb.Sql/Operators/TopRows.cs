@@ -1,0 +1,55 @@
+using Tsdb.Model.Schema;
+using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Rows;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Batches;
+
+namespace Tsdb.Sql.Operators;
+
+/// <summary>Holds the rows that may be among the first of a sort. Whenever they have doubled, it keeps the best; later ones must beat the last of these.</summary>
+internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, BatchMemory memory, QueryBudget budget)
+{
+    private readonly RowStore _store = new(columnCount, memory);
+    private readonly Picker _picker = new(memory);
+    private long[] _leadingKeys = [];
+    private int[] _rows = [];
+    private bool _isFull;
+
+    public RowBatch Rows => _store.Rows;
+
+    public void Add(in RowBatch batch)
+    {
+        _store.Append(_isFull ? _picker.Pick(batch, ListBetter(batch)) : batch);
+        if (_store.Count > limit && _store.HasDoubled)
+        {
+            using var scratch = new BatchMemory(budget);
+            _store.Keep(new RowOrder(_store.Count, scratch, budget).ThenBy(Rows, keys).Rows[..limit], budget);
+            _isFull = true;
+        }
+    }
+
+    private Span<int> ListBetter(RowBatch batch)
+    {
+        // The first key rules out most rows without a full comparison.
+        ColumnVector[] held = Rows.Columns;
+        ReadOnlySpan<long> leading = [];
+        long worst = 0;
+        if (keys is [var key, ..] && batch.Columns[key.Index] is { MayHaveNulls: false, Type: not FieldType.Text } column && !held[key.Index].IsNull(limit - 1))
+        {
+            worst = ValueOrder.KeysOf(held[key.Index].Slice(limit - 1, 1), key.IsDescending, memory, ref _leadingKeys)[0];
+            leading = ValueOrder.KeysOf(column, key.IsDescending, memory, ref _leadingKeys);
+        }
+
+        Span<int> rows = memory.Reserve(ref _rows, batch.Count);
+        int count = 0;
+        for (int row = 0; row < rows.Length; row++)
+        {
+            if (leading.IsEmpty || leading[row] == worst ? SortColumn.Compare(keys, batch.Columns, row, held, limit - 1) < 0 : leading[row] < worst)
+            {
+                rows[count++] = row;
+            }
+        }
+
+        return rows[..count];
+    }
+}

@@ -1,0 +1,52 @@
+using System.Runtime.CompilerServices;
+using Tsdb.Tables.Batches;
+
+namespace Tsdb.Sql.Rows;
+
+/// <summary>The buckets of a hash table, whose owner holds and compares the entries. These are numbered from 0; -1 ends a chain.</summary>
+internal sealed class HashChains(BatchMemory memory)
+{
+    private int[] _heads = [];
+    private (int Hash, int Next)[] _entries = [];
+    private int _mask;
+
+    public int Count { get; private set; }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static long Mix(long hash, long word)
+    {
+        const long Golden = unchecked((long)0x9E37_79B9_7F4A_7C15);
+        hash = (hash ^ word ^ (word >>> 32)) * Golden;
+        return hash ^ (hash >>> 32);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int First(int hash) => Count == 0 ? -1 : _heads[hash & _mask];
+
+    public int Next(int entry) => _entries[entry].Next;
+
+    public int Add(int hash)
+    {
+        memory.Reserve(ref _entries, Count + 1L, Count)[Count].Hash = hash;
+        if (Count >= _mask / 2)
+        {
+            Span<int> heads = memory.Reserve(ref _heads, Math.Max(64, 2 * (_mask + 1L)));
+            heads.Fill(-1);
+            _mask = heads.Length - 1;
+            for (int entry = 0; entry < Count; entry++)
+            {
+                Link(entry);
+            }
+        }
+
+        Link(Count);
+        return Count++;
+    }
+
+    private void Link(int entry)
+    {
+        ref int head = ref _heads[_entries[entry].Hash & _mask];
+        _entries[entry].Next = head;
+        head = entry;
+    }
+}

@@ -1,0 +1,47 @@
+using Tsdb.Sql.Evaluation;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Storage;
+
+namespace Tsdb.Sql.Rows;
+
+/// <summary>Computes a column for each of some expressions.</summary>
+internal sealed class Projector
+{
+    private readonly Expr[] _values;
+    private readonly Evaluator[] _evaluators;
+
+    public Projector(IEnumerable<Expr> values, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context)
+    {
+        _values = [.. values];
+        _evaluators = Array.ConvertAll(_values, value => Evaluator.Create(value, input, memory, context));
+    }
+
+    public int ColumnCount => _values.Length;
+
+    /// <summary>Keeps the input's columns, and adds the values that are not among them.</summary>
+    public static Projector Extending(IReadOnlyList<ColumnRef> input, IEnumerable<Expr> values, BatchMemory memory, StatementContext context) =>
+        new(input.Union(values), input, memory, context);
+
+    public int IndexOf(Expr value) => Array.IndexOf(_values, value);
+
+    public SortColumn ColumnOf(SortKey key) => new(IndexOf(key.Value), key.IsDescending, key.NullsFirst);
+
+    /// <summary>Returns the columns of some of the values from a result.</summary>
+    public RowBatch Select(RowBatch result, IEnumerable<Expr> values) => new(result.Count, [.. values.Select(value => result.Columns[IndexOf(value)])]);
+
+    public RowBatch Apply(RowBatch batch)
+    {
+        var columns = new ColumnVector[_evaluators.Length];
+        ulong constants = 0;
+        for (int i = 0; i < columns.Length; i++)
+        {
+            columns[i] = _evaluators[i].Evaluate(batch);
+            constants |= _evaluators[i].IsConstant(batch) ? RowBatch.BitOf(i) : 0;
+        }
+
+        return new RowBatch(batch.Count, columns, constants);
+    }
+}

@@ -1,0 +1,133 @@
+using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Aggregates;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Rows;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Sql.Windows;
+
+/// <summary>Sorts all rows of a window's input, and computes its functions in that order.</summary>
+internal sealed class WindowEvaluator
+{
+    private readonly RowBatch _rows;
+    private readonly Projector _columns;
+    private readonly QueryBudget _budget;
+    private readonly ReadOnlyMemory<int> _partitions;
+    private readonly FrameFinder _frames;
+
+    public WindowEvaluator(WindowPlan plan, RowBatch rows, Projector columns, BatchMemory memory, QueryBudget budget)
+    {
+        _rows = rows;
+        _columns = columns;
+        _budget = budget;
+        Order = new RowOrder(rows.Count, memory, budget).ThenBy(rows, plan.PartitionBy.Select(key => new SortColumn(columns.IndexOf(key))));
+        _partitions = Order.ListTies(memory);
+        Order.ThenBy(rows, plan.OrderBy.Select(columns.ColumnOf));
+        SortKey? first = plan.OrderBy.Count > 0 ? plan.OrderBy[0] : null;
+        _frames = new FrameFinder(Order, first, first is null ? default : rows.Columns[columns.IndexOf(first.Value)], new Checkpoint(budget));
+    }
+
+    public RowOrder Order { get; }
+
+    /// <summary>Returns the expressions that the rows must have as columns.</summary>
+    public static IEnumerable<Expr> InputsOf(WindowPlan plan) =>
+        [.. plan.PartitionBy, .. plan.OrderBy.Select(key => key.Value), .. plan.Calls.SelectMany(window => InputsOf(window.Call))];
+
+    public ColumnVector Compute(WindowCall window, BatchMemory memory)
+    {
+        AggregateCall call = window.Call;
+        var results = new ColumnBuffer(memory);
+        using var scratch = new BatchMemory(_budget);
+        RowBatch inputs = new Picker(scratch).Pick(_columns.Select(_rows, InputsOf(call)), Order.Rows);
+        if (Ranking.Of(call) is { } ranking)
+        {
+            Span<long> ranks = results.Extend(_rows.Count, call.Type.Storage);
+            foreach (RowRange partition in Partitions())
+            {
+                Ranking.Compute(ranking, Order, partition, ranks);
+            }
+        }
+        else if (WindowFunctions.Names.Contains(call.Name))
+        {
+            results.Append(Navigate(window, inputs.Columns, scratch));
+        }
+        else
+        {
+            new Aggregator(call, scratch, _budget).Slide(inputs, FramesOf(window.Frame, scratch), results);
+        }
+
+        return results.Values;
+    }
+
+    private static IEnumerable<Expr> InputsOf(AggregateCall call) => call switch
+    {
+        _ when !WindowFunctions.Names.Contains(call.Name) => Aggregator.InputsOf(call),
+        { Filter: not null } => throw new StatementException($"FILTER is not supported with the window function {call.Name}"),
+        { Name: "ntile" } => [],
+        _ => call.Arguments.Where((_, index) => index != 1), // the second is a constant
+    };
+
+    private IEnumerable<RowRange> Partitions()
+    {
+        for (int i = 1; i < _partitions.Length; i++)
+        {
+            yield return new RowRange(_partitions.Span[i - 1], _partitions.Span[i]);
+        }
+    }
+
+    private Span<RowRange> FramesOf(Frame frame, BatchMemory scratch)
+    {
+        RowRange[] frames = [];
+        scratch.Reserve(ref frames, _rows.Count);
+        foreach (RowRange partition in Partitions())
+        {
+            _frames.Find(frame, partition, frames);
+        }
+
+        return frames.AsSpan(0, _rows.Count);
+    }
+
+    // Takes the nth value of a range, from its end if n is negative. The range of lag and lead is the partition before or after the row.
+    private ColumnVector Navigate(WindowCall window, ColumnVector[] inputs, BatchMemory scratch)
+    {
+        AggregateCall call = window.Call;
+        bool isShift = call.Name is "lag" or "lead";
+        long n = (call.Name is "lag" or "last_value" ? -1L : 1L) * (call.Arguments.Count > 1 ? WindowFunctions.IntegerOf(call.Arguments[1])!.Value : 1);
+        if (isShift && n == 0)
+        {
+            return inputs[0];
+        }
+
+        int[] counted = [];
+        int[] sources = [];
+        int count = _rows.Count;
+        int[]? countsBefore = call.IgnoresNulls ? NonNull.CountBefore(NonNull.List([inputs[0]], scratch.Reserve(ref counted, count)), count, scratch) : null;
+        ReadOnlySpan<RowRange> frames = isShift ? [] : FramesOf(window.Frame, scratch);
+        scratch.Reserve(ref sources, count);
+        foreach (RowRange partition in Partitions())
+        {
+            for (int row = partition.Start; row < partition.End; row++)
+            {
+                RowRange side = n < 0 ? new(partition.Start, row) : new(row + 1, partition.End);
+                RowRange range = isShift ? side : frames[row];
+                range = countsBefore is null ? range : range.Within(countsBefore);
+                long source = n < 0 ? range.End + n : range.Start + n - 1;
+                if (source >= range.Start && source < range.End)
+                {
+                    sources[row] = countsBefore is null ? (int)source : counted[source];
+                }
+                else
+                {
+                    sources[row] = inputs.Length > 1 ? count + row : Picker.NoRow;
+                }
+            }
+        }
+
+        // The defaults, if any, follow the values.
+        ColumnVector values = inputs.Length > 1 ? RowStore.Collect(inputs.Select(input => new RowBatch(count, [input])), 1, scratch).Columns[0] : inputs[0];
+        return new Picker(scratch).Pick(values, sources.AsSpan(0, count));
+    }
+}
