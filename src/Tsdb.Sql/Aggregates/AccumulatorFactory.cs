@@ -70,7 +70,11 @@ internal sealed class AccumulatorFactory(AggregateCall call, BatchMemory memory,
         new(sum => sum.Count > 0 ? result(sum) : default, memory, budget) { UsesKeys = true };
 
     private SummaryAccumulator<Maximum> Extreme(bool isMin) =>
-        new(max => max.HasValue ? ValueOrder.ValueOf(isMin ? ~max.Value : max.Value, _type) : default, memory, budget) { UsesKeys = true, ReversesKeys = isMin };
+        new(max => max.HasValue ? ValueOrder.ValueOf(isMin ? ~max.Value : max.Value, _type) : default, memory, budget)
+        {
+            UsesKeys = true,
+            ReversesKeys = isMin,
+        };
 
     private SummaryAccumulator<BitSummary> OfBits(Func<BitSummary, long> result) =>
         new(bits => bits != default ? ValueOrder.ValueOf(ValueOrder.KeyOf(result(bits), _type), _type) : default, memory, budget);

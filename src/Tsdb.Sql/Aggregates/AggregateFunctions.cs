@@ -66,7 +66,8 @@ internal static class AggregateFunctions
     public static IEnumerable<Expr> ValuesOf(AggregateCall call) =>
         call.Name is "string_agg" or "percentile_cont" or "approx_percentile_cont" ? call.Arguments.Take(1) : call.Arguments;
 
-    private static bool IsFraction(Expr value) => value is Constant { Type.IsNumber: true, Value: { IsNumber: true } number } && number.AsDouble() is >= 0 and <= 1;
+    private static bool IsFraction(Expr value) =>
+        value is Constant { Type.IsNumber: true, Value: { IsNumber: true } number } && number.AsDouble() is >= 0 and <= 1;
 
     private static SqlType? AsQuantity(SqlType type) => type switch
     {

@@ -1,5 +1,6 @@
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Evaluation;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Types;
@@ -48,7 +47,7 @@ internal sealed class KernelEvaluator(Expr expression, Evaluator[] arguments, Ba
             return Apply();
         }
 
-        ReadOnlySpan<int> rows = CompleteRows(batch.Count);
+        ReadOnlySpan<int> rows = NonNull.List(_values, Memory.Reserve(ref _rows, batch.Count));
         if (rows.IsEmpty)
         {
             return _result.Repeat(default, batch.Count);
@@ -69,30 +68,5 @@ internal sealed class KernelEvaluator(Expr expression, Evaluator[] arguments, Ba
         _result.Clear();
         _kernel(_values, _result, context);
         return _result.Values;
-    }
-
-    private Span<int> CompleteRows(int count)
-    {
-        Span<int> rows = Kernels.Sequence(Memory.Reserve(ref _rows, count));
-        foreach (ColumnVector value in _values)
-        {
-            if (value.IsUniform)
-            {
-                rows = value.MayHaveNulls ? [] : rows;
-                continue;
-            }
-
-            ReadOnlySpan<FieldType> types = value.Types;
-            int kept = 0;
-            foreach (int row in rows)
-            {
-                rows[kept] = row;
-                kept += types[row] == FieldType.None ? 0 : 1;
-            }
-
-            rows = rows[..kept];
-        }
-
-        return rows;
     }
 }

@@ -27,10 +27,7 @@ internal sealed record JoinCondition(IReadOnlyList<Compare> Keys, IReadOnlyList<
             }
 
             residual.Add(across ?? part);
-            if (across is not null && IsBound(across))
-            {
-                bounds.Add(across);
-            }
+            bounds.AddRange(TimeBands.ImpliedBy(part, left).Select(bound => Orient(bound, left)).Append(across).OfType<Compare>().Where(IsBound));
         }
 
         if (plan.AsOf is { } asOf)

@@ -1,4 +1,5 @@
 using Tsdb.Model.Schema;
+using Tsdb.Sql.Evaluation;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;
 using Tsdb.Tables.Batches;

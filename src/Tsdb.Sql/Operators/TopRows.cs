@@ -6,7 +6,7 @@ using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Operators;
 
-/// <summary>Holds the rows that may be among the first of a sort. Whenever they have doubled, it keeps the best; later ones must beat the last of these.</summary>
+/// <summary>Holds the rows that may be among the first of a sort. When they have doubled, it keeps the best; later ones must beat the last of these.</summary>
 internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, BatchMemory memory, QueryBudget budget)
 {
     private readonly RowStore _store = new(columnCount, memory);

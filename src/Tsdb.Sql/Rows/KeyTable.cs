@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Functions;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 
@@ -47,7 +48,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
         if (_allRows.Length <= batch.Count)
         {
             memory.Reserve(ref _allRows, batch.Count + 1L);
-            NonNull.List([], _allRows);
+            Kernels.Sequence(_allRows);
         }
 
         if (OnlyVarying(batch) is { IsUniform: true, Type: FieldType.Text } text && text.Strings!.Count / MaxCodesPerRow <= batch.Count)

@@ -31,7 +31,8 @@ internal sealed class Picker(BatchMemory memory)
         var columns = new ColumnVector[batch.Columns.Length];
         for (int i = 0; i < columns.Length; i++)
         {
-            columns[i] = batch.IsConstant(i) && rows.Length <= batch.Count ? batch.Columns[i].Slice(0, rows.Length) : _buffers[i].Gather(batch.Columns[i], rows);
+            bool needsNoCopy = batch.IsConstant(i) && rows.Length <= batch.Count;
+            columns[i] = needsNoCopy ? batch.Columns[i].Slice(0, rows.Length) : _buffers[i].Gather(batch.Columns[i], rows);
         }
 
         return new RowBatch(rows.Length, columns, batch.Constants);

@@ -1,5 +1,6 @@
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Evaluation;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Ordering;

@@ -1,3 +1,5 @@
+using Tsdb.Sql.Evaluation;
+
 namespace Tsdb.Sql.Rows;
 
 /// <summary>Adjacent rows. The end is exclusive, and not before the start.</summary>

@@ -1,5 +1,6 @@
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Aggregates;
+using Tsdb.Sql.Evaluation;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;

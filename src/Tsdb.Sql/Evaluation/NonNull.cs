@@ -1,20 +1,13 @@
+using Tsdb.Sql.Functions;
 using Tsdb.Tables.Batches;
 
-namespace Tsdb.Sql.Rows;
+namespace Tsdb.Sql.Evaluation;
 
 /// <summary>Selects rows that have values.</summary>
 internal static class NonNull
 {
     /// <summary>Lists the rows in which no column is null, in a buffer with one element per row.</summary>
-    public static Span<int> List(ReadOnlySpan<ColumnVector> columns, Span<int> rows)
-    {
-        for (int row = 0; row < rows.Length; row++)
-        {
-            rows[row] = row;
-        }
-
-        return Keep(columns, rows);
-    }
+    public static Span<int> List(ReadOnlySpan<ColumnVector> columns, Span<int> rows) => Keep(columns, Kernels.Sequence(rows));
 
     /// <summary>Shortens a list of rows to those in which no column is null.</summary>
     public static Span<int> Keep(ReadOnlySpan<ColumnVector> columns, Span<int> rows)
