@@ -10,6 +10,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Query;
+using Tsdb.Sql;
 using Tsdb.Storage;
 
 namespace Tsdb.Embedded;
@@ -88,6 +89,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public InfluxEngine InfluxQL => field ??=
         new(new TableStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
+
+    public SqlEngine Sql => field ??=
+        new(new TableStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL.MaxBuckets, Options.TimeProvider);
 
     public RemoteWriter RemoteWrite { get; }
 

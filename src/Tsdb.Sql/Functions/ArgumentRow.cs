@@ -1,7 +1,7 @@
+using System.Buffers;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
-using System.Buffers;
 
 namespace Tsdb.Sql.Functions;
 

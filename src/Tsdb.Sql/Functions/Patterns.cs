@@ -1,9 +1,9 @@
 using System.Text;
 using Tsdb.Model.Matching;
+using Tsdb.Query.Functions.Relabeling;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Values;
-using Tsdb.Query.Functions.Relabeling;
 
 namespace Tsdb.Sql.Functions;
 

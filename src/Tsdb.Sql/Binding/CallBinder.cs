@@ -1,0 +1,104 @@
+using Tsdb.Model.Schema;
+using Tsdb.Model.Text;
+using Tsdb.Sql.Aggregates;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
+using Tsdb.Sql.Windows;
+using Tsdb.Tables.Scanning;
+
+namespace Tsdb.Sql.Binding;
+
+/// <summary>Binds calls of scalar, aggregate and window functions.</summary>
+internal static class CallBinder
+{
+    public static readonly string[] FillNames = ["locf", "interpolate"];
+
+    public static Expr Bind(ExpressionBinder binder, FunctionNode node)
+    {
+        string name = node.Name;
+        bool isAggregate = AggregateFunctions.Names.Contains(name);
+        bool isWindow = WindowFunctions.Names.Contains(name);
+        if (!isAggregate && !isWindow)
+        {
+            return BindScalar(binder, node);
+        }
+
+        ExpressionBinder inner = binder with { Windows = null, PrefersAliases = false };
+        if (node.Over is { } over)
+        {
+            WindowBinder windows = binder.Windows ?? throw node.At.Error($"the window function {name} is not allowed here: use a subquery");
+            return node.IsDistinct || node.OrderBy is not null || (isWindow && node.Filter is not null)
+                ? throw node.At.Unsupported($"DISTINCT, ORDER BY or FILTER in the window function {name}")
+                : Collect(Resolve(inner, node, isWindow), call => windows.Add(inner, node.At, call, over));
+        }
+
+        if (!isAggregate)
+        {
+            throw node.At.Error($"the window function {name} needs OVER");
+        }
+
+        GroupBinder groups = binder.Groups ?? throw node.At.Error($"the aggregate {name} is not allowed here: use HAVING or a subquery");
+        return Collect(Resolve(inner with { Groups = null, Aliases = [] }, node, isWindow: false), groups.Add);
+    }
+
+    private static Expr BindScalar(ExpressionBinder binder, FunctionNode node)
+    {
+        bool isFill = FillNames.Contains(node.Name);
+        if (!isFill && !ScalarFunctions.Names.Contains(node.Name))
+        {
+            string? similar = ScalarFunctions.Names.Concat(AggregateFunctions.Names).Concat(WindowFunctions.Names).FirstOrDefault(name =>
+                name == $"selector_{node.Name}" || (Math.Abs(name.Length - node.Name.Length) <= 1 && Spelling.Distance(name, node.Name) <= name.Length / 5));
+            throw node.At.Error($"the function {node.At} is not supported{(similar is null ? "" : $"; did you mean {similar}?")}");
+        }
+
+        if (!node.IsPlain)
+        {
+            throw node.At.Error($"{node.Name} is not an aggregate or window function");
+        }
+
+        Expr[] arguments = Array.ConvertAll<Node, Expr>(node.Arguments, isFill ? binder.BindItem : binder.Bind);
+        return isFill
+            ? binder.Groups?.AddFill(node.At, arguments) ?? throw node.At.Error($"{node.Name} is not allowed here")
+            : ScalarFunctions.Bind(binder.Invoke(node.Name, arguments));
+    }
+
+    private static Expr Collect(AggregateCall call, Func<AggregateCall, ColumnRef> add) => call.Name.StartsWith("selector_", StringComparison.Ordinal)
+        ? new SelectorValue(add(call), add(call with { SelectsTime = true, Type = call.Arguments[1].Type }))
+        : add(call);
+
+    private static AggregateCall Resolve(ExpressionBinder binder, FunctionNode node, bool isWindow)
+    {
+        Expr[] arguments = ArgumentsOf(binder, node);
+        Signature signature = isWindow ? WindowFunctions.Resolve(node.Name, arguments) : AggregateFunctions.Resolve(node.Name, arguments);
+        if (node.IgnoresNulls && signature.Name is not ("first_value" or "last_value" or "nth_value" or "lag" or "lead"))
+        {
+            throw node.At.Unsupported($"IGNORE NULLS with {node.Name}");
+        }
+
+        ValueList<SortKey> order = [.. (node.OrderBy ?? []).Select(binder.Bind)];
+        return new AggregateCall(signature.Name, [.. arguments.Select((argument, i) => argument.To(signature.Parameters[i]))], signature.Result)
+        {
+            IsDistinct = node.IsDistinct,
+            IgnoresNulls = node.IgnoresNulls,
+            Filter = node.Filter is null ? null : binder.BindCondition(node.Filter),
+            OrderBy = signature.Name is "first_value" or "last_value" or "string_agg" ? order : [],
+        };
+    }
+
+    private static Expr[] ArgumentsOf(ExpressionBinder binder, FunctionNode node) => node switch
+    {
+        { WithinGroup: [var key], Arguments: [var fraction, .. var rest] } when node.Name.EndsWith("_cont", StringComparison.Ordinal) =>
+        [
+            binder.Bind(key.Value),
+            binder.Bind(key.IsDescending ? new OperatorNode(fraction.At, "-", new LiteralNode(node.At, FieldValue.From(1L)), fraction) : fraction),
+            .. rest.Select(binder.Bind),
+        ],
+        { WithinGroup: not null } => throw node.At.Error("WITHIN GROUP needs a percentile function, a fraction and one sort key"),
+        { IsDistinct: true, Arguments: [] } => throw node.At.Error("DISTINCT needs an argument"),
+        { Name: "count", IsDistinct: false, Arguments: [StarNode { Table: null, Excluded: null } or LiteralNode { Value.IsNull: false }] } => [],
+        _ => Array.ConvertAll(node.Arguments, binder.Bind),
+    };
+}

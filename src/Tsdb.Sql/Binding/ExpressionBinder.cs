@@ -1,0 +1,125 @@
+using Tsdb.Model.Schema;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Scanning;
+
+namespace Tsdb.Sql.Binding;
+
+/// <summary>Resolves the names and types of the expressions of one clause.</summary>
+internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
+{
+    /// <summary>Collects the aggregates; null where none is allowed.</summary>
+    public GroupBinder? Groups { get; init; }
+
+    /// <summary>Collects the window functions; null where none is allowed.</summary>
+    public WindowBinder? Windows { get; init; }
+
+    /// <summary>The selected columns, where the clause can refer to them.</summary>
+    public IReadOnlyList<NamedValue> Aliases { get; init; } = [];
+
+    public bool PrefersAliases { get; init; }
+
+    public BindingSession Session => Queries.Session;
+
+    public Expr Bind(Node node) => RequireScalar(node.At, BindItem(node));
+
+    public Expr BindCondition(Node node) => node.At.Locate(Bind(node).AsCondition);
+
+    public SortKey Bind(OrderItem item) => new(Bind(item.Value), item.IsDescending, item.NullsFirst);
+
+    /// <summary>Like <see cref="Bind(Node)"/>, but the result may be the struct of a selector.</summary>
+    public Expr BindItem(Node node)
+    {
+        Session.CountTerms(node.At);
+        if (node is OperatorNode or CaseNode or CastNode { Operand: not LiteralNode } or FunctionNode { Over: not null })
+        {
+            Session.CountOperator(node.At);
+        }
+
+        return node.At.Locate(() => Session.Fold(node.At, node switch
+        {
+            LiteralNode literal => Constant.Of(literal.Value),
+            ParameterNode => ValuesOf(node.At) is [var only] ? only : throw node.At.Error($"the parameter {node.At} is a list, which only IN takes"),
+            NameNode name => Session.Reuse(name.At, Resolve(name)),
+            OperatorNode operation => OperatorBinder.Bind(this, operation),
+            CastNode cast => BindCast(cast),
+            CaseNode choice => BindCase(choice),
+            FunctionNode call => CallBinder.Bind(this, call),
+            SubqueryNode subquery => BindScalar(subquery),
+            _ => throw node.At.Error("* is allowed only as a selected column and in count(*)"),
+        }));
+    }
+
+    public static Expr RequireScalar(Token at, Expr value) =>
+        value is SelectorValue ? throw at.Error("a selector is a struct: add ['value'] or ['time']") : value;
+
+    public Invocation Invoke(string name, params Expr[] arguments) => new(name, arguments, Session.Context.NowNs);
+
+    public Expr[] ValuesOf(Token parameter) => Session.Parameters?.Invoke(parameter.Text) switch
+    {
+        BoundScalar scalar => [Constant.Of(scalar.Value)],
+        BoundDuration duration => [Constant.Of(FieldValue.From(duration.Text)).To(SqlType.Duration)],
+        BoundRegex regex => [Constant.Of(FieldValue.From(regex.Pattern))],
+        BoundList list => [.. list.Items.Select(Constant.Of)],
+        _ => throw parameter.Error($"no value for the parameter {parameter}"),
+    };
+
+    public Plan BindQuery(SubqueryNode subquery) => (Queries with { Outer = this }).Bind(subquery.Query).Plan;
+
+    public Plan BindColumn(SubqueryNode subquery) =>
+        BindQuery(subquery) is { Output.Count: 1 } plan ? plan : throw subquery.At.Error("the subquery must have one column, which is not a struct");
+
+    // Running it now makes it a constant, which can limit the time range of a scan.
+    private Constant BindScalar(SubqueryNode subquery)
+    {
+        Plan plan = BindColumn(subquery);
+        FieldValue[] values = [.. Session.Run(plan).Take(2)];
+        return values.Length > 1 ? throw subquery.At.Error("the subquery returned more than one row") : new(values.FirstOrDefault(), plan.Output[0].Type);
+    }
+
+    private Expr Resolve(NameNode name)
+    {
+        if ((PrefersAliases ? FindAlias(name) ?? Input.Find(name)?.Value : Input.Find(name)?.Value ?? FindAlias(name)) is { } value)
+        {
+            return value;
+        }
+
+        if (name.Table is not null && Input.Find(new NameNode(name.At, null, name.Table))?.Value is SelectorValue selector)
+        {
+            return OperatorBinder.Member(selector, name.Name);
+        }
+
+        for (ExpressionBinder? outer = Queries.Outer; outer is not null; outer = outer.Queries.Outer)
+        {
+            if (outer.Input.Find(name) is not null)
+            {
+                throw name.At.Unsupported($"a correlated subquery, which refers to the outer column {name},");
+            }
+        }
+
+        return (Input with { Fields = [.. Input.Fields, .. Aliases.Select(alias => alias with { Table = null })] }).Get(name).Value;
+    }
+
+    private Expr? FindAlias(NameNode name) => name.Table is not null
+        ? null
+        : (Input with { Fields = [.. Aliases.Where(alias => alias.Name == name.Name).DistinctBy(alias => alias.Value)] }).Find(name)?.Value;
+
+    private Expr BindCast(CastNode cast)
+    {
+        Expr value = Bind(cast.Operand);
+        value = value.Type == cast.Target.Type ? value : value.To(cast.Target.Type, cast.IsTry);
+        return cast.Target.Scale is { } scale ? ScalarFunctions.Bind(Invoke("round", value, Bind(scale))) : value;
+    }
+
+    private Case BindCase(CaseNode node)
+    {
+        Expr? operand = node.Operand is null ? null : Bind(node.Operand);
+        IEnumerable<Expr> conditions = node.Branches.Select(branch =>
+            operand is null ? BindCondition(branch.Condition) : Coercions.Comparison(Comparator.Equal, operand, Bind(branch.Condition)));
+        Node otherwise = node.Else ?? new LiteralNode(node.At, default);
+        return new Case([.. conditions], Coercions.UnifyBranches([.. node.Branches.Select(branch => Bind(branch.Result)), Bind(otherwise)]));
+    }
+}

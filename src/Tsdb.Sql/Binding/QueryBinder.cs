@@ -1,0 +1,160 @@
+using Tsdb.Model.Schema;
+using Tsdb.Query.Syntax;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
+using Tsdb.Sql.Optimizing;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
+
+namespace Tsdb.Sql.Binding;
+
+/// <summary>Binds queries and tables to plans, within the names that enclose them.</summary>
+internal sealed record QueryBinder(BindingSession Session)
+{
+    /// <summary>The expression that the query is part of, if any.</summary>
+    public ExpressionBinder? Outer { get; init; }
+
+    private Definition? LastDefinition { get; init; }
+
+    private int Depth { get; init; }
+
+    public Relation Bind(QueryNode node)
+    {
+        Session.CountTerms(node.At);
+        if (node is JoinNode or UnionNode or SelectNode)
+        {
+            Session.CountOperator(node.At);
+        }
+
+        node.At.RequireWithin(Depth - 1, Session.Limits.MaxNesting, "levels of nesting", nameof(SyntaxLimits.MaxNesting));
+        return node switch
+        {
+            SelectNode select => new SelectBinder(this with { Depth = Depth + 1 }, select).Bind(),
+            TableNode table => BindTable(table),
+            AliasNode alias => Rename(Bind(alias.Query), alias),
+            JoinNode join => JoinBinder.Bind(this, join, Bind(join.Left), Bind(join.Right)),
+            UnionNode union => BindUnion(union, Bind(union.Left), Bind(union.Right)),
+            ValuesNode values => BindValues(values),
+            WithNode definitions => Define(definitions).Bind(definitions.Query),
+            ExplainNode explain => Relation.Of(Explainer.Explain(Session.Optimize(Bind(explain.Query).Plan))),
+            _ => BindShow((ShowNode)node),
+        };
+    }
+
+    public Constant BindConstant(Node node) => new ExpressionBinder(this, Relation.OneRow).Bind(node) as Constant
+        ?? throw node.At.Error("the constant overflows or divides by zero");
+
+    /// <summary>Removes duplicate rows. The columns keep their positions.</summary>
+    public static Plan Distinct(Plan plan) => new AggregatePlan(plan, [.. plan.Output.Select(column => new Projection(column with { }, column))], []);
+
+    private static Relation Rename(Relation relation, AliasNode alias)
+    {
+        NamedValue[] fields = [.. relation.FieldsOf(null)];
+        return alias.Columns is { } names && names.Length != fields.Length
+            ? throw alias.At.Error($"{alias.At} has {fields.Length} columns, but {names.Length} names")
+            : relation with { Fields = [.. fields.Select((field, i) => new NamedValue(alias.At.Text, alias.Columns?[i].Text ?? field.Name, field.Value))] };
+    }
+
+    private static Relation BindUnion(UnionNode node, Relation left, Relation right)
+    {
+        if (left.Fields.Count != right.Fields.Count)
+        {
+            throw node.At.Error($"the sides of UNION have {left.Fields.Count} and {right.Fields.Count} columns");
+        }
+
+        if (left.Fields.Concat(right.Fields).Any(field => field.Value is SelectorValue))
+        {
+            throw node.At.Unsupported("UNION of selectors without ['value'] or ['time']");
+        }
+
+        ValueList<Expr>[] pairs = node.At.Locate(() => left.Fields.Zip(right.Fields, (a, b) => Coercions.UnifyBranches([a.Value, b.Value])).ToArray());
+        ColumnRef[] columns = [.. pairs.Select((pair, i) => new ColumnRef(left.Fields[i].Name, pair[0].Type, RoleOf(pair)))];
+        var union = new UnionPlan(columns, [.. Branches(left.Plan, 0), .. Branches(right.Plan, 1)]);
+        return Relation.Of(node.KeepsDuplicates ? union : Distinct(union));
+
+        static ColumnRole RoleOf(ValueList<Expr> pair) => pair is [ColumnRef a, ColumnRef b] && a.Role == b.Role ? a.Role : ColumnRole.Computed;
+
+        IReadOnlyList<Plan> Branches(Plan plan, int side) => pairs.All(pair => pair[side] is ColumnRef)
+            ? (plan as UnionPlan)?.Branches ?? [plan]
+            : [new ProjectPlan(plan, [.. pairs.Select((pair, i) => new Projection(columns[i] with { }, pair[side]))])];
+    }
+
+    private static string SchemaOf(TableNode table) => table.Path switch
+    {
+        [_] => "iox",
+        ["iox" or "information_schema", _] or ["public", "iox" or "information_schema", _] => table.Path[^2],
+        _ => throw table.At.Error($"table {string.Join('.', table.Path)} not found: the schemas are iox and information_schema"),
+    };
+
+    private QueryBinder Define(WithNode node)
+    {
+        QueryBinder binder = this;
+        var names = new HashSet<string>();
+        foreach (AliasNode definition in node.Definitions)
+        {
+            Session.CountTerms(definition.At);
+            binder = names.Add(definition.At.Text)
+                ? binder with { LastDefinition = new Definition(definition, binder.LastDefinition) }
+                : throw definition.At.Error($"WITH defines {definition.At} twice");
+        }
+
+        return binder;
+    }
+
+    private Relation BindTable(TableNode table)
+    {
+        string name = table.Path[^1];
+        var defined = new List<string>();
+        for (Definition? definition = LastDefinition; definition is not null && table.Path.Length == 1; definition = definition.Previous)
+        {
+            defined.Add(definition.Node.At.Text);
+            if (defined[^1] == name)
+            {
+                return (this with { LastDefinition = definition.Previous }).Bind(definition.Node);
+            }
+        }
+
+        string schema = SchemaOf(table);
+        Plan plan = Session.Catalog.Find(schema, name)
+            ?? throw Relation.Unknown(table.At, "table", name, schema == "iox" ? defined.Concat(Session.Catalog.TableNames()) : []);
+        Session.CountTerms(table.At, plan.Output.Count);
+        return Relation.Of(plan, name);
+    }
+
+    private Relation BindValues(ValuesNode node)
+    {
+        int width = node.Rows[0].Length;
+        if (Array.Find(node.Rows, row => row.Length != width) is { } odd)
+        {
+            throw odd[0].At.Error($"each row of VALUES must have {width} values");
+        }
+
+        ValueList<Expr>[] columns =
+            [.. Enumerable.Range(0, width).Select(i => node.At.Locate(() => Coercions.Unify([.. node.Rows.Select(row => BindConstant(row[i]))])))];
+        return Relation.Of(new ValuesPlan(
+            [.. columns.Select((column, i) => new ColumnRef($"column{i + 1}", column[0].Type))],
+            [.. node.Rows.Select((_, row) => Array.ConvertAll(columns, column => ((Constant)column[row]).Value))]));
+    }
+
+    private Relation BindShow(ShowNode show)
+    {
+        Token at = show.At;
+        if (show.Table is not { } table)
+        {
+            return Bind(SelectNode.AllOf(new TableNode(at, ["information_schema", "tables"])));
+        }
+
+        _ = BindTable(table); // an unknown table is an error, not an empty list
+        string[] names = ["table_catalog", "table_schema", "table_name", "column_name", "data_type", "is_nullable"];
+        SelectItem[] items = [.. names.Select(name => new SelectItem(new NameNode(at, null, name)))];
+        return Bind(new SelectNode(at, items, new TableNode(at, ["information_schema", "columns"]))
+        {
+            Where = new OperatorNode(at, "and", Is("table_schema", SchemaOf(table)), Is("table_name", table.Path[^1])),
+        });
+
+        Node Is(string column, string value) => new OperatorNode(at, "=", new NameNode(at, null, column), new LiteralNode(at, FieldValue.From(value)));
+    }
+
+    private sealed record Definition(AliasNode Node, Definition? Previous);
+}

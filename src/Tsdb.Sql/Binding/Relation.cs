@@ -1,0 +1,67 @@
+using Tsdb.Model.Text;
+using Tsdb.Query.Syntax;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Syntax;
+using Tsdb.Tables.Scanning;
+
+namespace Tsdb.Sql.Binding;
+
+/// <summary>The struct of a selector. It exists only during binding: a plan has its members as two columns.</summary>
+internal sealed record SelectorValue(Expr Value, Expr Time) : Expr(Value.Type)
+{
+    public override IReadOnlyList<Expr> Children => [Value, Time];
+
+    public override Expr Map(Func<Expr, Expr> map) => new SelectorValue(map(Value), map(Time));
+}
+
+/// <summary>A name by which a query can refer to a value.</summary>
+internal sealed record NamedValue(string? Table, string Name, Expr Value)
+{
+    /// <summary>True for one side of a column in <c>USING</c>.</summary>
+    public bool NeedsTable { get; init; }
+
+    public override string ToString() => Table is null ? Name : $"{Table}.{Name}";
+}
+
+/// <summary>A plan with the names of its columns.</summary>
+internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
+{
+    private const int MaxComparedLength = 100; // comparison takes quadratic time
+
+    public static Relation OneRow => new(new ValuesPlan([], [[]]), []);
+
+    public static Relation Of(Plan plan, string? table = null) => new(plan, [.. plan.Output.Select(column => new NamedValue(table, column.Name, column))]);
+
+    /// <summary>Returns the error for a name that does not exist, which suggests the nearest.</summary>
+    public static QuerySyntaxException Unknown(Token at, string what, string name, IEnumerable<string> known)
+    {
+        string? nearest = known.MinBy(other => Spelling.Distance(Comparable(name), Comparable(other)));
+        return at.Error($"{what} \"{name}\" not found{(nearest is null ? "" : $"; did you mean \"{nearest}\"?")}");
+
+        static string Comparable(string text) => text[..Math.Min(text.Length, MaxComparedLength)].ToLowerInvariant();
+    }
+
+    public IEnumerable<NamedValue> FieldsOf(string? table) => Fields.Where(field => table is null ? !field.NeedsTable : field.Table == table);
+
+    public NamedValue? Find(NameNode name) => FieldsOf(name.Table).Where(field => field.Name == name.Name).ToArray() switch
+    {
+        [] => null,
+        [var only] => only,
+        var all => throw name.At.Error($"column \"{name}\" is ambiguous: it can be {all[0]} or {all[1]}"),
+    };
+
+    public NamedValue Get(NameNode name)
+    {
+        RequireTable(name.At, name.Table);
+        return Find(name) ?? throw Unknown(name.At, "column", name.Name, FieldsOf(name.Table).Select(field => field.Name));
+    }
+
+    public void RequireTable(Token at, string? table)
+    {
+        if (table is not null && !FieldsOf(table).Any())
+        {
+            throw Unknown(at, "table", table, Fields.Select(field => field.Table).OfType<string>());
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using Tsdb.Model.Schema;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
+using Tsdb.Sql.Windows;
+
+namespace Tsdb.Sql.Binding;
+
+/// <summary>Binds the clauses of one <c>SELECT</c>, and stacks their plan nodes.</summary>
+internal sealed class SelectBinder
+{
+    private readonly SelectNode _select;
+    private readonly ExpressionBinder _rows;
+    private readonly GroupBinder _groups;
+    private readonly WindowBinder _windows;
+    private readonly List<NamedValue> _items = [];
+    private readonly List<Token> _positions = []; // of the items
+    private readonly List<Projection> _projections = []; // the items, then the keys that are not among them
+
+    public SelectBinder(QueryBinder queries, SelectNode select)
+    {
+        _select = select;
+        _rows = new ExpressionBinder(queries, select.From is null ? Relation.OneRow : queries.Bind(select.From));
+        _groups = new GroupBinder(_rows.Input);
+        _windows = new WindowBinder(select.Windows);
+    }
+
+    public Relation Bind()
+    {
+        Plan plan = _select.Where is null ? _rows.Input.Plan : new FilterPlan(_rows.Input.Plan, _rows.BindCondition(_select.Where));
+        ExpressionBinder binder = _rows with { Groups = _groups, Windows = _windows };
+        foreach (SelectItem item in _select.Items)
+        {
+            _items.AddRange(item.Value is StarNode star && item.Alias is null ? Expand(star) : [BindItem(binder, item)]);
+            _positions.AddRange(Enumerable.Repeat(item.Value.At, _items.Count - _positions.Count));
+        }
+
+        BindGroupKeys();
+        binder = binder with { Aliases = _items, PrefersAliases = true };
+        Expr? having = _select.Having is null ? null : binder.BindCondition(_select.Having);
+        Node[] keyNodes = [.. _select.OrderBy.Select(item => item.Value), .. _select.DistinctOn ?? []];
+        Expr[] keys = Array.ConvertAll(keyNodes, node => BindKey(binder, node));
+
+        // Only now are all aggregates and windows known.
+        plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);
+        NamedValue[] fields = [.. _items.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
+        int selectedCount = _projections.Count;
+        keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, key))];
+        SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst))];
+
+        plan = _select.IsDistinct ? new AggregatePlan(plan, _projections, []) : new ProjectPlan(plan, _projections);
+        plan = _select.DistinctOn is null ? plan : FirstOfEach(plan, keys[order.Length..], order);
+        plan = ApplyLimit(order.Length == 0 ? plan : new SortPlan(plan, order));
+        if (plan.Output.Count > selectedCount)
+        {
+            plan = new ProjectPlan(plan, [.. plan.Output.Take(selectedCount).Select(column => new Projection(column, column))]);
+        }
+
+        return new Relation(plan, fields);
+    }
+
+    private static FilterPlan FirstOfEach(Plan plan, Expr[] keys, SortKey[] order)
+    {
+        SqlType type = WindowFunctions.Resolve("row_number", []).Result;
+        var number = new WindowCall(new ColumnRef("row_number", type), new AggregateCall("row_number", [], type), WindowBinder.DefaultFrame);
+        var numbered = new WindowPlan(plan, keys, Array.FindAll(order, key => !keys.Contains(key.Value)), [number]);
+        return new FilterPlan(numbered, Coercions.Comparison(Comparator.Equal, number.Column, Constant.Of(FieldValue.From(1L))));
+    }
+
+    private static NamedValue BindItem(ExpressionBinder binder, SelectItem item)
+    {
+        Expr value = binder.BindItem(item.Value);
+        value = item.Value.At.Locate(() => value.To(value.Type)); // a column cannot hold months
+        return item is { Alias: null, Value: NameNode name }
+            ? new NamedValue(binder.Input.Find(name)?.Table, name.Name, value)
+            : new NamedValue(null, item.Alias?.Text ?? new ColumnNames(binder.Input).Of(item.Value), value);
+    }
+
+    private NamedValue[] Expand(StarNode star)
+    {
+        Relation input = _rows.Input;
+        input.RequireTable(star.At, star.Table);
+        IEnumerable<NamedValue> excluded = (star.Excluded ?? []).Select(name => input.Get(new NameNode(name, star.Table, name.Text)));
+        NamedValue[] fields = [.. input.FieldsOf(star.Table).Except(excluded).Select(field => field with { NeedsTable = false })];
+        _rows.Session.CountTerms(star.At, fields.Length);
+        return fields.Length > 0 ? fields : throw star.At.Error("* selects no column");
+    }
+
+    private void BindGroupKeys()
+    {
+        foreach (Node key in _select.GroupBy ?? [])
+        {
+            _groups.AddKey(key.At, BindKey(_rows with { Aliases = _items }, key));
+        }
+
+        for (int i = 0; _select.GroupBy is [] && i < _items.Count; i++)
+        {
+            if (_groups.CanBeKey(_items[i].Value))
+            {
+                _groups.AddKey(_positions[i], ExpressionBinder.RequireScalar(_positions[i], _items[i].Value));
+            }
+        }
+    }
+
+    private Expr BindKey(ExpressionBinder binder, Node node)
+    {
+        if (node is not LiteralNode { Value.Type: FieldType.Signed64 } literal)
+        {
+            return binder.Bind(node);
+        }
+
+        long number = literal.Value.AsInt64();
+        return number >= 1 && number <= _items.Count
+            ? ExpressionBinder.RequireScalar(node.At, binder.Session.Reuse(node.At, _items[(int)number - 1].Value))
+            : throw node.At.Error($"there is no column at position {number}: the query selects {_items.Count}");
+    }
+
+    private Plan ApplyHaving(Plan plan, Expr? condition)
+    {
+        if (condition is null)
+        {
+            return plan;
+        }
+
+        Token at = _select.Having!.At;
+        return _groups.IsGrouped && !_windows.IsUsedBy(condition)
+            ? new FilterPlan(plan, _groups.Rebase(at, condition))
+            : throw at.Error("HAVING needs GROUP BY or an aggregate, and cannot have a window function");
+    }
+
+    private Expr Project(string name, Expr value)
+    {
+        if (value is SelectorValue)
+        {
+            return value.Map(member => Project(name, member));
+        }
+
+        _projections.Add(new Projection(new ColumnRef(name, value.Type, (value as ColumnRef)?.Role ?? ColumnRole.Computed), value));
+        return _projections[^1].Column;
+    }
+
+    private Expr ProjectKey(Token at, Expr key)
+    {
+        key = _groups.Rebase(at, key);
+        return _select.IsDistinct
+            ? key.Replace(part => Find(part) ?? (part is ColumnRef ? throw at.Error("with SELECT DISTINCT, ORDER BY can use only selected columns") : null))
+            : Find(key) ?? Project((key as ColumnRef)?.Name ?? "key", key);
+
+        Expr? Find(Expr value)
+        {
+            _rows.Session.Context.Stop.ThrowIfCancellationRequested();
+            return value is Constant ? value : _projections.Find(projection => projection.Value == value)?.Column;
+        }
+    }
+
+    private Plan ApplyLimit(Plan plan) => (CountOf(_select.Offset) ?? 0, CountOf(_select.Limit)) switch
+    {
+        (0, null) => plan,
+        var (offset, count) => new LimitPlan(plan, offset, count),
+    };
+
+    private long? CountOf(Node? node)
+    {
+        if (node is null || _rows.Queries.BindConstant(node) is not { Value.IsNull: false } count)
+        {
+            return null;
+        }
+
+        // A parameter may be a string, or a float without a fraction.
+        return (count.Type.IsNumber || count.Type == SqlType.Text) && long.TryParse(count.Value.ToString(), out long rows) && rows >= 0
+            ? rows
+            : throw node.At.Error("LIMIT and OFFSET take an integer that is not negative");
+    }
+}

@@ -1,0 +1,115 @@
+using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Binding;
+using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Operators;
+using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Sql;
+
+/// <summary>A running query. It computes each batch on the calling thread, which it blocks. Not thread-safe.</summary>
+/// <param name="context">The query's context, whose budget the cursor owns.</param>
+/// <param name="deadline">The deadline of the query, which it owns too.</param>
+/// <param name="isTimedPerBatch">True if the deadline starts anew with each batch.</param>
+internal sealed class SqlCursor(StatementContext context, Deadline deadline, bool isTimedPerBatch) : IDisposable
+{
+    private Func<IEnumerable<RowBatch>> _run = () => [];
+    private IEnumerator<RowBatch>? _batches;
+    private bool _isDisposed;
+
+    public IReadOnlyList<SqlColumn> Columns { get; private set; } = [];
+
+    /// <summary>The batch, which is valid until the next is taken.</summary>
+    public RowBatch Current => _batches!.Current;
+
+    /// <summary>The warnings so far.</summary>
+    public IReadOnlyList<string> Warnings => [.. context.Notes.Warnings, .. context.Notes.Infos];
+
+    /// <summary>The budget, to which a reader charges the rows that it keeps.</summary>
+    public QueryBudget Budget => context.Budget;
+
+    /// <summary>Parses and binds the query. Only <see cref="SqlEngine"/> calls this.</summary>
+    public void Prepare(string text, BindingSession session) => Guard(() =>
+    {
+        Relation result = new QueryBinder(session).Bind(QueryGrammar.ParseText(text, session.Limits));
+        Columns = ColumnsOf(result);
+        _run = () => Executor.Run(session.Optimize(result.Plan), context);
+    });
+
+    public bool MoveNext()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        bool hasBatch = false;
+        Guard(() => hasBatch = (_batches ??= _run().GetEnumerator()).MoveNext());
+        return hasBatch;
+    }
+
+    public void Dispose()
+    {
+        if (!_isDisposed)
+        {
+            _isDisposed = true;
+            using (deadline)
+            using (Budget)
+            {
+                _batches?.Dispose();
+            }
+        }
+    }
+
+    // A JSON object cannot repeat a name, so a repeated one gets its table or its position.
+    private static List<SqlColumn> ColumnsOf(Relation result)
+    {
+        var columns = new List<SqlColumn>();
+        var seen = new HashSet<string>();
+        HashSet<string> taken = [.. result.Fields.Select(field => field.Name)];
+        foreach (NamedValue field in result.Fields)
+        {
+            string name = field.Name;
+            if (!seen.Add(name))
+            {
+                name = field.ToString();
+                while (!taken.Add(name))
+                {
+                    name += $":{columns.Count + 1}";
+                }
+            }
+
+            SqlType type = field.Value.Type == SqlType.Null ? SqlType.Text : field.Value.Type;
+            columns.Add(new SqlColumn(name, type, (field.Value as ColumnRef)?.Role ?? ColumnRole.Computed) { IsSelector = field.Value is SelectorValue });
+        }
+
+        return columns;
+    }
+
+    private void Guard(Action step)
+    {
+        if (isTimedPerBatch)
+        {
+            deadline.Restart();
+        }
+
+        try
+        {
+            if ((deadline.Try(Budget.ThrowIfStopped) ?? deadline.Try(step)) is { } error)
+            {
+                throw error;
+            }
+        }
+        catch (ArithmeticException error)
+        {
+            throw new StatementException(error is DivideByZeroException ? "division by zero" : "overflow: an integer or time is out of range");
+        }
+        catch (InsufficientExecutionStackException)
+        {
+            throw new StatementException("the query exceeds the limit of nesting");
+        }
+
+        if (isTimedPerBatch)
+        {
+            deadline.Suspend();
+        }
+    }
+}
