@@ -281,7 +281,8 @@ internal static class ServerApplication
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
             .AddEndpoint<ReloadEndpoint>()
-            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<Influx3QueryEndpoints>();
+            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>();
+        services.AddSingleton(ArrowFormats.Stream);
         if (options.Monitoring.HasRulesApi)
         {
             services.AddEndpoint<RulerEndpoints>();

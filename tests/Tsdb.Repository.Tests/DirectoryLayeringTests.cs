@@ -73,7 +73,8 @@ public sealed class DirectoryLayeringTests
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Tenants", "Hosting", "Queries", "Responses", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
-            "Endpoints/Influx", "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export",
+            "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3",
+            "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export",
             "Live", "Endpoints/Streaming", "Dashboards", "Endpoints/Dashboards",
             "Endpoints/Setup", "Application", "Metrics", TypeUse.Root,
         ],

@@ -10,7 +10,7 @@ internal sealed record QueryDescription(string Text)
     /// <summary>The requesting tenant; null for internal queries.</summary>
     public Tenant? Tenant { get; init; }
 
-    /// <summary>The database of an InfluxQL request.</summary>
+    /// <summary>The database of an InfluxQL or SQL request.</summary>
     public string Database { get; init; } = "";
 
     /// <summary>The address of the client.</summary>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Tsdb.InfluxQL;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
+using Tsdb.Sql;
 
 namespace Tsdb.AspNetCore.Queries;
 
@@ -88,6 +89,14 @@ internal sealed class RunningQuery : IDisposable
 
     /// <summary>Adds this query's progress and memory to evaluation parameters.</summary>
     public InfluxQueryParameters Adapt(InfluxQueryParameters parameters) => parameters with
+    {
+        Progress = Progress,
+        Memory = Description.Tenant?.QueryMemory,
+        GiveWay = CreateGiveWay(),
+    };
+
+    /// <inheritdoc cref="Adapt(InfluxQueryParameters)"/>
+    public SqlRequest Adapt(SqlRequest parameters) => parameters with
     {
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,

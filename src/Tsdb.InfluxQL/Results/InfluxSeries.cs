@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Batches;
@@ -48,6 +50,11 @@ public sealed class InfluxSeries
 
     /// <summary>True if it only describes the columns of a result without series.</summary>
     internal bool IsPlaceholder { get; init; }
+
+    /// <summary><see cref="TimesNs"/> as a column of integers.</summary>
+    internal ColumnVector TimeColumn => MemoryMarshal.TryGetArray(_timesNs, out ArraySegment<long> times)
+        ? new ColumnVector(times.Array!, types: null, strings: null, 1 << (int)FieldType.Signed64, times.Offset, times.Count)
+        : throw new UnreachableException();
 
     /// <summary>The estimated memory.</summary>
     internal long SizeBytes => new Batch(_timesNs, _values).SizeBytes + ((long)ColumnBytes * (Columns.Count + Tags.Count));

@@ -12,7 +12,7 @@ internal static class BoundParameters
 
     /// <summary>Returns the lookup of the values; null if there is no text.</summary>
     /// <exception cref="RequestException">The text is not an object of valid values.</exception>
-    public static Func<string, BoundValue?>? Parse(string? json)
+    public static Func<string, BoundValue?>? Parse(string? json, bool allowsNull = false)
     {
         if (json is null)
         {
@@ -30,10 +30,13 @@ internal static class BoundParameters
 
             if (document.RootElement.ValueKind == JsonValueKind.Object)
             {
-                // Clients send whole settings objects. A null is an error only if the query uses it, as a missing parameter.
-                foreach (JsonProperty member in document.RootElement.EnumerateObject().Where(member => member.Value.ValueKind != JsonValueKind.Null))
+                // Clients send whole settings objects. Where null is no value, it is an error only if the query uses it, as a missing parameter.
+                foreach (JsonProperty member in document.RootElement.EnumerateObject())
                 {
-                    values[member.Name] = ValueOf(member);
+                    if (allowsNull || member.Value.ValueKind != JsonValueKind.Null)
+                    {
+                        values[member.Name] = ValueOf(member, allowsNull);
+                    }
                 }
             }
 
@@ -45,11 +48,11 @@ internal static class BoundParameters
         }
     }
 
-    private static BoundValue ValueOf(JsonProperty member) => member.Value.ValueKind switch
+    private static BoundValue ValueOf(JsonProperty member, bool allowsNull) => member.Value.ValueKind switch
     {
-        JsonValueKind.Array => new BoundList([.. member.Value.EnumerateArray().Select(item => ScalarOf(item, $"each item of {member.Name}"))]),
+        JsonValueKind.Array => new BoundList([.. member.Value.EnumerateArray().Select(item => ScalarOf(item, $"each item of {member.Name}", allowsNull))]),
         JsonValueKind.Object => TypedValueOf(member),
-        _ => new BoundScalar(ScalarOf(member.Value, member.Name)),
+        _ => new BoundScalar(ScalarOf(member.Value, member.Name, allowsNull)),
     };
 
     // As in InfluxDB, the only key of an object is the type of its value.
@@ -61,8 +64,9 @@ internal static class BoundParameters
         _ => throw Invalid($$"""the object {{member.Name}} must have the form {"duration":"5m"} or {"regex":"^web"}"""),
     };
 
-    private static FieldValue ScalarOf(JsonElement value, string name) => value switch
+    private static FieldValue ScalarOf(JsonElement value, string name, bool allowsNull) => value switch
     {
+        { ValueKind: JsonValueKind.Null } when allowsNull => default,
         { ValueKind: JsonValueKind.String } text => FieldValue.From(text.GetString()),
         { ValueKind: JsonValueKind.True or JsonValueKind.False } flag => FieldValue.From(flag.GetBoolean()),
         { ValueKind: JsonValueKind.Number } number when number.TryGetInt64(out long integer) => FieldValue.From(integer),

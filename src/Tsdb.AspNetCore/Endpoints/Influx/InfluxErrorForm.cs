@@ -15,7 +15,10 @@ internal abstract class InfluxErrorForm : ErrorForm
     public const string Header = "X-Influxdb-Error";
 
     /// <summary>InfluxDB 1: <c>{"error":"…"}</c> and the header <c>X-Influxdb-Error</c>.</summary>
-    public static InfluxErrorForm V1 { get; } = new V1Form();
+    public static InfluxErrorForm V1 { get; } = new V1Form(hasType: false);
+
+    /// <summary>Like <see cref="V1"/>, with the <c>errorType</c> that tells a timeout from a busy server.</summary>
+    public static InfluxErrorForm Sql { get; } = new V1Form(hasType: true);
 
     /// <summary>Like <see cref="V1"/>, in the format that the request to <c>/query</c> accepts.</summary>
     public static InfluxErrorForm Query { get; } = new QueryForm();
@@ -36,13 +39,13 @@ internal abstract class InfluxErrorForm : ErrorForm
         response.Headers[Header] = safe.ToString();
     }
 
-    private sealed class V1Form : InfluxErrorForm
+    private sealed class V1Form(bool hasType) : InfluxErrorForm
     {
         private protected override void SetHeaders(HttpResponse response, Failure failure) => SetHeader(response, failure.Message);
 
         private protected override void WriteBody(JsonOutput output, Failure failure)
         {
-            output.Serialize(new InfluxError(failure.Message), InfluxJson.Default.InfluxError);
+            output.Serialize(new InfluxError(failure.Message, ErrorType: hasType ? failure.ErrorType : null), InfluxJson.Default.InfluxError);
             output.Raw("\n"u8);
         }
     }
@@ -84,7 +87,8 @@ internal abstract class InfluxErrorForm : ErrorForm
 internal sealed record InfluxError(
     string Error, Influx3Line[]? Data = null,
     [property: Description("The samples that a partial write stored.")] long? Written = null,
-    IReadOnlyList<WriteError>? Errors = null);
+    IReadOnlyList<WriteError>? Errors = null,
+    [property: Description("The kind of a SQL query's error, as in the Prometheus API.")] string? ErrorType = null);
 
 internal sealed record Influx3Line(
     [property: JsonPropertyName("line_number")] long Line,

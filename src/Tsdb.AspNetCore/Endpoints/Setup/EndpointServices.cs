@@ -7,6 +7,7 @@ using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.AspNetCore.Endpoints.Import;
 using Tsdb.AspNetCore.Endpoints.Influx;
+using Tsdb.AspNetCore.Endpoints.Influx3;
 using Tsdb.AspNetCore.Endpoints.Operations;
 using Tsdb.AspNetCore.Endpoints.Otlp;
 using Tsdb.AspNetCore.Endpoints.Read;
@@ -51,7 +52,7 @@ internal static class EndpointServices
         services.AddSingleton<ImportReceiver>();
         services.AddSingleton<MessageDecoder>();
         services.AddSingleton<CsrfGuard>();
-        services.AddSingleton<StatementGuard>().AddSingleton<StatementStreams>();
+        services.AddSingleton<StatementGuard>().AddSingleton<StatementStreams>().AddSingleton<TableQueries>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<DashboardStore>();
         services.AddSingleton<DashboardFiles>();
@@ -63,7 +64,7 @@ internal static class EndpointServices
             .AddEndpoint<FederateEndpoint>().AddEndpoint<CardinalityEndpoint>().AddEndpoint<DatabaseEndpoints>().AddEndpoint<ProbeEndpoints>()
             .AddEndpoint<WebPageEndpoints>().AddEndpoint<InfluxDeleteEndpoint>().AddEndpoint<BucketsEndpoint>().AddEndpoint<OrganizationsEndpoint>()
             .AddEndpoint<ReadyEndpoint>().AddEndpoint<ImportEndpoints>().AddEndpoint<TableEndpoints>()
-            .AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>()
+            .AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>().AddEndpoint<Influx3QueryEndpoints>()
             .AddEndpoint<StorageStatusEndpoint>().AddEndpoint<CancelQueryEndpoint>().AddEndpoint<DashboardEndpoints>();
     }
 

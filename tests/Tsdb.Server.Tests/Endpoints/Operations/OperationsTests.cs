@@ -102,7 +102,7 @@ public sealed class OperationsTests
             "/api/v1/label/{name}/values", "/api/v1/status/buildinfo", "/api/v1/status/tsdb",
             "/api/v1/status/unread_metrics", "/api/v1/status/reads", "/api/v1/status/config", "/api/v1/status/flags",
             "/api/v1/status/storage", "/api/v1/status/settings", "/api/v1/status/tier", "/api/v1/admin/tier/sync", "/api/v1/admin/tier/forget",
-            "/api/v1/admin/tier/recover", "/api/v3/query_influxql",
+            "/api/v1/admin/tier/recover", "/api/v3/query_influxql", "/api/v3/query_sql",
             "/api/v1/dashboards", "/api/v1/dashboards/{id}",
             "/api/v1/status/retention", "/api/v1/admin/retention/apply",
             "/api/v1/status/runtimeinfo", "/api/v1/status/active_queries", "/api/v1/admin/tsdb/compact", "/api/v1/admin/tsdb/snapshot",

@@ -68,7 +68,7 @@ internal sealed class ResultResponse
         foreach ((int id, InfluxStatementResult statement) in statements.Index())
         {
             StatementPart part = Whole(id, statement);
-            var times = new ResultTimes(statement, _format.EpochUnitNs);
+            var times = new ResultTimes(statement.Zone, _format.EpochUnitNs);
             _encoder.BeginStatement(part);
             foreach (InfluxSeries series in statement.Series)
             {
@@ -88,7 +88,7 @@ internal sealed class ResultResponse
         await foreach ((int id, InfluxStatementResult statement, bool isLast) in parts)
         {
             Warn(statement);
-            (var partial, var times) = (new StatementPart(id, null, [], 1, IsPartial: true), new ResultTimes(statement, _format.EpochUnitNs));
+            (var partial, var times) = (new StatementPart(id, null, [], 1, IsPartial: true), new ResultTimes(statement.Zone, _format.EpochUnitNs));
             foreach (Chunk chunk in statement.Series.SelectMany(cutter.Add))
             {
                 await WriteChunkAsync(partial, chunk, times);

@@ -1,15 +1,15 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using Tsdb.InfluxQL;
+using NodaTime;
 using Tsdb.Model.Formatting;
 using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 
 /// <summary>Converts the times of a statement's rows as the request's <c>epoch</c> and the statement's <c>tz()</c> demand. Not thread-safe.</summary>
-/// <param name="statement">Supplies the time zone.</param>
+/// <param name="zone">The time zone; null for UTC.</param>
 /// <param name="unitNs">The unit of <c>epoch</c>; null if the request has none.</param>
-internal sealed class ResultTimes(InfluxStatementResult statement, long? unitNs)
+internal sealed class ResultTimes(DateTimeZone? zone, long? unitNs)
 {
     /// <summary>The size of a buffer for <see cref="FormatRfc3339"/>.</summary>
     public const int MaxTextBytes = 40;
@@ -32,7 +32,7 @@ internal sealed class ResultTimes(InfluxStatementResult statement, long? unitNs)
     /// <summary>Writes a time such as <c>2026-01-31T12:00:00.25+01:00</c>, and returns its length.</summary>
     public int FormatRfc3339(long timeNs, Span<byte> text)
     {
-        int offsetMinutes = (int)(statement.OffsetAt(timeNs).Ticks / TimeSpan.TicksPerMinute); // the format has no seconds in offsets
+        int offsetMinutes = (zone?.GetUtcOffset(NodaConstants.UnixEpoch.PlusNanoseconds(timeNs)).Seconds ?? 0) / 60; // the format has no seconds in offsets
         (long seconds, int fractionNs) = Split(timeNs);
         (long day, int secondOfDay) = FloorDivide(seconds + (60 * offsetMinutes), SecondsPerDay);
         if (day != _day)

@@ -1,53 +1,48 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Apache.Arrow;
-using Apache.Arrow.Types;
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 using Tsdb.AspNetCore.Transport.Requests;
-using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
+using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
 /// <summary>Collects one column of a record batch in Arrow's memory layout. Reused for each batch. Not thread-safe.</summary>
 /// <remarks>The library's builders allocate for each batch and each string.</remarks>
-internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDisposable
+internal sealed class ArrowColumn(TableColumn column) : IDisposable
 {
     private const int InitialBytes = 256;
 
     private readonly PooledBytes _validity = new(InitialBytes); // a bit per row, set unless it is null
-    private readonly PooledBytes _values = new(InitialBytes); // 8 bytes per row, a bit, or UTF-8
+    private readonly PooledBytes _values = new(InitialBytes); // 4 or 8 bytes per row, a bit, or UTF-8
     private readonly PooledBytes _offsets = new(InitialBytes); // of strings: the start of each, and the end of the last
+    private readonly FieldType _storage = column.Type.Kind == SqlKind.Null ? FieldType.Text : column.Type.Storage;
     private int _rows;
     private int _nulls;
 
     public int Bytes => _validity.Length + _values.Length + _offsets.Length;
 
-    private bool HasStrings => column.Role != ColumnRole.Time && column.Type == FieldType.Text;
+    private bool HasStrings => _storage == FieldType.Text;
 
     /// <summary>Returns the bytes of the strings in some rows.</summary>
-    public long TextBytesOf(InfluxSeries series, int start, int count) =>
+    public long TextBytesOf(TableRows rows, int start, int count) =>
         !HasStrings ? 0
-        : column.IsConstant ? (long)count * Text.UTF8.GetByteCount(column.ConstantOf(series) ?? "")
-        : TextBytesOf(series.ColumnOf(column.Index).Slice(start, count));
+        : rows.IsShared(column.Index) ? count * TextBytesOf(rows.Columns[column.Index])
+        : TextBytesOf(rows.Columns[column.Index].Slice(start, count));
 
-    /// <summary>Adds rows of a series.</summary>
+    /// <summary>Adds rows.</summary>
     /// <exception cref="RequestException">A value does not have the column's type.</exception>
-    public void Append(InfluxSeries series, int start, int count)
+    public void Append(TableRows rows, int start, int count)
     {
         Span<byte> validity = GrowBits(_validity, count);
-        if (column.Role == ColumnRole.Time)
+        if (rows.IsShared(column.Index))
         {
-            _values.Write(MemoryMarshal.AsBytes(series.TimesNs.Slice(start, count)));
-        }
-        else if (column.IsConstant)
-        {
-            AppendConstant(column.ConstantOf(series), count, validity);
+            AppendShared(rows.Columns[column.Index], count, validity);
         }
         else
         {
-            AppendValues(series.ColumnOf(column.Index).Slice(start, count), validity);
+            AppendValues(rows.Columns[column.Index].Slice(start, count), validity);
         }
 
         _rows += count;
@@ -58,7 +53,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
     {
         ArrowBuffer validity = _nulls == 0 ? ArrowBuffer.Empty : new ArrowBuffer(_validity.Memory);
         ArrowBuffer[] buffers = HasStrings ? [validity, new(_offsets.Memory), new(_values.Memory)] : [validity, new(_values.Memory)];
-        return ArrowArrayFactory.BuildArray(new ArrayData(type, _rows, _nulls, 0, buffers));
+        return ArrowArrayFactory.BuildArray(new ArrayData(ArrowSchemas.TypeOf(column), _rows, _nulls, 0, buffers));
     }
 
     public void Clear()
@@ -129,13 +124,16 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
     {
         try
         {
-            switch (column.Type)
+            switch (_storage)
             {
                 case FieldType.Text:
                     AppendStrings(values, validity);
                     break;
                 case FieldType.Bool:
                     AppendBooleans(values, validity);
+                    break;
+                case FieldType.Signed64 when column.Type.Kind == SqlKind.Date:
+                    AppendDates(values, validity);
                     break;
                 default:
                     AppendNumbers(values, validity);
@@ -153,7 +151,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
     {
         Span<long> bits = MemoryMarshal.Cast<byte, long>(_values.SetLength((_rows + values.Count) * sizeof(long)))[_rows..];
         values.Bits.CopyTo(bits);
-        if (values.IsUniform && values.Type == column.Type)
+        if (values.IsUniform && values.Type == _storage)
         {
             return;
         }
@@ -164,11 +162,24 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
             {
                 SetNull(validity, i);
             }
-            else if (values.TypeAt(i) != column.Type)
+            else if (values.TypeAt(i) != _storage)
             {
-                bits[i] = column.Type == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(FloatOf(values[i]))
-                    : column.Type == FieldType.Signed64 ? values[i].AsInt64()
+                bits[i] = _storage == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(FloatOf(values[i]))
+                    : _storage == FieldType.Signed64 ? values[i].AsInt64()
                     : unchecked((long)values[i].AsUInt64());
+            }
+        }
+    }
+
+    private void AppendDates(in ColumnVector values, Span<byte> validity)
+    {
+        Span<int> days = MemoryMarshal.Cast<byte, int>(_values.SetLength((_rows + values.Count) * sizeof(int)))[_rows..];
+        for (int i = 0; i < days.Length; i++)
+        {
+            days[i] = checked((int)values.Bits[i]);
+            if (values.IsNull(i))
+            {
+                SetNull(validity, i);
             }
         }
     }
@@ -194,8 +205,8 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         Span<int> ends = GrowOffsets(values.Count);
         int end = _values.Length;
         Span<byte> bytes = _values.SetLength(end + (int)TextBytesOf(values));
-        bool isTag = column.Role == ColumnRole.Tag;
-        if (values is { IsUniform: true, Type: FieldType.Text } && !(isTag && values.Strings!.HasEmpty))
+        bool isEmptyNull = column.IsEmptyNull;
+        if (values is { IsUniform: true, Type: FieldType.Text } && !(isEmptyNull && values.Strings!.HasEmpty))
         {
             values.Strings!.Concatenate(values.Bits, bytes, end, ends);
             return;
@@ -210,7 +221,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
             }
 
             ReadOnlySpan<byte> text = isString ? values.TextAt(i) : [];
-            if (text.IsEmpty && (isTag || !isString))
+            if (text.IsEmpty && (isEmptyNull || !isString))
             {
                 SetNull(validity, i);
             }
@@ -220,11 +231,13 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
         }
     }
 
-    private void AppendConstant(string? text, int count, Span<byte> validity)
+    private void AppendShared(in ColumnVector value, int count, Span<byte> validity)
     {
-        (int start, int length) = (_values.Length, Text.UTF8.GetByteCount(text ?? ""));
+        ReadOnlySpan<byte> text = value.IsNull(0) ? [] : value.TextAt(0);
+        (int start, int length) = (_values.Length, text.Length);
         Span<byte> copies = _values.SetLength(start + (length * count))[start..];
-        for (int filled = Text.UTF8.GetBytes(text, copies); filled < copies.Length; filled *= 2)
+        text.CopyTo(copies);
+        for (int filled = length; filled < copies.Length; filled *= 2)
         {
             copies[..Math.Min(filled, copies.Length - filled)].CopyTo(copies[filled..]);
         }
@@ -235,7 +248,7 @@ internal sealed class ArrowColumn(TableColumn column, IArrowType type) : IDispos
             ends[i] = start += length;
         }
 
-        for (int i = 0; text is null && i < count; i++)
+        for (int i = 0; value.IsNull(0) && i < count; i++)
         {
             SetNull(validity, i);
         }

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Apache.Arrow;
+using Apache.Arrow.Ipc;
 using Apache.Arrow.Types;
-using Tsdb.Model.Schema;
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+using Tsdb.Sql.Types;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
@@ -15,7 +17,7 @@ internal static class ArrowSchemas
     public static Schema Of(TableLayout layout, IReadOnlyCollection<string> warnings)
     {
         var metadata = new Dictionary<string, string>();
-        if (layout.Columns[0].Role == ColumnRole.Measurement)
+        if (layout.GroupTags is not null)
         {
             JsonNode[] tags =
             [
@@ -30,36 +32,45 @@ internal static class ArrowSchemas
             metadata[WarningsKey] = string.Join('\n', warnings);
         }
 
-        return new Schema(layout.Columns.Select(column => FieldOf(column, layout)), metadata);
+        return new Schema(layout.Columns.Select(FieldOf), metadata);
     }
 
-    public static IArrowType TypeOf(TableColumn column, TableLayout layout) => column switch
+    /// <summary>Returns a schema as an IPC message.</summary>
+    public static byte[] Serialize(Schema schema)
     {
-        { Role: ColumnRole.Time } => new TimestampType(TimeUnit.Nanosecond, layout.Result.Zone?.Id),
-        { Type: FieldType.Float64 } => DoubleType.Default,
-        { Type: FieldType.Signed64 } => Int64Type.Default,
-        { Type: FieldType.Unsigned64 } => UInt64Type.Default,
-        { Type: FieldType.Bool } => BooleanType.Default,
-        _ => StringType.Default,
+        using var message = new MemoryStream();
+        using var ipc = new ArrowStreamWriter(message, schema);
+        ipc.WriteStart();
+        return message.ToArray();
+    }
+
+    public static IArrowType TypeOf(TableColumn column) => column.Type.Kind switch
+    {
+        _ when column.IsStruct => new StructType([.. column.Members.Select(FieldOf)]),
+        SqlKind.Timestamp => new TimestampType(TimeUnit.Nanosecond, column.Type.ZoneName),
+        SqlKind.Date => Date32Type.Default,
+        SqlKind.Duration => DurationType.Nanosecond,
+        SqlKind.Float64 => DoubleType.Default,
+        SqlKind.Int64 => Int64Type.Default,
+        SqlKind.UInt64 => UInt64Type.Default,
+        SqlKind.Boolean => BooleanType.Default,
+        _ => column.IsBinary ? BinaryType.Default : StringType.Default,
     };
 
-    private static Field FieldOf(TableColumn column, TableLayout layout)
+    private static Field FieldOf(TableColumn column)
     {
         string? kind = column switch
         {
-            { Role: ColumnRole.Measurement or ColumnRole.Database } => null,
+            { Role: ColumnRole.Computed } => null,
             { Role: ColumnRole.Time } => "timestamp",
-            { Role: ColumnRole.Tag or ColumnRole.GroupTag } => "tag",
-            { Type: FieldType.Float64 } => "field::float",
-            { Type: FieldType.Signed64 } => "field::integer",
-            { Type: FieldType.Unsigned64 } => "field::uinteger",
-            { Type: FieldType.Bool } => "field::boolean",
+            { Role: ColumnRole.Tag } => "tag",
+            { Type.Kind: SqlKind.Float64 } => "field::float",
+            { Type.Kind: SqlKind.Int64 } => "field::integer",
+            { Type.Kind: SqlKind.UInt64 } => "field::uinteger",
+            { Type.Kind: SqlKind.Boolean } => "field::boolean",
             _ => "field::string",
         };
         return new Field(
-            column.Name,
-            TypeOf(column, layout),
-            nullable: column.Role != ColumnRole.Time,
-            kind is null ? null : [KeyValuePair.Create(ColumnTypeKey, $"iox::column_type::{kind}")]);
+            column.Name, TypeOf(column), column.IsNullable, kind is null ? null : [KeyValuePair.Create(ColumnTypeKey, $"iox::column_type::{kind}")]);
     }
 }

@@ -1,9 +1,5 @@
-using System.Buffers;
-using System.Buffers.Binary;
 using Apache.Arrow;
-using Apache.Arrow.Ipc;
-using Tsdb.InfluxQL;
-using Tsdb.Ingest.Protobuf;
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
@@ -20,26 +16,22 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
     private const int MaxStepCells = 32 << 10;
     private const int MaxStepTextBytes = 512 << 10;
 
-    private const int IpcPrefixBytes = 8; // a marker, and the length of the header
-    private const int GrpcPrefixBytes = 5; // the flag for compression, and the length of the message
-    private const uint HeaderField = 2;
-    private const uint BodyField = 1000;
+    // By TableColumn.Index, so a struct is replaced by its members.
+    private readonly ArrowColumn[] _columns =
+        [.. layout.Columns.SelectMany(column => column.IsStruct ? column.Members : [column]).Select(column => new ArrowColumn(column))];
 
-    private readonly ArrowColumn[] _columns = [.. layout.Columns.Select(column => new ArrowColumn(column, ArrowSchemas.TypeOf(column, layout)))];
-    private readonly MemoryStream _message = new();
-    private Schema? _schema; // null until it is sent, as is _ipc
-    private ArrowStreamWriter? _ipc;
+    private ArrowMessages? _messages; // null until the schema is sent
     private int _rows;
 
     /// <inheritdoc/>
-    public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
+    public async ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken)
     {
-        for (int start = 0; start < series.RowCount;)
+        for (int start = 0; start < rows.Count;)
         {
-            (int count, int bytes) = (StepOf(series, start), 0);
+            (int count, int bytes) = (StepOf(rows, start), 0);
             foreach (ArrowColumn column in _columns)
             {
-                column.Append(series, start, count);
+                column.Append(rows, start, count);
                 bytes += column.Bytes;
             }
 
@@ -58,31 +50,25 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
     {
         cancellationToken.ThrowIfCancellationRequested();
         WriteBatch();
-        if (!isFlight)
-        {
-            _ipc!.WriteEnd();
-            WriteMessage();
-        }
-
+        _messages!.WriteEnd();
         await response.BodyWriter.FlushAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _ipc?.Dispose();
-        _message.Dispose();
+        _messages?.Dispose();
         System.Array.ForEach(_columns, column => column.Dispose());
     }
 
-    private int StepOf(InfluxSeries series, int start)
+    private int StepOf(TableRows rows, int start)
     {
-        for (int count = Math.Min(series.RowCount - start, 1 + (MaxStepCells / _columns.Length)); ; count /= 2)
+        for (int count = Math.Min(rows.Count - start, 1 + (MaxStepCells / _columns.Length)); ; count /= 2)
         {
             long textBytes = 0;
             foreach (ArrowColumn column in _columns)
             {
-                textBytes += column.TextBytesOf(series, start, count);
+                textBytes += column.TextBytesOf(rows, start, count);
             }
 
             if (textBytes <= MaxStepTextBytes || count == 1)
@@ -94,42 +80,16 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
 
     private void WriteBatch()
     {
-        if (_ipc is null)
-        {
-            _schema = ArrowSchemas.Of(layout, warnings);
-            _ipc = new ArrowStreamWriter(_message, _schema, leaveOpen: true);
-            _ipc.WriteStart();
-            WriteMessage();
-        }
-
+        _messages ??= new ArrowMessages(response, ArrowSchemas.Of(layout, warnings), isFlight);
         if (_rows > 0)
         {
-            using var batch = new RecordBatch(_schema, _columns.Select(column => column.ToArray()), _rows);
-            _ipc.WriteRecordBatch(batch);
-            WriteMessage();
+            _messages.WriteBatch(layout.Columns.Select(ArrayOf), _rows);
             System.Array.ForEach(_columns, column => column.Clear());
             _rows = 0;
         }
     }
 
-    private void WriteMessage()
-    {
-        ReadOnlySpan<byte> rest = _message.GetBuffer().AsSpan(0, (int)_message.Length);
-        if (isFlight)
-        {
-            ReadOnlySpan<byte> header = rest.Slice(IpcPrefixBytes, BinaryPrimitives.ReadInt32LittleEndian(rest[sizeof(int)..]));
-            rest = rest[(IpcPrefixBytes + header.Length)..];
-            var start = new ProtobufWriter();
-            start.Bytes(HeaderField, header);
-            start.Head(BodyField, rest.Length);
-            Span<byte> prefix = stackalloc byte[GrpcPrefixBytes];
-            prefix[0] = 0;
-            BinaryPrimitives.WriteInt32BigEndian(prefix[1..], start.Length + rest.Length);
-            response.BodyWriter.Write(prefix);
-            response.BodyWriter.Write(start.Written);
-        }
-
-        response.BodyWriter.Write(rest);
-        _message.SetLength(0);
-    }
+    private IArrowArray ArrayOf(TableColumn column) => column.IsStruct
+        ? new StructArray(ArrowSchemas.TypeOf(column), _rows, [.. column.Members.Select(ArrayOf)], ArrowBuffer.Empty)
+        : _columns[column.Index].ToArray();
 }

@@ -1,12 +1,10 @@
-using Tsdb.InfluxQL;
-
-namespace Tsdb.Server.Endpoints.Influx3.Tables;
+namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Sends a table as a response, in bounded memory. It holds back the first rows, so that an early error or warning precedes them.</summary>
 internal interface ITableWriter
 {
-    /// <summary>Adds the rows of a series, and waits for a slow client.</summary>
-    ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken);
+    /// <summary>Adds rows, and waits for a slow client.</summary>
+    ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken);
 
     /// <summary>Sends the remaining rows, and the end of a complete result.</summary>
     ValueTask EndAsync(CancellationToken cancellationToken);

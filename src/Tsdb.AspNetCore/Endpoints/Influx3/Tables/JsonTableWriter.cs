@@ -1,23 +1,22 @@
 using Tsdb.AspNetCore.Json;
-using Tsdb.InfluxQL;
 
-namespace Tsdb.Server.Endpoints.Influx3.Tables;
+namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Writes each row as an object without its nulls, in an array or on a line of its own. Not thread-safe.</summary>
 internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout, bool asLines) : ITableWriter
 {
     private readonly JsonOutput _output = new(response);
-    private readonly CellText _text = new(layout);
+    private readonly TableCells[] _columns = TableCells.Of(layout.Columns);
     private bool _hasRows;
 
     /// <inheritdoc/>
-    public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
+    public async ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken)
     {
-        TableCells[] columns = TableCells.Of(layout, series);
-        for (int row = 0; row < series.RowCount; row++)
+        TableCells.Load(_columns, rows);
+        for (int row = 0; row < rows.Count; row++)
         {
             _output.Raw(asLines ? "{"u8 : _hasRows ? ",{"u8 : "[{"u8);
-            WriteMembers(columns, row);
+            WriteMembers(_columns, row);
             _output.Raw(asLines ? "}\n"u8 : "}"u8);
             _hasRows = true;
             await _output.FlushIfLargeAsync(cancellationToken);
@@ -36,19 +35,24 @@ internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout,
         ReadOnlySpan<byte> separator = [];
         foreach (TableCells cells in columns)
         {
-            TableColumn column = cells.Column;
             bool isString = cells.TryGetText(row, out ReadOnlySpan<byte> text);
-            text = isString ? text : _text.Of(column, cells[row]);
+            text = isString ? text : cells.FormatScalar(row);
             if (!isString && text.IsEmpty)
             {
                 continue;
             }
 
             _output.Raw(separator);
-            _output.Text(column.Name);
+            _output.Text(cells.Column.Name);
             _output.Raw(":"u8);
             separator = ","u8;
-            if (isString || column.Role == ColumnRole.Time)
+            if (cells.Members.Length > 0)
+            {
+                _output.Raw("{"u8);
+                WriteMembers(cells.Members, row);
+                _output.Raw("}"u8);
+            }
+            else if (isString || cells.IsTemporal)
             {
                 _output.Text(text);
             }

@@ -1,35 +1,34 @@
 using System.Buffers;
 using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 using Tsdb.AspNetCore.Json;
-using Tsdb.InfluxQL;
 
-namespace Tsdb.Server.Endpoints.Influx3.Tables;
+namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Writes a table as CSV with a header. A null is an empty cell, and an empty string is quoted. Not thread-safe.</summary>
 internal sealed class CsvTableWriter : ITableWriter
 {
     private static readonly SearchValues<char> Special = SearchValues.Create(",\"\r\n");
 
-    private readonly TableLayout _layout;
     private readonly JsonOutput _output;
-    private readonly CellText _text;
+    private readonly TableCells[] _columns;
 
     public CsvTableWriter(HttpResponse response, TableLayout layout)
     {
-        (_layout, _output, _text) = (layout, new JsonOutput(response), new CellText(layout));
+        _output = new JsonOutput(response);
+        _columns = TableCells.Of(layout.Columns);
         Write(string.Join(',', layout.Columns.Select(column => Quoted(column.Name))) + "\n");
     }
 
     /// <inheritdoc/>
-    public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
+    public async ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken)
     {
-        TableCells[] columns = TableCells.Of(_layout, series);
-        for (int row = 0; row < series.RowCount; row++)
+        TableCells.Load(_columns, rows);
+        for (int row = 0; row < rows.Count; row++)
         {
-            for (int i = 0; i < columns.Length; i++)
+            for (int i = 0; i < _columns.Length; i++)
             {
-                WriteCell(columns[i], row);
-                _output.Raw(i < columns.Length - 1 ? ","u8 : "\n"u8);
+                WriteCell(_columns[i], row);
+                _output.Raw(i < _columns.Length - 1 ? ","u8 : "\n"u8);
             }
 
             await _output.FlushIfLargeAsync(cancellationToken);
@@ -46,7 +45,7 @@ internal sealed class CsvTableWriter : ITableWriter
     {
         if (!cells.TryGetText(row, out ReadOnlySpan<byte> text))
         {
-            _output.Raw(_text.Of(cells.Column, cells[row]));
+            _output.Raw(cells.FormatScalar(row));
         }
         else if (CsvEncoder.IsPlain(text))
         {

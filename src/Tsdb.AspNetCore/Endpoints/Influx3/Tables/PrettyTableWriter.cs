@@ -1,8 +1,6 @@
 using Tsdb.AspNetCore.Json;
-using Tsdb.InfluxQL;
-using Tsdb.Model.Schema;
 
-namespace Tsdb.Server.Endpoints.Influx3.Tables;
+namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Draws a table with aligned columns. Their widths need all rows, so a long result is drawn as several tables. Not thread-safe.</summary>
 internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layout) : ITableWriter
@@ -11,15 +9,15 @@ internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layou
     private const int CellBytes = 32; // beside its characters
 
     private readonly JsonOutput _output = new(response);
-    private readonly CellText _text = new(layout);
+    private readonly TableCells[] _columns = TableCells.Of(layout.Columns);
     private readonly List<string[]> _page = [];
     private long _pageBytes;
 
     /// <inheritdoc/>
-    public async ValueTask WriteAsync(InfluxSeries series, CancellationToken cancellationToken)
+    public async ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken)
     {
-        TableCells[] columns = TableCells.Of(layout, series);
-        for (int row = 0; row < series.RowCount; row++)
+        TableCells.Load(_columns, rows);
+        for (int row = 0; row < rows.Count; row++)
         {
             if (_pageBytes >= MaxPageBytes)
             {
@@ -27,7 +25,7 @@ internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layou
                 Write("\n");
             }
 
-            _page.Add([.. columns.Select(cells => TextOf(cells.Column, cells[row]))]);
+            _page.Add([.. _columns.Select(cells => cells.Format(row).ReplaceLineEndings(@"\n"))]);
             _pageBytes += _page[^1].Sum(cell => CellBytes + (2L * cell.Length));
         }
     }
@@ -38,9 +36,6 @@ internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layou
         await DrawPageAsync(cancellationToken);
         await _output.EndAsync(cancellationToken);
     }
-
-    private string TextOf(TableColumn column, FieldValue value) =>
-        value.Type == FieldType.Text ? value.AsString().ReplaceLineEndings(@"\n") : System.Text.Encoding.ASCII.GetString(_text.Of(column, value));
 
     private async ValueTask DrawPageAsync(CancellationToken cancellationToken)
     {

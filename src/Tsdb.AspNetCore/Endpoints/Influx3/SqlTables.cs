@@ -1,0 +1,66 @@
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+using Tsdb.Sql;
+using Tsdb.Sql.Types;
+using Tsdb.Tables.Batches;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx3;
+
+/// <summary>Reads the results of SQL as tables, for a request that was admitted. Its methods block.</summary>
+internal sealed class SqlTables(SqlEngine engine, SqlRequest request, CancellationToken stop)
+{
+    // Each part waits for a slot and changes threads twice, which costs more than to copy its batches.
+    private const int PartBytes = 512 << 10;
+
+    /// <summary>Returns the columns of a query.</summary>
+    public TableLayout Describe(string text) => LayoutOf(engine.Describe(text, request with { Progress = null }, stop));
+
+    /// <summary>Runs a query.</summary>
+    public IEnumerable<TablePart> Read(string text)
+    {
+        using SqlCursor cursor = engine.Open(text, request, stop);
+        using var memory = new BatchMemory(cursor.Budget);
+        TableLayout layout = LayoutOf(cursor.Columns);
+        ColumnBuffer[] held = [];
+        while (cursor.MoveNext())
+        {
+            ColumnVector[] columns = cursor.Current.Columns;
+            if (SizeOf(held, columns) > PartBytes)
+            {
+                yield return new TablePart(layout, [.. RowsOf(held), new TableRows(cursor.Current.Count, columns)], cursor.Warnings, IsLast: false);
+                Array.ForEach(held, buffer => buffer.Clear());
+                continue;
+            }
+
+            held = held.Length > 0 ? held : Array.ConvertAll(columns, _ => new ColumnBuffer(memory));
+            for (int i = 0; i < held.Length; i++)
+            {
+                held[i].Append(columns[i]);
+            }
+        }
+
+        yield return new TablePart(layout, RowsOf(held), cursor.Warnings, IsLast: true);
+    }
+
+    private static TableRows[] RowsOf(ColumnBuffer[] held) =>
+        held is [{ Count: > 0 }, ..] ? [new TableRows(held[0].Count, Array.ConvertAll(held, buffer => buffer.Values))] : [];
+
+    private static long SizeOf(ColumnBuffer[] held, ColumnVector[] more) => held.Sum(buffer => buffer.Values.SizeBytes) + more.Sum(column => column.SizeBytes);
+
+    private static TableLayout LayoutOf(IReadOnlyList<SqlColumn> columns)
+    {
+        List<TableColumn> layout = [];
+        int index = 0;
+        foreach (SqlColumn column in columns)
+        {
+            layout.Add(column.IsSelector ? SelectorOf(column, index) : new TableColumn(column.Name, column.Type, column.Role, index));
+            index += column.IsSelector ? 2 : 1;
+        }
+
+        return new TableLayout(layout);
+    }
+
+    private static TableColumn SelectorOf(SqlColumn column, int index) => new(column.Name, SqlType.Null, ColumnRole.Computed, index)
+    {
+        Members = [new("value", column.Type, ColumnRole.Computed, index), new("time", SqlType.Timestamp, ColumnRole.Computed, index + 1)],
+    };
+}

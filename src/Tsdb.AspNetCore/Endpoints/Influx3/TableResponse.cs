@@ -1,0 +1,93 @@
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx3;
+
+/// <summary>Sends the result of one statement as a table.</summary>
+/// <remarks>Only the typed format has a place for a late error or warning. With the others, a failure is thrown, however late.</remarks>
+internal sealed class TableResponse(HttpContext context, TableFormat format)
+{
+    private ITableWriter? _writer;
+    private bool _isEnding;
+
+    /// <summary>Runs a query, which passes its result to the function that it is given.</summary>
+    public async Task SendAsync(Func<Func<IAsyncEnumerable<TablePart>, CancellationToken, Task>, Task> run)
+    {
+        try
+        {
+            await WithStatusAsync(run(WriteAsync));
+        }
+        catch (Exception error) when (context.Response.HasStarted && !_isEnding && _writer is TypedTableWriter typed)
+        {
+            var failure = Failure.Of(error, context.RequestAborted.IsCancellationRequested);
+            if (failure.Status is StatusCodes.Status499ClientClosedRequest or StatusCodes.Status500InternalServerError)
+            {
+                throw; // to be logged, and to abort the response
+            }
+
+            await typed.FailAsync(failure, context.RequestAborted);
+        }
+        finally
+        {
+            (_writer as IDisposable)?.Dispose();
+        }
+    }
+
+    /// <summary>Gives the errors of a query the statuses of InfluxDB 3. Other routes respond with 422.</summary>
+    public static async Task WithStatusAsync(Task query)
+    {
+        try
+        {
+            await query;
+        }
+        catch (StatementException error)
+        {
+            throw new RequestException(error.IsDatabaseMissing ? StatusCodes.Status404NotFound : StatusCodes.Status400BadRequest, error.Message);
+        }
+    }
+
+    private async Task WriteAsync(IAsyncEnumerable<TablePart> parts, CancellationToken stop)
+    {
+        context.Response.ContentType = format.ContentType;
+        List<string> warnings = [.. StaleData.WarningsOf(context)];
+        await foreach (TablePart part in parts.WithCancellation(stop))
+        {
+            foreach (string warning in part.Warnings.Where(warning => !warnings.Contains(warning)))
+            {
+                Announce(warning);
+                warnings.Add(warning);
+            }
+
+            if (part.Layout is { } layout)
+            {
+                _writer ??= format.Open(context.Response, layout, warnings);
+            }
+
+            foreach (TableRows rows in part.Rows)
+            {
+                await _writer!.WriteAsync(rows, stop);
+            }
+        }
+
+        _isEnding = true;
+        await _writer!.EndAsync(stop);
+    }
+
+    // Clients show no trailers, and HTTP/1.1 has none here. The warning may say that rows are missing.
+    private void Announce(string warning)
+    {
+        if (!context.Response.HasStarted)
+        {
+            WarningHeader.Add(context.Response, warning);
+        }
+        else if (_writer is not TypedTableWriter)
+        {
+            throw new RequestException(
+                StatusCodes.Status409Conflict,
+                $"The result was cut off, because a warning arose after its start; format=typed over HTTP returns it with the warning: {warning}");
+        }
+    }
+}

@@ -1,0 +1,153 @@
+using System.Globalization;
+using NodaTime;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.Model.Schema;
+using Tsdb.Sql.Types;
+
+namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+
+/// <summary>Writes lines of JSON that lose nothing: the columns with their types, an array per row, and the warnings or the error. Not thread-safe.</summary>
+internal sealed class TypedTableWriter : ITableWriter
+{
+    private readonly JsonOutput _output;
+    private readonly TableCells[] _columns;
+    private readonly IReadOnlyList<string> _warnings;
+
+    /// <param name="response">The response.</param>
+    /// <param name="layout">The table.</param>
+    /// <param name="warnings">Read at the end.</param>
+    public TypedTableWriter(HttpResponse response, TableLayout layout, IReadOnlyList<string> warnings)
+    {
+        _output = new JsonOutput(response);
+        _columns = TableCells.Of(layout.Columns);
+        _warnings = warnings;
+        _output.Raw("{\"columns\":"u8);
+        _output.Items(layout.Columns, WriteColumn);
+        _output.Raw("}\n"u8);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask WriteAsync(TableRows rows, CancellationToken cancellationToken)
+    {
+        TableCells.Load(_columns, rows);
+        for (int row = 0; row < rows.Count; row++)
+        {
+            for (int i = 0; i < _columns.Length; i++)
+            {
+                _output.Raw(i == 0 ? "["u8 : ","u8);
+                WriteCell(_columns[i], row);
+            }
+
+            _output.Raw("]\n"u8);
+            await _output.FlushIfLargeAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask EndAsync(CancellationToken cancellationToken)
+    {
+        _output.Raw("{\"warnings\":"u8);
+        _output.Texts(_warnings);
+        _output.Raw("}\n"u8);
+        return _output.EndAsync(cancellationToken);
+    }
+
+    /// <summary>Ends an incomplete result.</summary>
+    public ValueTask FailAsync(Failure failure, CancellationToken cancellationToken)
+    {
+        _output.Raw("{\"error\":"u8);
+        _output.Text(failure.Message);
+        _output.Raw(",\"status\":"u8);
+        _output.Integer(failure.Status);
+        _output.Raw(",\"errorType\":"u8);
+        _output.Text(failure.ErrorType);
+        _output.Raw("}\n"u8);
+        return _output.EndAsync(cancellationToken);
+    }
+
+    private static void WriteColumn(JsonOutput output, TableColumn column)
+    {
+        output.Raw("{\"name\":"u8);
+        output.Text(column.Name);
+        output.Raw(",\"type\":"u8);
+        output.Text(TypeNameOf(column));
+        if (column.IsStruct)
+        {
+            output.Raw(",\"fields\":"u8);
+            output.Items(column.Members, WriteColumn);
+        }
+
+        if (column.Type.ZoneName is { } zone)
+        {
+            output.Raw(",\"zone\":"u8);
+            output.Text(zone);
+        }
+
+        output.Raw(column.Role switch { ColumnRole.Time => ",\"role\":\"time\"}"u8, ColumnRole.Tag => ",\"role\":\"tag\"}"u8, _ => "}"u8 });
+    }
+
+    private static string TypeNameOf(TableColumn column) => column.Type.Kind switch
+    {
+        _ when column.IsStruct => "struct",
+        SqlKind.Float64 => "float",
+        SqlKind.Int64 => "integer",
+        SqlKind.UInt64 => "unsigned",
+        SqlKind.Boolean => "boolean",
+        SqlKind.Timestamp => "timestamp",
+        SqlKind.Date => "date",
+        SqlKind.Duration => "duration",
+        _ => "string",
+    };
+
+    private void WriteCell(TableCells cells, int row)
+    {
+        if (cells.Members.Length > 0)
+        {
+            foreach (TableCells member in cells.Members)
+            {
+                _output.Raw(member == cells.Members[0] ? "{"u8 : ","u8);
+                _output.Text(member.Column.Name);
+                _output.Raw(":"u8);
+                WriteCell(member, row);
+            }
+
+            _output.Raw("}"u8);
+        }
+        else if (cells.TryGetText(row, out ReadOnlySpan<byte> text))
+        {
+            _output.Text(text);
+        }
+        else
+        {
+            WriteScalar(cells, row);
+        }
+    }
+
+    private void WriteScalar(TableCells cells, int row)
+    {
+        FieldValue value = cells.ScalarAt(row);
+        if (value.IsNull)
+        {
+            _output.Raw("null"u8);
+        }
+        else if (cells.Column.Type.Kind == SqlKind.Date)
+        {
+            _output.Text(((Int128)value.AsInt64() * NodaConstants.NanosecondsPerDay).ToString(CultureInfo.InvariantCulture));
+        }
+        else if (cells.IsTemporal) // quoted, because JavaScript would round it
+        {
+            _output.Raw("\""u8);
+            _output.Integer(value.AsInt64());
+            _output.Raw("\""u8);
+        }
+        else if (value.Type == FieldType.Float64 && !double.IsFinite(value.AsDouble()))
+        {
+            _output.Text(value.AsDouble().ToString(CultureInfo.InvariantCulture));
+        }
+        else
+        {
+            _output.Raw(cells.FormatScalar(row));
+        }
+    }
+}
