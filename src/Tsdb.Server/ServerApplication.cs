@@ -15,6 +15,7 @@ using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.AspNetCore.Endpoints.Import;
 using Tsdb.AspNetCore.Endpoints.Influx;
+using Tsdb.AspNetCore.Endpoints.Influx3;
 using Tsdb.AspNetCore.Endpoints.Otlp;
 using Tsdb.AspNetCore.Endpoints.Setup;
 using Tsdb.AspNetCore.Endpoints.Status;

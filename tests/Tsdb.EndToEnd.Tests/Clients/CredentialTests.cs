@@ -152,7 +152,12 @@ public sealed class CredentialTests
         Assert.That(await admin.Query(query, QueryType.InfluxQL, headers: new() { ["X-Scope-OrgID"] = "shop" }).CountAsync(), Is.EqualTo(1));
         Assert.That((await FailureAsync(admin, QueryType.InfluxQL)).StatusCode, Is.EqualTo(StatusCode.NotFound));
         Assert.That((await FailureAsync(stranger, QueryType.InfluxQL)).StatusCode, Is.EqualTo(StatusCode.Unauthenticated));
-        Assert.That((await FailureAsync(client, QueryType.SQL)).Status.Detail, Does.Contain("use InfluxQL"));
+
+        // SQL is the client's default.
+        PointDataValues row = await client.QueryPoints($"{query} AND f > $f", namedParameters: new() { ["f"] = 1 }).SingleAsync();
+        Assert.That(row.AsPoint("dotnet").ToLineProtocol(), Is.EqualTo(point.AsPoint().ToLineProtocol()));
+        Assert.That(await client.Query($"SELECT count(*), avg(f), max(s) FROM ({query})").SingleAsync(), Is.EqualTo(new object[] { 1L, 1.5, "é" }));
+        Assert.That((await FailureAsync(admin, QueryType.SQL)).StatusCode, Is.EqualTo(StatusCode.NotFound));
 
         InfluxDB3.Client.InfluxDBClient Connect(string token) => new(
             new ClientConfig { Host = usesTls ? Address : CleartextAddress, Token = token, Database = "till", SslRootsFilePath = Certificate });

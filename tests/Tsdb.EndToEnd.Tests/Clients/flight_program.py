@@ -1,4 +1,5 @@
 """Reads what it wrote with pyarrow. Arguments: a certificate, a token of the tenant shop, a token of all tenants, and the addresses."""
+import datetime
 import json
 import ssl
 import sys
@@ -20,6 +21,22 @@ def do_get(client, query, secret=token, tenant=None, **more):
     ticket = json.dumps({"database": "till", "sql_query": query, "query_type": "influxql", **more})
     headers = [(b"authorization", f"Bearer {secret}".encode())] + ([(b"x-scope-orgid", tenant)] if tenant else [])
     return client.do_get(flight.Ticket(ticket), flight.FlightCallOptions(headers=headers)).read_all()
+
+
+def field(number, value):
+    """Encodes a protobuf field of less than 16 KiB."""
+    return bytes([number << 3 | 2, len(value) & 127 | 128, len(value) >> 7]) + value
+
+
+def flight_sql(client, command, message):
+    options = flight.FlightCallOptions(headers=[(b"authorization", f"Bearer {token}".encode()), (b"database", b"till")])
+    packed = field(1, f"type.googleapis.com/arrow.flight.protocol.sql.{command}".encode()) + field(2, message)
+    info = client.get_flight_info(flight.FlightDescriptor.for_command(packed), options)
+    [endpoint] = info.endpoints
+    result = client.do_get(endpoint.ticket, options).read_all()
+    result.validate(full=True)
+    assert result.schema.equals(info.schema), result
+    return result
 
 
 def fails(kind, text, call):
@@ -53,4 +70,15 @@ for n, address in enumerate(addresses):
     fails(KeyError, "database not found", lambda: do_get(client, query, admin_token))
     fails(flight.FlightUnauthorizedError, "limited to tenant shop", lambda: do_get(client, query, tenant=b"default"))
     fails(flight.FlightUnauthenticatedError, "token", lambda: do_get(client, query, "wrong"))
-    fails(pa.ArrowInvalid, "InfluxQL", lambda: do_get(client, query, query_type="sql"))
+
+    rows = do_get(client, query + " ORDER BY time", query_type=None)  # SQL is the default
+    assert rows.equals(table.select(rows.column_names)) and rows.field("host").metadata == table.field("host").metadata, rows
+    more = "max(time)::date AS d, max(time) - min(time) AS span, tz(max(time), 'Asia/Tokyo') AS t, selector_last(f, time) AS s"
+    rows = do_get(client, f"SELECT {more} FROM py{n}", query_type="sql")
+    rows.validate(full=True)
+    selector = pa.struct({"value": pa.float64(), "time": pa.timestamp("ns")})
+    assert rows.schema.types == [pa.date32(), pa.duration("ns"), pa.timestamp("ns", "Asia/Tokyo"), selector], rows
+    assert [rows["d"][0].as_py(), rows["span"][0].value, rows["s"][0]["value"].as_py()] == [datetime.date(2023, 11, 14), 876543211, 2], rows
+
+    assert flight_sql(client, "CommandStatementQuery", field(1, f"SELECT {more} FROM py{n}".encode())).equals(rows)
+    assert flight_sql(client, "CommandGetSqlInfo", b"").to_pylist()[0] == {"info_name": 0, "value": "TsdbServer"}

@@ -60,6 +60,7 @@ public sealed class MapTsdbTests
     [TestCase("GET /tsdb/api/v1/status/storage", null, "logBytes")]
     [TestCase("GET /tsdb/api/v1/stream/poll?query=room_temperature&step=100ms", null, "21.5")]
     [TestCase("GET /tsdb/query?db=home&q=SELECT temperature FROM room", null, "21.5")]
+    [TestCase("GET /tsdb/api/v3/query_sql?db=home&q=SELECT temperature FROM room", null, "21.5")]
     [TestCase("GET /shop/tsdb/", null, "<title>")]
     public async Task Read_FromLoopback_IsServed(string request, string? body, string expected) =>
         Assert.That(await _app.SendAsync(request, body), Does.StartWith("200").And.Contain(expected));

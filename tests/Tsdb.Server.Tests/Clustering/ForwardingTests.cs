@@ -201,6 +201,9 @@ public sealed class ForwardingTests
 
         Assert.That(FlightCall.RowsOf(found.Read().Batches), Is.EqualTo(["flown|7|1.5"]));
         Assert.That((failed.Status, failed.Message), Is.EqualTo(("5", "database not found: absent")));
+        Assert.That(await new FlightSqlClient(_gateway.Server).QueryAsync("SELECT value FROM flown"), Is.EqualTo("1.5"));
+        Assert.That(await new FlightSqlClient(_gateway.Server, ("database", "absent")).QueryAsync("SELECT value FROM flown"), Does.StartWith("status 5"));
+        Assert.That((await FlightCall.SendAsync(_gateway.Server, FlightCall.Framed("ClosePreparedStatement"), "DoAction")).Status, Is.EqualTo("0"));
     }
 
     [Test]

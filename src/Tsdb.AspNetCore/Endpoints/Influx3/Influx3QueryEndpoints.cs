@@ -37,7 +37,8 @@ internal sealed class Influx3QueryEndpoints(TableQueries queries, EndpointOption
                 new(
                     "format",
                     "json, jsonl, csv, pretty, arrow (an IPC stream), or typed: lines of JSON, with the columns and their types, then an array per row " +
-                    "(times are strings of nanoseconds), then an object with warnings or error. Default: the Accept header, or json."),
+                    "(times are strings of nanoseconds; a zone adds a space and its offset in seconds), then an object with warnings or error. " +
+                    "Default: the Accept header, or json."),
                 DocumentedParameters.Timeout,
                 DocumentedParameters.Partial);
         routes.MapPost(path, async context => await QueryAsync(context, await JsonParameters.ReadBodyAsync(context, options.Http.MaxRequestBytes)))

@@ -28,6 +28,14 @@ for (const [n, host] of hosts.entries()) {
   assert.equal((await all(admin.query(query, "till", { ...influxql, headers: { "X-Scope-OrgID": "shop" } }))).length, 2);
   await assert.rejects(all(admin.query(query, "till", influxql)), { code: "NOT_FOUND" });
   await assert.rejects(all(stranger.query(query, "till", influxql)), { code: "UNAUTHENTICATED" });
-  await assert.rejects(all(client.query(query)), /InfluxQL/);
+
+  // SQL is the client's default.
+  assert.deepEqual(await all(client.query(`${query} ORDER BY time`)), [
+    { time: 1700000000123, host: "a", f: 1.5, i: -2, u: 3n, b: true, s: "é" },
+    { time: 1700000001000, host: "b", f: 2, i: null, u: null, b: null, s: null },
+  ]);
+  const [row] = await all(client.queryPoints(`${query} WHERE host = $host`, "till", { params: { host: "a" } }));
+  assert.deepEqual([row.getTagNames(), row.getFieldType("i"), row.getFieldType("f")], [["host"], "integer", "float"]);
+  assert.deepEqual(await all(client.query(`SELECT count(*) AS n, avg(f) AS f FROM node${n}`)), [{ n: 2n, f: 1.75 }]);
   await Promise.all([client, admin, stranger].map((one) => one.close()));
 }

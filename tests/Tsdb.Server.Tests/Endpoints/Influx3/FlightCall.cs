@@ -18,9 +18,10 @@ internal sealed record FlightCall(string Status, string Message, string Warnings
 
     public static string TicketOf(string query) => new JsonObject { ["database"] = "d", ["sql_query"] = query, ["query_type"] = "influxql" }.ToJsonString();
 
-    public static byte[] Framed(string ticket)
+    public static byte[] Framed(string ticket) => Framed(FlightSqlClient.Message(ticket));
+
+    public static byte[] Framed(byte[] message)
     {
-        byte[] message = new Google.Protobuf.WellKnownTypes.StringValue { Value = ticket }.ToByteArray(); // one field, as in Ticket
         byte[] body = [0, 0, 0, 0, 0, .. message];
         BinaryPrimitives.WriteInt32BigEndian(body.AsSpan(1), message.Length);
         return body;
@@ -78,6 +79,9 @@ internal sealed record FlightCall(string Status, string Message, string Warnings
             StringArray strings => strings.GetString(row),
             BooleanArray flags => flags.GetValue(row),
             DoubleArray floats => floats.Values[row],
+            Date32Array dates => dates.Values[row],
+            StructArray members => $"({RowsOf([new RecordBatch(batch.Schema, members.Fields, batch.Length)]).ElementAt(row)})",
+            BinaryArray schemas => string.Join(' ', Read(schemas.GetBytes(row).ToArray()).Schema.FieldsList.Select(field => field.Name)),
             UInt64Array integers => integers.Values[row],
             _ => ((PrimitiveArray<long>)array).Values[row],
         }));

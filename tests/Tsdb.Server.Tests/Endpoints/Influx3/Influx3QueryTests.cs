@@ -205,7 +205,7 @@ public sealed class Influx3QueryTests
     [TestCase(Path, """{"q":"SHOW DATABASES","q":"SHOW SERIES"}""", 400, "repeated")]
     [TestCase(Path, """{"q":"SHOW DATABASES","format":"parquet"}""", 400, "expected json, jsonl, csv, pretty, arrow")]
     [TestCase(Path, """{"q":"SELECT * FROM m","db":"d","timeout":"0s"}""", 503, "timed out")]
-    [TestCase("/api/v3/query_sql", """{"db":"d","q":"SELECT 1"}""", 400, "use InfluxQL")]
+    [TestCase("/api/v3/query_sql", """{"db":"d","q":"SELECT * FROM m","rp":"absent"}""", 400, "retention policy not found")]
     [TestCase("/arrow.flight.protocol.FlightService/DoGet", "", 400, "")]
     public async Task Post_InvalidRequest_IsRejected(string path, string body, int status, string message)
     {
@@ -214,17 +214,19 @@ public sealed class Influx3QueryTests
         Assert.That((response.Status, response.Text.Contains(message, StringComparison.Ordinal)), Is.EqualTo((status, true)), response.Text);
     }
 
-    [TestCase("DoGet", """{"database":"d","sql_query":"SELECT * FROM m"}""", "3")]
-    [TestCase("DoGet", """{"database":"d","sql_query":"SELECT * FROM m","query_type":"sql"}""", "3")]
-    [TestCase("DoGet", "\nCtype.googleapis.com/arrow.flight.protocol.sql.CommandStatementQuery", "3")]
-    [TestCase("DoGet", "", "3")]
-    [TestCase("GetFlightInfo", "", "12")]
-    [TestCase("DoAction", "", "12")]
-    public async Task Flight_Sql_FailsAndNamesInfluxQL(string method, string ticket, string code)
+    [TestCase("DoGet", """{"database":"d","sql_query":"SELECT * FROM m","query_type":"flux"}""", "3", "expected sql or influxql")]
+    [TestCase("DoGet", """{"flight_sql_command":"?"}""", "3", "The ticket must")]
+    [TestCase("DoGet", "\nCtype.googleapis.com/arrow.flight.protocol.sql.CommandStatementQuery", "3", "The ticket must")]
+    [TestCase("DoGet", "", "3", "The ticket must")]
+    [TestCase("GetFlightInfo", "", "3", "not a valid message")]
+    [TestCase("DoAction", "BeginTransaction", "12", "BeginTransaction")]
+    [TestCase("DoPut", "", "12", "parameters")]
+    [TestCase("ListFlights", "", "12", "ListFlights")]
+    public async Task Flight_InvalidOrUnsupportedCall_FailsWithTheReason(string method, string ticket, string code, string reason)
     {
         FlightCall call = await FlightCall.SendAsync(_server, FlightCall.Framed(ticket), method);
 
-        Assert.That((call.Status, call.Message.Contains("InfluxQL", StringComparison.Ordinal)), Is.EqualTo((code, true)), call.Message);
+        Assert.That((call.Status, call.Message.Contains(reason, StringComparison.Ordinal)), Is.EqualTo((code, true)), call.Message);
     }
 
     [Test]

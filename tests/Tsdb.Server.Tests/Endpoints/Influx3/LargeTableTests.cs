@@ -40,6 +40,27 @@ public sealed class LargeTableTests
     }
 
     [Test]
+    public async Task Sql_SparseRowsOfSeveralSeries_KeepsEveryCellAcrossParts()
+    {
+        string rows = await new FlightSqlClient(_server, ("database", "d")).QueryAsync("SELECT time, k, b, s FROM sparse");
+
+        Assert.That(rows.Split("; ").Order(StringComparer.Ordinal), Is.EqualTo(Enumerable.Range(0, Rows)
+            .Select(i => $"{i}|{i % 3}|{(i % 5 == 0 ? "null" : i % 2 == 0)}|{(i % 7 == 0 ? "null" : TextOf(i))}").Order(StringComparer.Ordinal)));
+    }
+
+    [Test]
+    public async Task Sql_ErrorAfterTheStart_NeverLooksComplete()
+    {
+        const string query = "SELECT *, lpad(k, 50) AS padded, 1 / (n - 29999) AS q FROM sparse";
+        string[] lines = (await _server.GetAsync($"/api/v3/query_sql?db=d&format=typed&q={query}")).Text.TrimEnd().Split('\n');
+
+        Assert.That(lines, Has.Length.GreaterThan(2));
+        Assert.That(lines[^1], Does.StartWith("{\"error\":").And.Contains("zero").And.Contains("\"status\":400"));
+        Assert.That(await new FlightSqlClient(_server, ("database", "d")).QueryAsync(query), Does.StartWith("status 3").And.Contains("zero"));
+        await Assert.ThatAsync(() => _server.GetAsync($"/api/v3/query_sql?db=d&format=csv&q={query}"), Throws.InstanceOf<HttpRequestException>());
+    }
+
+    [Test]
     public async Task DoGet_LongStrings_StaysBelowTheMessageLimitOfClients()
     {
         FlightCall call = await FlightCall.QueryAsync(_server, "SELECT s FROM wide LIMIT 200");
@@ -105,6 +126,8 @@ public sealed class LargeTableTests
         Assert.That((late.Status, late.Messages.Count > 1, early.Status), Is.EqualTo(("10", true, "0")));
         Assert.That(new[] { late.Message, early.Warnings }, Is.All.Contains("samples are missing"));
         await Assert.ThatAsync(() => server.GetAsync($"{Path}&format=csv&q=SELECT v FROM a, b"), Throws.InstanceOf<HttpRequestException>());
+        Response typed = await server.GetAsync("/api/v3/query_sql?db=d&format=typed&q=SELECT v FROM a UNION ALL SELECT v FROM b");
+        Assert.That(typed.Text.Split('\n')[^2], Does.StartWith("{\"warnings\":").And.Contains("samples are missing"));
     }
 
     private static string TextOf(int row) => new((row % 4) switch { 0 => 'a', 1 => 'é', _ => '€' }, row % 23);

@@ -16,7 +16,7 @@ internal sealed class TypedTableWriter : ITableWriter
 
     /// <param name="response">The response.</param>
     /// <param name="layout">The table.</param>
-    /// <param name="warnings">Read at the end.</param>
+    /// <param name="warnings">Read again at the end.</param>
     public TypedTableWriter(HttpResponse response, TableLayout layout, IReadOnlyList<string> warnings)
     {
         _output = new JsonOutput(response);
@@ -24,6 +24,8 @@ internal sealed class TypedTableWriter : ITableWriter
         _warnings = warnings;
         _output.Raw("{\"columns\":"u8);
         _output.Items(layout.Columns, WriteColumn);
+        _output.Raw(",\"warnings\":"u8); // those so far, for a client that reads only the first rows
+        _output.Texts(warnings);
         _output.Raw("}\n"u8);
     }
 
@@ -139,6 +141,12 @@ internal sealed class TypedTableWriter : ITableWriter
         {
             _output.Raw("\""u8);
             _output.Integer(value.AsInt64());
+            if (cells.Column.Type.Zone is { } zone) // clients may have no data on time zones
+            {
+                _output.Raw(" "u8);
+                _output.Integer(zone.GetUtcOffset(NodaConstants.UnixEpoch.PlusNanoseconds(value.AsInt64())).Seconds);
+            }
+
             _output.Raw("\""u8);
         }
         else if (value.Type == FieldType.Float64 && !double.IsFinite(value.AsDouble()))
