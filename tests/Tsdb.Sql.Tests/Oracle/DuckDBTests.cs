@@ -1,0 +1,75 @@
+using DuckDB.NET.Data;
+using Tsdb.Model.Errors;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Sql.Tests.Oracle;
+
+public sealed class DuckDBTests
+{
+    private const int QueriesPerSeed = 250;
+
+    [Test]
+    public async Task RandomQueries_InEachMode_AgreeWithDuckDB()
+    {
+        int seeds = Math.Max(1, TestSize.Of(quick: 1000, full: 50_000, "TSDB_SQL_QUERIES") / QueriesPerSeed);
+        var faults = new List<string>();
+        var skipped = new List<string>();
+        int empty = 0;
+        foreach (int seed in Enumerable.Range(TestSize.Seed, seeds))
+        {
+            var random = new Random(seed);
+            var data = new RandomData(random);
+            await using TestDatabase test = await TestDatabase.OpenAsync();
+            await data.LoadAsync(test);
+            using var oracle = new DuckDatabase(data);
+            var queries = new RandomQueries(random, data);
+            for (int i = 0; i < QueriesPerSeed; i++)
+            {
+                Relation query = queries.Next();
+                try
+                {
+                    List<object?[]> expected = oracle.Query(query.Text);
+                    empty += expected.All(row => row.All(cell => cell is null)) ? 1 : 0;
+                    faults.AddRange(Differences(test, query, expected).Take(1).Select(fault => $"TSDB_SEED={seed} {fault}"));
+                }
+                catch (DuckDBException error)
+                {
+                    skipped.Add($"{error.Message.Split('\n')[0]}\n    {Grammar.ForDuckDB(query.Text)}");
+                }
+            }
+        }
+
+        int count = seeds * QueriesPerSeed;
+        await TestContext.Out.WriteLineAsync($"{count} queries: {faults.Count} differ, {empty} have no values, DuckDB refused {skipped.Count}.");
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(faults, Has.Count.Zero, Shortest(faults));
+            Assert.That(skipped, Has.Count.AtMost(count / 200), $"DuckDB refused too many queries:\n{Shortest(skipped)}");
+            Assert.That(empty, Is.LessThan(count * 0.15), "Too many results have no values.");
+        }
+    }
+
+    private static string Shortest(List<string> reports) => string.Join('\n', reports.OrderBy(report => report.Length).Take(50));
+
+    private static IEnumerable<string> Differences(TestDatabase test, Relation query, List<object?[]> expected)
+    {
+        string text = Grammar.ForUs(query.Text);
+        foreach (SqlRequest mode in TestDatabase.Modes)
+        {
+            string? difference;
+            try
+            {
+                difference = test.Query(text, mode).DifferenceFrom(expected, query.IsOrdered);
+            }
+            catch (Exception error)
+            {
+                difference = error is TsdbException ? error.Message : string.Join('\n', error.ToString().Split('\n').Take(6));
+            }
+
+            if (difference is not null)
+            {
+                yield return $"{TestDatabase.NameOf(mode)}: {difference}\n    {text}";
+            }
+        }
+    }
+}
