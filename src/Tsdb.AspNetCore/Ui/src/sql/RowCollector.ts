@@ -24,7 +24,7 @@ function cellOf(value: unknown, { type, fields = [] }: Column): Cell {
   if (value === null) return null;
   switch (type) {
     case "timestamp":
-      return timestampText(BigInt(value as string));
+      return timestampText(BigInt((value as string).split(" ")[0])); // an offset may follow, but the page has its own zone
     case "date":
       return timestampText(BigInt(value as string)).split("T")[0];
     case "duration":
@@ -40,7 +40,7 @@ function cellOf(value: unknown, { type, fields = [] }: Column): Cell {
 
 /** Reads the lines of a response in the format `typed`. */
 export class RowCollector {
-  readonly warnings: string[] = [];
+  warnings: string[] = [];
   isComplete = false;
   private columns: Column[] = [];
   private readonly rows: Cell[][] = [];
@@ -54,10 +54,11 @@ export class RowCollector {
     const parsed: unknown[] | { columns?: Column[]; warnings?: string[]; error?: string } = parseExactly(line);
     if (Array.isArray(parsed)) this.rows.push(parsed.map((value, i) => cellOf(value, this.columns[i])));
     else if (parsed.error) throw new Error(parsed.error);
-    else if (parsed.columns) this.columns = parsed.columns;
     else {
-      this.warnings.push(...(parsed.warnings ?? []));
-      this.isComplete = true;
+      // The last line repeats the warnings of the first.
+      this.warnings = parsed.warnings ?? [];
+      this.columns = parsed.columns ?? this.columns;
+      this.isComplete = !parsed.columns;
     }
   }
 

@@ -104,7 +104,7 @@ test("a result without times or numbers has a value for a stat", () => expect(ne
 test("an error after the first rows fails the query", () => expect(() => responseOf({ v: "float" }, [1], { error: "overflow" })).toThrow("overflow"));
 
 test("exports have exact rows", () => {
-  const response = responseOf({ time: "timestamp", v: "float", s: "string" }, ["-1", "NaN", "=a,b"], ["0", -1, null]);
+  const response = responseOf({ time: "timestamp", v: "float", s: "string" }, ["-1", "NaN", "=a,b"], ["0 3600", -1, null]);
   expect([...toCsv([response])].join("")).toBe(`time,v,s\r\n1969-12-31T23:59:59.999999999Z,NaN,"'=a,b"\r\n1970-01-01T00:00:00Z,-1,\r\n`);
   expect(JSON.parse([...toJson([response])].join(""))[0]).toEqual({ time: "1969-12-31T23:59:59.999999999Z", v: "NaN", s: "=a,b" });
 });
