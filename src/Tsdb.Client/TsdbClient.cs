@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
@@ -15,6 +13,7 @@ using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using static Tsdb.Client.Reading.PromArguments;
 
 namespace Tsdb.Client;
 
@@ -223,8 +222,22 @@ public sealed class TsdbClient : ITsdb, IDisposable
     {
         ArgumentNullException.ThrowIfNull(query);
         ApiRequest request = InfluxStatements.Request(query, ParameterValues.Bind(parameters), DatabaseOf(database), isStreamed: true);
-        IAsyncEnumerable<RecordPart> parts = StreamAsync(request, CancellationToken.None); // canceled through its enumerator
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(request, RecordStream.ReadAsync, CancellationToken.None); // canceled through its enumerator
         return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? _notices.Report), onWarning, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<TsdbTableResult> QuerySqlAsync(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default) =>
+        SqlTable.CollectAsync(StreamAsync(SqlQuery.Request(query, parameters, DatabaseOf(database)), SqlQuery.ReadAsync, cancellationToken), memory: null);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default)
+    {
+        ApiRequest request = SqlQuery.Request(query, parameters, DatabaseOf(database));
+        return RecordReader<T>.ReadSqlAsync(StreamAsync(request, SqlQuery.ReadAsync, CancellationToken.None), onWarning, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -316,19 +329,6 @@ public sealed class TsdbClient : ITsdb, IDisposable
         }
     }
 
-    // A sample is visible at its own time only if that is not rounded down.
-    private static string? RoundedUp(DateTimeOffset time) =>
-        Seconds(time.ToUnixTimeMilliseconds() + (time.UtcTicks % TimeSpan.TicksPerMillisecond > 0 ? 1 : 0));
-
-    private static string? Seconds(long? milliseconds) => (milliseconds / 1000m)?.ToString(CultureInfo.InvariantCulture);
-
-    private static string Duration(TimeSpan step) => string.Create(CultureInfo.InvariantCulture, $"{step.Ticks / TimeSpan.TicksPerMillisecond}ms");
-
-    // Prometheus' "values" escaping: unlike percent-encoding, it survives the normalization of slashes and dots.
-    private static string PathSegment(string name) => $"U__{string.Concat(name.EnumerateRunes().Select(Escaped))}";
-
-    private static string Escaped(Rune rune) => rune.IsAscii && Rune.IsLetterOrDigit(rune) ? $"{rune}" : rune.Value == '_' ? "__" : $"_{rune.Value:x}_";
-
     private string DatabaseOf(string? database) => ApiArguments.Database(database ?? _options.Database);
 
     private async Task<PartialWriteException?> DrainAsync(bool reports, CancellationToken cancellationToken)
@@ -365,11 +365,13 @@ public sealed class TsdbClient : ITsdb, IDisposable
         return read(await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false), warnings);
     }
 
-    private async IAsyncEnumerable<RecordPart> StreamAsync(ApiRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async IAsyncEnumerable<RecordPart> StreamAsync(
+        ApiRequest request, Func<Connection, ApiResponse, CancellationToken, IAsyncEnumerable<RecordPart>> read,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return new RecordPart([], await FlushForReadAsync(cancellationToken).ConfigureAwait(false));
         ApiResponse response = await _connection.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        await foreach (RecordPart part in RecordStream.ReadAsync(_connection, response, cancellationToken).ConfigureAwait(false))
+        await foreach (RecordPart part in read(_connection, response, cancellationToken).ConfigureAwait(false))
         {
             yield return part;
         }

@@ -73,11 +73,11 @@ internal static class CommonApi
         ApiArguments.CheckRange(start, end);
         var range = TimeRange.Between(start ?? DateTimeOffset.MinValue, end ?? DateTimeOffset.MaxValue);
         await database.DeleteAsync([SelectorText.Parse(selector, mayMatchAll: true)], range, cancellationToken).ConfigureAwait(false);
-        await Hints.CheckDeletionAsync(database, selector, database.Notices, cancellationToken).ConfigureAwait(false);
+        await Hints.CheckDeletionAsync(database, selector, database.State.Notices, cancellationToken).ConfigureAwait(false);
     }
 
     // A copy is several times as large as its result, so it counts toward the memory of all queries while it is made.
-    private static MemoryAccount OpenCopyAccount(TimeSeriesDatabase database) => database.Options.Query.Memory.Open(long.MaxValue);
+    public static MemoryAccount OpenCopyAccount(TimeSeriesDatabase database) => database.Options.Query.Memory.Open(long.MaxValue);
 
     private static TsdbTable TableOf(int statement, InfluxSeries series) => new()
     {

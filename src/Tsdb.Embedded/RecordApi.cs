@@ -28,7 +28,7 @@ internal static class RecordApi
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
         IAsyncEnumerable<RecordPart> parts = database.StreamInfluxQLAsync(query, parameters, CancellationToken.None) // canceled through its enumerator
             .Select(part => new RecordPart(part.Series.Select(TableOf), part.Warnings));
-        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? database.Notices.Report), onWarning, cancellationToken);
+        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? database.State.Notices.Report), onWarning, cancellationToken);
     }
 
     private static RecordTable TableOf(InfluxSeries series) =>

@@ -87,13 +87,8 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <summary>Like <see cref="SeriesSource"/>, for samples that a client asks for: their metrics count as read.</summary>
     internal ISeriesSource RecordedSource => RecordingSource.Of(SeriesSource, _tenant?.Tenant.Id ?? TenantId.Default, _options);
 
-    internal Model.Operations.Notices Notices => _state.Notices;
-
     /// <summary>The storage engine, exposed for replication.</summary>
     internal StorageEngine Storage => Open.Storage;
-
-    /// <summary>The parser of text formats, for the server's Pushgateway endpoint, which validates a whole body before it writes.</summary>
-    internal ImportWriter Importer => Open.Import;
 
     internal TimeSeriesDatabaseOptions Options => _options;
 
@@ -256,10 +251,8 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>
     public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsync(cancellationToken);
 
-    /// <summary>
-    /// Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion. Later writes are
-    /// unaffected, even at the same timestamps. Compaction reclaims the disk space.
-    /// </summary>
+    /// <summary>Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion.</summary>
+    /// <remarks>Later writes are unaffected, even at the same timestamps. Compaction reclaims the disk space.</remarks>
     /// <param name="selectors">The selectors, each a list of matchers that must all match. An empty selector selects every series.</param>
     /// <param name="range">The time range, such as <see cref="TimeRange.All"/> or a result of <see cref="TimeRange.Between"/>.</param>
     /// <param name="cancellationToken">Cancels the call before anything is deleted.</param>
@@ -279,10 +272,8 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <exception cref="UnavailableException">A flush or compaction failed; no data is lost, and it will be retried.</exception>
     public Task CompactAsync(CancellationToken cancellationToken = default) => Root.Storage.CompactAsync(cancellationToken);
 
-    /// <summary>
-    /// Creates an online snapshot: a data directory containing every earlier write, under <c>snapshots</c> in the data directory. It shares files with the
-    /// database, so it needs little time and space, but it retains those files after the database compacts or deletes them.
-    /// </summary>
+    /// <summary>Creates an online snapshot: a data directory containing every earlier write, under <c>snapshots</c> in the data directory.</summary>
+    /// <remarks>It shares files with the database, so it needs little time and space, but retains them after the database compacts or deletes them.</remarks>
     /// <param name="withMemory">False to omit the most recent samples, which are not yet in a block.</param>
     /// <param name="cancellationToken">Cancels the snapshot and removes its files.</param>
     /// <returns>The snapshot directory, which the caller can open or back up, and must delete when done.</returns>
@@ -365,6 +356,16 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
         CancellationToken cancellationToken = default) => RecordApi.QueryAsync<T>(this, query, parameters, database, onWarning, cancellationToken);
 
     /// <inheritdoc/>
+    public Task<TsdbTableResult> QuerySqlAsync(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default) =>
+        SqlApi.QueryAsync(this, query, parameters, database, cancellationToken);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default) => SqlApi.QueryAsync<T>(this, query, parameters, database, onWarning, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
         CommonApi.ListAsync(SeriesSource, name: null, selector, cancellationToken);
 
@@ -390,10 +391,8 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    /// <summary>
-    /// Opens the database, unless it is open. Until it completes, queries are served from <see cref="Opening"/>, and writes throw
-    /// <see cref="InvalidOperationException"/>.
-    /// </summary>
+    /// <summary>Opens the database, unless it is open.</summary>
+    /// <remarks>Until it completes, queries are served from <see cref="Opening"/>, and writes throw <see cref="InvalidOperationException"/>.</remarks>
     /// <param name="cancellationToken">Cancels opening. Cancellation and exceptions are as for <see cref="OpenAsync"/>.</param>
     /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;

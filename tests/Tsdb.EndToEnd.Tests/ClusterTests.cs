@@ -107,7 +107,7 @@ public sealed class ClusterTests
         string[] cluster =
             ["Tsdb.Cluster.dll", "Grpc.AspNetCore.Server.dll", "Tsdb.Monitoring.dll", "Tsdb.Rules.dll", "Grpc.Net.Client.dll", "Google.Protobuf.dll"];
         Assert.That(HostOs.LoadedFiles(node.Id), Is.SupersetOf(cluster[..4])); // proves that the check below can detect them
-        Assert.That(HostOs.LoadedFiles(standalone.Id).Intersect([.. cluster, "Tsdb.ObjectStorage.dll", "AWSSDK.Core.dll"]), Is.Empty);
+        Assert.That(HostOs.LoadedFiles(standalone.Id).Intersect([.. cluster, "Tsdb.ObjectStorage.dll", "AWSSDK.Core.dll", "Tsdb.Sql.dll"]), Is.Empty);
         Assert.That(Directory.Exists(Path.Combine(_directory["alone"], "cluster")), Is.False);
     }
 

@@ -31,6 +31,9 @@ public sealed class NativeApplicationTests
             Console.WriteLine($"{trade.Symbol} {trade.Id} {trade.Price is null}");
         }
 
+        var parameters = Tsdb.TsdbParameters.From(new { symbol = "ACME" });
+        Console.WriteLine($"SQL {(await db.QuerySqlAsync<Trade>("SELECT * FROM trade WHERE symbol = $symbol", parameters).SingleAsync()).Id}");
+
         using var meter = new System.Diagnostics.Metrics.Meter("Shop");
         meter.CreateHistogram<double>("pay", "s").Record(0.02);
         while ((await db.QueryAsync("pay_seconds_count")).Series.Count == 0)
@@ -75,6 +78,6 @@ public sealed class NativeApplicationTests
 
         Assert.That(exitCode, Is.Zero, output);
         Assert.That(output, Does.Contain("</html>").And.Contain("\"21.5\"").And.Contain("[\"room\"]"));
-        Assert.That(output, Does.Contain("ACME 9007199254740993 True").And.Contain("le=\"0.025\""));
+        Assert.That(output, Does.Contain("ACME 9007199254740993 True").And.Contain("SQL 9007199254740993").And.Contain("le=\"0.025\""));
     }
 }

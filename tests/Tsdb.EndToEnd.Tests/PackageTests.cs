@@ -13,7 +13,10 @@ public sealed class PackageTests
     private static readonly string[] TopLibraries = ["Tsdb.AspNetCore", "Tsdb.Aspire.Hosting", "Tsdb.Client", "Tsdb.Rules"];
 
     private static readonly string[] Libraries =
-        ["Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Tables", "Tsdb.InfluxQL", "Tsdb.Ingest", "Tsdb.Embedded", .. TopLibraries];
+    [
+        "Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Tables", "Tsdb.InfluxQL", "Tsdb.Sql", "Tsdb.Ingest", "Tsdb.Embedded",
+        .. TopLibraries,
+    ];
 
     private TemporaryDirectory _directory = null!;
 

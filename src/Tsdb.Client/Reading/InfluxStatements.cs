@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Net;
-using System.Text.Json;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Records;
@@ -14,7 +12,7 @@ internal static class InfluxStatements
 {
     public static ApiRequest Request(string query, Dictionary<string, BoundValue>? values, string? database, bool isStreamed)
     {
-        string? json = values is null ? null : $"{{{string.Join(',', values.Select(value => $"{Quoted(value.Key)}:{Json(value.Value)}"))}}}";
+        string? json = values is null ? null : ParameterJson.Of(values);
         var request = ApiRequest.Post(
             "influxql", "query",
             ("q", query), ("db", database ?? SchemaNames.DefaultDatabase), ("epoch", "ns"), ("params", json), ("chunked", isStreamed ? "true" : null),
@@ -69,22 +67,4 @@ internal static class InfluxStatements
     }
 
     private static IEnumerable<T> Items<T>(Map parent, string name) => (parent.GetValueOrDefault(name) as object?[] ?? []).Cast<T>();
-
-    private static string Json(BoundValue value) => value switch
-    {
-        BoundDuration duration => $"{{\"duration\":{Quoted(duration.Text)}}}",
-        BoundRegex regex => $"{{\"regex\":{Quoted(regex.Pattern)}}}",
-        BoundList list => $"[{string.Join(',', list.Items.Select(Json))}]",
-        _ => Json(((BoundScalar)value).Value),
-    };
-
-    // With an exponent, a whole float stays a float.
-    private static string Json(FieldValue value) => value.Type switch
-    {
-        FieldType.Text => Quoted(value.AsString()),
-        FieldType.Float64 => value.AsDouble().ToString("E16", CultureInfo.InvariantCulture),
-        _ => value.ToString(),
-    };
-
-    private static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text)}\"";
 }

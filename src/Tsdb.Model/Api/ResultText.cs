@@ -15,7 +15,17 @@ internal static class ResultText
 
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 
-    public static string? Cell(object? cell) => cell is DateTimeOffset time ? Time(time) : Convert.ToString(cell, CultureInfo.InvariantCulture);
+    public static string? Cell(object? cell) => cell switch
+    {
+        DateTimeOffset { Offset.Ticks: 0 } time => Time(time),
+        DateTimeOffset local => local.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture),
+        DateOnly date => date.ToString("O", CultureInfo.InvariantCulture),
+        Dictionary<string, object?> members => Members(members, Cell),
+        _ => Convert.ToString(cell, CultureInfo.InvariantCulture),
+    };
+
+    public static string Members(Dictionary<string, object?> members, Func<object?, string?> format) =>
+        $"{{{string.Join(", ", members.Select(member => $"{member.Key}: {format(member.Value)}"))}}}";
 
     private static IEnumerable<string> First<T>(IReadOnlyList<T> items, int count) =>
         items.Take(count).Select(item => $"{item}").Concat(items.Count > count ? [$"... {items.Count - count} more"] : []);

@@ -2,7 +2,7 @@ using Tsdb.Model.Schema;
 
 namespace Tsdb;
 
-/// <summary>The result of InfluxQL statements. Immutable; it needs no disposal.</summary>
+/// <summary>The result of InfluxQL statements, or of an SQL query, which always has one table. Immutable; it needs no disposal.</summary>
 /// <param name="tables">The tables.</param>
 /// <param name="warnings">The warnings.</param>
 public sealed class TsdbTableResult(IReadOnlyList<TsdbTable> tables, IReadOnlyList<string> warnings)

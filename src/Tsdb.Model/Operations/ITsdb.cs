@@ -113,6 +113,42 @@ public interface ITsdb : IAsyncDisposable
         string query, object parameters, string? database = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
         QueryRecordsAsync<T>(query, TsdbParameters.FromObject(parameters), database, onWarning, cancellationToken);
 
+    /// <summary>Executes an SQL query, and returns its rows as one table.</summary>
+    /// <param name="query">The query, in the dialect of InfluxDB 3.</param>
+    /// <param name="parameters">The values of placeholders such as <c>$room</c>: field values, null, times, durations, a <c>Regex</c> or lists.</param>
+    /// <param name="database">The database; null for the default one.</param>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    /// <exception cref="TsdbSqlException">The query is invalid, fails, or exceeds a limit.</exception>
+    /// <exception cref="UnavailableException">The database is unavailable, or its response is incomplete.</exception>
+    /// <exception cref="NotSupportedException">The implementation has no SQL.</exception>
+    Task<TsdbTableResult> QuerySqlAsync(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QuerySqlAsync)}.");
+
+    /// <summary>Executes SQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    Task<TsdbTableResult> QuerySqlAsync(string query, object parameters, string? database = null, CancellationToken cancellationToken = default) =>
+        QuerySqlAsync(query, TsdbParameters.FromObject(parameters), database, cancellationToken);
+
+    /// <summary>Executes an SQL query when it is enumerated, and streams its rows. The errors of the overload for a table may follow some rows.</summary>
+    /// <typeparam name="T">A record as for <see cref="WriteRecord"/>, but with any number of times, or the type of the only column.</typeparam>
+    /// <param name="query">The query, in the dialect of InfluxDB 3.</param>
+    /// <param name="parameters">As for the overload for a table.</param>
+    /// <param name="database">The database; null for the default one.</param>
+    /// <param name="onWarning">Receives notices that data is missing or may be stale. If it is null, they throw.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    /// <exception cref="TsdbRecordException">A row does not fit the type, or there is a warning.</exception>
+    IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
+        CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QuerySqlAsync)}.");
+
+    /// <summary>Streams the rows of SQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        string query, object parameters, string? database = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
+        QuerySqlAsync<T>(query, TsdbParameters.FromObject(parameters), database, onWarning, cancellationToken);
+
     /// <summary>Streams the records that match a filter, or all, oldest first. Warnings and errors are those of <c>QueryRecordsAsync</c>.</summary>
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
     IAsyncEnumerable<T> ReadRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(

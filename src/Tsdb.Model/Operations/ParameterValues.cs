@@ -1,15 +1,18 @@
 using System.Collections;
 using System.Globalization;
+using System.Text;
 using System.Text.RegularExpressions;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Operations;
 
-/// <summary>Converts .NET values to those of InfluxQL's placeholders.</summary>
+/// <summary>Converts .NET values to those of the placeholders of InfluxQL and SQL.</summary>
 internal static class ParameterValues
 {
     private const long MaxTicks = long.MaxValue / TimeSpan.NanosecondsPerTick;
+
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <exception cref="ArgumentException">A value has no counterpart; the message names it.</exception>
     public static Dictionary<string, BoundValue>? Bind(IReadOnlyDictionary<string, object>? parameters)
@@ -32,6 +35,15 @@ internal static class ParameterValues
         return bound;
     }
 
+    /// <summary>Checks the text of an SQL query, and converts its parameters. Unlike those of InfluxQL, they may be null.</summary>
+    /// <exception cref="ArgumentException">A value has no counterpart, or a string has an unpaired surrogate.</exception>
+    public static Dictionary<string, BoundValue> BindSql(string query, IReadOnlyDictionary<string, object>? parameters)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        CheckText(query, "the query");
+        return parameters?.ToDictionary(parameter => parameter.Key, parameter => SqlValueOf(parameter.Value, $"${parameter.Key}")) ?? [];
+    }
+
     /// <summary>Returns the items of a list; null for a single value.</summary>
     public static IEnumerable<object?>? ItemsOf(object? value) => value is IEnumerable items and not (string or byte[]) ? items.Cast<object?>() : null;
 
@@ -43,6 +55,38 @@ internal static class ParameterValues
         _ when ItemsOf(value) is { } items => new BoundList([.. items.SelectMany(StoredForms).Select(item => ScalarOf(item, name))]),
         _ => new BoundScalar(ScalarOf(value, name)),
     };
+
+    private static BoundValue SqlValueOf(object? value, string name) => value switch
+    {
+        TimeSpan => Bind(value, name),
+        Regex regex => SqlValueOf(PatternOf(regex, name), name),
+        _ when ItemsOf(value) is { } items => new BoundList([.. items.Select(item => SqlScalarOf(item, name))]),
+        _ => new BoundScalar(SqlScalarOf(value, name)),
+    };
+
+    private static FieldValue SqlScalarOf(object? value, string name)
+    {
+        FieldValue scalar = value is null or DBNull ? default : ScalarOf(value, name);
+        if (scalar.Type == FieldType.Text)
+        {
+            CheckText(scalar.AsString(), name);
+        }
+
+        return scalar;
+    }
+
+    // The library would replace the character, and a client could not send it.
+    private static void CheckText(string text, string name)
+    {
+        try
+        {
+            _ = StrictUtf8.GetByteCount(text);
+        }
+        catch (EncoderFallbackException error)
+        {
+            throw new ArgumentException($"The text of {name} has an unpaired surrogate.", error);
+        }
+    }
 
     private static object?[] StoredForms(object? item) => item is float single ? [single, (double)single] : [item];
 
@@ -62,7 +106,7 @@ internal static class ParameterValues
     {
         if ((regex.Options & (RegexOptions.IgnorePatternWhitespace | RegexOptions.RightToLeft)) is not RegexOptions.None and var unsupported)
         {
-            throw new ArgumentException($"The regular expression {name} has the option {unsupported}, which InfluxQL lacks.");
+            throw new ArgumentException($"The regular expression {name} has the option {unsupported}, which RE2 lacks.");
         }
 
         return $"{Flag(RegexOptions.IgnoreCase, "(?i)")}{Flag(RegexOptions.Multiline, "(?m)")}{Flag(RegexOptions.Singleline, "(?s)")}{regex}";

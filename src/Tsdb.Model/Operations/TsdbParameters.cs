@@ -4,7 +4,7 @@ using System.Reflection;
 
 namespace Tsdb;
 
-/// <summary>Creates the parameters of InfluxQL from an object such as <c>new { room }</c>.</summary>
+/// <summary>Creates the parameters of InfluxQL or SQL from an object such as <c>new { room }</c>.</summary>
 public static class TsdbParameters
 {
     internal const string TrimWarning = "Trimming may remove the properties of the parameters. Pass TsdbParameters.From(parameters) instead.";

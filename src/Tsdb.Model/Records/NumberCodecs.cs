@@ -81,7 +81,7 @@ internal static class NumberCodecs
         {
             long number => Exact<T>(number),
             ulong number => Exact<T>(number),
-            double number when T.CreateTruncating(number) is var rounded && T.IsFinite(rounded) => rounded,
+            double number when T.CreateTruncating(number) is var rounded && T.IsFinite(rounded) == double.IsFinite(number) => rounded,
             string text when T.TryParse(text, NumberStyles.Float, InvariantCulture, out T number) && T.IsFinite(number) => number,
             _ => null,
         });

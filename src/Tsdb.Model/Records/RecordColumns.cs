@@ -9,13 +9,15 @@ internal sealed class RecordColumns
     private readonly int[] _positions; // of each property among the names, or -1
     private readonly string[] _unused;
     private readonly bool _hasUnusedColumn;
+    private readonly bool _isSql;
 
-    public RecordColumns(RecordTable table, RecordProperty[] properties)
+    public RecordColumns(RecordTable table, RecordProperty[] properties, bool isSql)
     {
         _table = table;
+        _isSql = isSql;
         _properties = properties;
         _names = [.. table.Columns, .. table.Tags.Select(tag => tag.Name)];
-        _positions = [.. properties.Select(property => Array.IndexOf(_names, _names.Contains(property.Column) ? property.Column : property.Name))];
+        _positions = [.. properties.Select(PositionOf)];
         _unused = [.. _names.Where((name, position) => name != RecordProperty.TimeColumn && !_positions.Contains(position))];
         _hasUnusedColumn = _unused.Any(table.Columns.Contains);
     }
@@ -48,12 +50,22 @@ internal sealed class RecordColumns
         ? new TsdbRecordException($"{DescribeAbsence(index)} If it is optional, make the property nullable.")
         : _properties[index].Values.Mismatch(null, _properties[index].Column);
 
+    private int PositionOf(RecordProperty property)
+    {
+        // SQL converts an alias without quotes to lower case, and its times may have any name.
+        string[] candidates = _isSql
+            ? [property.OwnColumn, property.Name, property.Name.ToLowerInvariant(), property.Column]
+            : [property.Column, property.Name];
+        return Array.IndexOf(_names, candidates.FirstOrDefault(_names.Contains));
+    }
+
     private string? SimilarName(int index) => _unused.FirstOrDefault(name =>
         name.Equals(_properties[index].Column, StringComparison.OrdinalIgnoreCase) || name.Equals(_properties[index].Name, StringComparison.OrdinalIgnoreCase));
 
     private object? CellOf(object?[] row, int index) => _positions[index] switch
     {
         < 0 => null,
+        var position when _isSql => row[position],
         var position when position < _table.Columns.Count => TsdbTable.CellOf(row[position], _table.Columns, position),
         var position => _table.Tags[position - _table.Columns.Count].Value,
     };

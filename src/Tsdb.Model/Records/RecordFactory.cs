@@ -9,7 +9,8 @@ namespace Tsdb.Model.Records;
 /// <summary>Creates records through their constructor, setters and backing fields, with defaults for the values that a row lacks. Immutable.</summary>
 internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
-    private readonly RecordProperty[] _properties = RecordType.PropertiesOf(typeof(T));
+    private readonly RecordProperty[] _properties;
+    private readonly bool _isSql;
     private readonly ConstructorInvoker? _constructor; // null for the default value of a struct
     private readonly object?[] _defaults; // of the constructor's parameters
     private readonly List<(int Index, int Position, bool IsOptional)> _parameters = [];
@@ -17,8 +18,10 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     private readonly List<(int Index, FieldInfo? Field)> _readOnly = [];
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
-    public RecordFactory()
+    public RecordFactory(bool isSql)
     {
+        _isSql = isSql;
+        _properties = isSql ? RecordType.SqlPropertiesOf(typeof(T)) : RecordType.PropertiesOf(typeof(T));
         PropertyInfo[] all = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
         ConstructorInfo? constructor = ConstructorOf(all);
         ParameterInfo[] parameters = constructor?.GetParameters() ?? [];
@@ -51,7 +54,7 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     /// <summary>Returns the function that creates the record of a row of a table. It is not thread-safe.</summary>
     public Func<object?[], T> Bind(RecordTable table, Action<string> onHint)
     {
-        var columns = new RecordColumns(table, _properties);
+        var columns = new RecordColumns(table, _properties, _isSql);
         foreach (int index in _parameters.Select(each => each.Index).Concat(_setters.Select(each => each.Index)).Where(columns.IsMisnamed))
         {
             onHint(columns.DescribeAbsence(index));

@@ -9,7 +9,6 @@ internal sealed class RecordProperty
     public const string TimeColumn = "time";
 
     private readonly MethodInvoker _getter;
-    private readonly string _name;
 
     /// <exception cref="ArgumentException">The property cannot be mapped.</exception>
     public RecordProperty(PropertyInfo info, ValueMapping values)
@@ -24,15 +23,10 @@ internal sealed class RecordProperty
         }
 
         _getter = MethodInvoker.Create(info.GetMethod!);
-        _name = tag?.Name ?? field?.Name ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(info.Name);
+        OwnColumn = tag?.Name ?? field?.Name ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(info.Name);
         IsTag = tag is not null;
         IsNullable = new NullabilityInfoContext().Create(info).ReadState != NullabilityState.NotNull;
         CanBeTime = !IsTag && field?.Name is null or TimeColumn && (values.StoredType == typeof(DateTimeOffset) || values.StoredType == typeof(DateTime));
-        if (_name == TimeColumn && !CanBeTime)
-        {
-            throw new ArgumentException(
-                $"The property {this} is invalid: a DateTimeOffset or DateTime, and nothing else, maps to \"{TimeColumn}\". Rename it in an attribute.");
-        }
     }
 
     public PropertyInfo Info { get; }
@@ -44,7 +38,10 @@ internal sealed class RecordProperty
 
     public string Name => Info.Name;
 
-    public string Column => IsTime ? TimeColumn : _name;
+    /// <summary>Its column, unless it is the time.</summary>
+    public string OwnColumn { get; }
+
+    public string Column => IsTime ? TimeColumn : OwnColumn;
 
     public bool IsTag { get; }
 

@@ -3,32 +3,41 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>Creates records or scalars from the rows of InfluxQL results. Immutable.</summary>
+/// <summary>Creates records or scalars from the rows of InfluxQL or SQL results. Immutable.</summary>
 internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
-    private static RecordReader<T>? _cached;
+    private static RecordReader<T>? _influxQL;
+    private static RecordReader<T>? _sql;
 
-    private readonly Func<RecordTable, Action<string>, Func<object?[], T>> _bind =
-        ValueMapping.Of(typeof(T), "result") is { } scalar ? (table, _) => BindScalar(table, scalar) : new RecordFactory<T>().Bind;
+    private readonly Func<RecordTable, Action<string>, Func<object?[], T>> _bind;
 
-    /// <summary>Returns the records of a result, which is enumerated as they are.</summary>
+    private RecordReader(bool isSql) =>
+        _bind = ValueMapping.Of(typeof(T), "result") is { } scalar ? (table, _) => BindScalar(table, scalar, isSql) : new RecordFactory<T>(isSql).Bind;
+
+    /// <summary>Returns the records of an InfluxQL result, which is enumerated as they are.</summary>
     /// <param name="parts">The result.</param>
     /// <param name="onWarning">Receives each distinct warning and hint; null to throw it.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public static IAsyncEnumerable<T> ReadAsync(IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, CancellationToken cancellationToken) =>
-        (_cached ??= new RecordReader<T>()).EnumerateAsync(parts, onWarning, cancellationToken);
+        (_influxQL ??= new RecordReader<T>(isSql: false)).EnumerateAsync(parts, onWarning, cancellationToken);
 
-    private static Func<object?[], T> BindScalar(RecordTable table, ValueMapping scalar)
+    /// <summary>Like <see cref="ReadAsync"/>, for an SQL result.</summary>
+    public static IAsyncEnumerable<T> ReadSqlAsync(IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, CancellationToken cancellationToken) =>
+        (_sql ??= new RecordReader<T>(isSql: true)).EnumerateAsync(parts, onWarning, cancellationToken);
+
+    private static Func<object?[], T> BindScalar(RecordTable table, ValueMapping scalar, bool isSql)
     {
         int index = table.Columns switch
         {
             [_] => 0,
+            _ when isSql => throw new TsdbRecordException(
+                $"A result of {scalar.Type.Name} needs one column, but has {string.Join(", ", table.Columns)}. Select one, or read a record."),
             [RecordProperty.TimeColumn, _] or ["key", "value"] => 1, // the latter is SHOW TAG VALUES
             _ => throw new TsdbRecordException(
                 $"A result of {scalar.Type.Name} needs one column besides the time, but has {string.Join(", ", table.Columns)}. Select one, or read a record."),
         };
-        return row => TsdbTable.CellOf(row[index], table.Columns, index) switch
+        return row => (isSql ? row[index] : TsdbTable.CellOf(row[index], table.Columns, index)) switch
         {
             { } cell => (T)scalar.FromCell(cell, table.Columns[index]),
             null when default(T) is null => default!,

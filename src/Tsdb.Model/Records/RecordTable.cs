@@ -5,7 +5,7 @@ namespace Tsdb.Model.Records;
 /// <summary>Some rows of one table of a streamed result.</summary>
 /// <param name="Tags">The tags of <c>GROUP BY</c>, including the empty ones.</param>
 /// <param name="Columns">The column names.</param>
-/// <param name="Rows">The rows, with times as integer nanoseconds. They may be computed as they are enumerated.</param>
+/// <param name="Rows">The rows, which may be computed on demand. A time is integer nanoseconds in InfluxQL, and a <see cref="TimeCell"/> in SQL.</param>
 internal sealed record RecordTable(IReadOnlyList<Label> Tags, IReadOnlyList<string> Columns, IEnumerable<object?[]> Rows);
 
 /// <summary>A part of a streamed result.</summary>

@@ -27,6 +27,27 @@ internal static class RecordType
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type declared, Type actual)
     {
+        RecordProperty[] properties = Find(declared, actual);
+        if (properties.FirstOrDefault(property => property is { Column: RecordProperty.TimeColumn, CanBeTime: false }) is { } invalid)
+        {
+            throw new ArgumentException(
+                $"The property {invalid} is invalid: a DateTimeOffset or DateTime, and nothing else, maps to \"time\". Rename it in an attribute.");
+        }
+
+        if (!properties.Any(property => property.IsTime) && properties.Where(property => property.CanBeTime) is var dates && dates.Any())
+        {
+            throw new ArgumentException($"The properties {string.Join(" and ", dates)} all map to \"time\". Choose the time with [TsdbField(\"time\")].");
+        }
+
+        return properties;
+    }
+
+    /// <summary>Returns the properties for a row of SQL, which may have any number of times, and a column <c>time</c> of any type.</summary>
+    /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
+    public static RecordProperty[] SqlPropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type) => Find(type, type);
+
+    private static RecordProperty[] Find([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type declared, Type actual)
+    {
         if (ValueCodec.Of(actual) is not null || actual.IsAssignableTo(typeof(IEnumerable)))
         {
             throw new ArgumentException($"{actual.Name} is a single value or a collection, but a record is a class or struct with a property per column.");
@@ -57,7 +78,7 @@ internal static class RecordType
         }
 
         RecordProperty[] properties = [.. infos.Where(info => !IsIgnored(info)).Select(Map).OfType<RecordProperty>()];
-        TimeOf([.. properties.Where(property => property.CanBeTime)])?.IsTime = true;
+        TimeOf(properties)?.IsTime = true;
         if (properties.GroupBy(property => property.Column).FirstOrDefault(same => same.Count() > 1) is { } clash)
         {
             throw new ArgumentException($"The properties {string.Join(" and ", clash)} all map to \"{clash.Key}\".");
@@ -79,12 +100,16 @@ internal static class RecordType
             : throw new ArgumentException($"The {subject} has a type that cannot be stored, so it needs [TsdbConverter] or [TsdbIgnore].");
     }
 
-    private static RecordProperty? TimeOf(RecordProperty[] dates) => dates.Length <= 1
-        ? dates.FirstOrDefault()
-        : dates.FirstOrDefault(date => date.Column == RecordProperty.TimeColumn)
-            ?? dates.FirstOrDefault(date => date.Name.Equals("Timestamp", StringComparison.OrdinalIgnoreCase))
-            ?? throw new ArgumentException(
-                $"The properties {string.Join(" and ", dates.AsEnumerable())} all map to \"time\". Choose the time with [TsdbField(\"time\")].");
+    private static RecordProperty? TimeOf(RecordProperty[] properties)
+    {
+        if (properties.FirstOrDefault(property => property.Column == RecordProperty.TimeColumn) is { } named)
+        {
+            return named.CanBeTime ? named : null;
+        }
+
+        RecordProperty[] dates = [.. properties.Where(property => property.CanBeTime)];
+        return dates is [var only] ? only : dates.FirstOrDefault(date => date.Name.Equals("Timestamp", StringComparison.OrdinalIgnoreCase));
+    }
 
     private static IEnumerable<Attribute> MappingAttributes(PropertyInfo info) =>
         new[] { typeof(TsdbTagAttribute), typeof(TsdbFieldAttribute), typeof(TsdbConverterAttribute) }.SelectMany(info.GetCustomAttributes);

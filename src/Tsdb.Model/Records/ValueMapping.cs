@@ -59,6 +59,7 @@ internal sealed class ValueMapping
     /// <exception cref="TsdbRecordException">The cell does not fit.</exception>
     public object FromCell(object cell, string column)
     {
+        cell = TimeCell.Adapt(cell, StoredType);
         object stored = cell.GetType() == StoredType ? cell : _codec.FromCell(cell) ?? throw Mismatch(cell, column);
         if (_converter is null)
         {
@@ -83,6 +84,7 @@ internal sealed class ValueMapping
             null => "no value",
             string { Length: <= 100 } name when Type.IsEnum => $"a string, \"{name}\"",
             string => "a string",
+            Dictionary<string, object?> => "a selector without ['value'] or ['time']",
             _ => $"the {cell.GetType().Name} {ResultText.Cell(cell)}",
         };
         return new($"The column \"{column}\" has {found}, which does not fit the {Type.Name} {_subject}{(cell is null ? ": make it nullable" : "")}.");

@@ -2,7 +2,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Tests <c>tsdb query</c> with InfluxQL, and <c>tsdb export</c> of line protocol.</summary>
+/// <summary>Tests <c>tsdb query</c> with InfluxQL and SQL, and <c>tsdb export</c> of line protocol.</summary>
 public sealed class InfluxToolTests
 {
     [Test]
@@ -25,6 +25,22 @@ public sealed class InfluxToolTests
 
         Task<(int ExitCode, string Output)> RunAsync(params string[] arguments) => ClientProgram.RunAsync(
             directory.Path, "dotnet", [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments, "--server", SharedServer.Address]);
+    }
+
+    [TestCase("--sql", "SELECT *, tz(time, '+02:00') AS t FROM door", 0, @"9007199254740993 .* \[red\] .*22:13:20.000000001Z .*00:13:20.000000001\+02:00")]
+    [TestCase("--sql --json --partial", "SELECT 7 / 2 AS n FROM door", 0, """^\[{"n":3}\]""")]
+    [TestCase("--sql", "SELECT sides FROM door", 1, "sides")]
+    [TestCase("--sql --start -1h", "SELECT 1", 1, "only to PromQL. In SQL")]
+    [TestCase("--partial", "SELECT 1", 1, @"add\s+--sql")]
+    public async Task Query_WithOrWithoutSql_UsesThatLanguage(string options, string query, int expectedCode, string pattern)
+    {
+        await PostAsync("/write?db=toolsql", "door,side=[red] id=9007199254740993i 1700000000000000001");
+        string[] arguments = ["query", query, "--db", "toolsql", "--server", SharedServer.Address, .. options.Split(' ')];
+        (int exitCode, string output) =
+            await ClientProgram.RunAsync(RepositoryPaths.Root, "dotnet", [RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll"), .. arguments]);
+
+        Assert.That(output, Does.Match(pattern));
+        Assert.That(exitCode, Is.EqualTo(expectedCode));
     }
 
     private static async Task<string> PostAsync(string path, string body)

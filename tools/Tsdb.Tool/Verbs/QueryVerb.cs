@@ -1,8 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Spectre.Console;
+using Tsdb.Model.Operations;
 using Tsdb.Model.Schema;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Http;
@@ -10,7 +13,7 @@ using Tsdb.Tool.Querying;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary><c>tsdb query</c>: runs a PromQL or InfluxQL query and shows the result as a table.</summary>
+/// <summary><c>tsdb query</c>: runs a PromQL, InfluxQL or SQL query and shows the result as a table.</summary>
 internal static partial class QueryVerb
 {
     // The server's default lookback.
@@ -22,7 +25,7 @@ internal static partial class QueryVerb
     public static Command Create()
     {
         const string TimeFormats = "RFC 3339, Unix seconds, now, or an offset such as -1h";
-        var expression = new Argument<string>("expression") { Description = "PromQL expression, or InfluxQL statements" };
+        var expression = new Argument<string>("expression") { Description = "PromQL expression, InfluxQL statements, or SQL with --sql" };
         Option<Uri?> server = ServerOption.Create("--server", "Server to query", new Uri("http://127.0.0.1:9201"));
         var at = new Option<string>("--at") { Description = $"Evaluation time: {TimeFormats}", DefaultValueFactory = _ => "now" };
         var start = new Option<string?>("--start") { Description = "Run a range query from this time, in the same formats as --at" };
@@ -30,27 +33,37 @@ internal static partial class QueryVerb
         var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
         var json = new Option<bool>("--json") { Description = "Print the JSON response instead of a table" };
         var partial = new Option<bool>("--partial") { Description = "Accept a result without the unreachable shard groups, with a warning" };
-        var database = new Option<string?>("--db") { Description = $"Database of an InfluxQL query [default: {SchemaNames.DefaultDatabase}]" };
-        var command = new Command("query", "Run a PromQL or InfluxQL query and show the result as a table.")
+        var database = new Option<string?>("--db") { Description = $"Database of an InfluxQL or SQL query [default: {SchemaNames.DefaultDatabase}]" };
+        var sql = new Option<bool>("--sql") { Description = "Read the query as SQL. Without it, SELECT is InfluxQL" };
+        var command = new Command("query", "Run a PromQL, InfluxQL or SQL query and show the result as a table.")
         {
-            expression, server, database, at, start, end, step, partial, json,
+            expression, server, sql, database, at, start, end, step, partial, json,
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
             string query = parsed.GetValue(expression)!;
-            bool isInfluxQL = QueryLanguage.IsInfluxQL(query);
-            Option[] foreign = isInfluxQL ? [at, start, end, step] : [database];
+            bool isSql = parsed.GetValue(sql);
+            bool isInfluxQL = !isSql && QueryLanguage.IsInfluxQL(query);
+            Option[] foreign = isSql || isInfluxQL ? [at, start, end, step] : [database];
             if (foreign.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unusable)
             {
-                throw new FormatException(isInfluxQL
-                    ? $"{unusable.Name} applies only to PromQL. In InfluxQL, use a condition such as WHERE time > now() - 1h."
-                    : $"{unusable.Name} applies only to InfluxQL, such as SELECT or SHOW. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
+                string advice = isSql ? "In SQL, use a condition such as WHERE time > now() - interval '1 hour'."
+                    : "In InfluxQL, use a condition such as WHERE time > now() - 1h.";
+                throw new FormatException(isSql || isInfluxQL
+                    ? $"{unusable.Name} applies only to PromQL. {advice}"
+                    : $"{unusable.Name} applies only to InfluxQL, such as SELECT or SHOW, and --sql. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
             }
 
             if (parsed.GetValue(parsed.GetValue(start) is null ? end : at) != "now")
             {
                 throw new FormatException("Specify either --at, for an instant query, or --start with an optional --end, for a range query.");
+            }
+
+            using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
+            if (isSql)
+            {
+                return await RunSqlAsync(client, query, parsed.GetValue(database), parsed.GetValue(partial), parsed.GetValue(json), cancellationToken);
             }
 
             var parameters = new Dictionary<string, string> { [isInfluxQL ? "q" : "query"] = query };
@@ -84,7 +97,6 @@ internal static partial class QueryVerb
                 parameters["partial"] = "allow";
             }
 
-            using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
             using var form = new FormUrlEncodedContent(parameters);
             Task<HttpResponseMessage> Post() => client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
 
@@ -101,6 +113,49 @@ internal static partial class QueryVerb
                 : Show(body);
         });
         return command;
+    }
+
+    private static async Task<int> RunSqlAsync(
+        HttpClient client, string query, string? database, bool allowsPartial, bool asJson, CancellationToken cancellationToken)
+    {
+        var request = new JsonObject
+        {
+            ["q"] = query,
+            ["db"] = database ?? SchemaNames.DefaultDatabase,
+            ["format"] = asJson ? "json" : SqlResponseReader.Format,
+        };
+        if (allowsPartial)
+        {
+            request["partial"] = "allow";
+        }
+
+        using var content = new StringContent(request.ToJsonString(), new MediaTypeHeaderValue("application/json"));
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => client.PostAsync(new Uri(SqlResponseReader.Path, UriKind.Relative), content, cancellationToken), waitsIfBusy: false, cancellationToken);
+        if (!response.IsSuccessStatusCode && await ServerError.ReadAsync(response, cancellationToken) is var error && !(asJson && error.IsFromApi))
+        {
+            throw error.IsFromApi ? new TsdbSqlException(error.Reason) : error.ToException();
+        }
+
+        if (asJson)
+        {
+            ShowWarnings(response.Headers.Warning.Select(warning => warning.Text));
+            return PrintJson((await response.Content.ReadAsStringAsync(cancellationToken)).TrimEnd(), response.IsSuccessStatusCode);
+        }
+
+        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        (Table table, IEnumerable<string> warnings) = await SqlTableText.ReadAsync(body, cancellationToken);
+        ResultConsole.Create().Write(table);
+        ShowWarnings(warnings);
+        return 0;
+    }
+
+    private static void ShowWarnings(IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings)
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[yellow]{warning}[/]");
+        }
     }
 
     private static int PrintJson(string body, bool isSuccess)
@@ -128,15 +183,13 @@ internal static partial class QueryVerb
                 ResultConsole.Create().Write(table);
             }
 
-            foreach (JsonElement message in InfluxTables.Items(statement, "messages"))
-            {
-                LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message.GetProperty("text")}[/]");
-            }
+            ShowWarnings(InfluxTables.Items(statement, "messages").Select(message => $"{message.GetProperty("text")}"));
         }
 
         if (error is not null)
         {
             LoadProgress.Console.MarkupLineInterpolated($"[red]error[/]: {error}");
+            ShowWarnings(error.StartsWith("error parsing query", StringComparison.Ordinal) ? ["If the query is SQL, add --sql."] : []);
         }
 
         return error is null ? 0 : 1;
@@ -153,17 +206,7 @@ internal static partial class QueryVerb
         }
 
         ResultConsole.Create().Write(QueryTable.Of(root.GetProperty("data")));
-        foreach (string kind in new[] { "warnings", "infos" })
-        {
-            if (root.TryGetProperty(kind, out JsonElement notes))
-            {
-                foreach (JsonElement note in notes.EnumerateArray())
-                {
-                    LoadProgress.Console.MarkupLineInterpolated($"[yellow]{note.GetString() ?? ""}[/]");
-                }
-            }
-        }
-
+        ShowWarnings(InfluxTables.Items(root, "warnings").Concat(InfluxTables.Items(root, "infos")).Select(note => $"{note}"));
         return 0;
     }
 

@@ -20,7 +20,7 @@ internal sealed class ImportReceiver(IDatabaseHost host, EndpointOptions options
     /// <exception cref="Model.Errors.UnavailableException">The database cannot accept writes now.</exception>
     public async Task ReceiveAsync(HttpContext context, ImportRequest request)
     {
-        WriteReport report = await ReadAsync(context, request, host.For(context).Importer);
+        WriteReport report = await ReadAsync(context, request, host.For(context).Open.Import);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
         await (report.IsComplete ? Task.CompletedTask : RejectAsync(context, report));
     }

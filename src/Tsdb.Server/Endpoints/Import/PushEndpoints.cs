@@ -82,7 +82,7 @@ internal sealed class PushEndpoints(
         WriteReport report;
         try
         {
-            report = await receiver.ReadAsync(context, request, database.Importer.Into(body, body));
+            report = await receiver.ReadAsync(context, request, database.Open.Import.Into(body, body));
             if (report.IsComplete)
             {
                 await gateway.PushAsync(group, body, replacesAll, durability, context.RequestAborted);

@@ -22,6 +22,9 @@ public sealed class NativeAotTests
         Console.WriteLine(System.Text.Json.JsonSerializer.Deserialize(
             System.Text.Json.JsonSerializer.Serialize(result, Json.Default.TsdbResult), Json.Default.TsdbResult)!.ToString() == result.ToString());
 
+        if (await db.QuerySqlAsync<Step>("SELECT * FROM step WHERE time = $time", Tsdb.TsdbParameters.From(new { time }), "native").SingleAsync()
+            is not { Count: 7, Ratio: 0.25f }) Console.WriteLine("SQL differs");
+
         var roundTrips = new Tsdb.EndToEnd.Tests.Clients.Api.RecordRoundTrips(db, "native", 100);
         await roundTrips.ValuesAsync();
         await roundTrips.ClassesAsync();
