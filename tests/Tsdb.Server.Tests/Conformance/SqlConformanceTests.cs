@@ -30,6 +30,7 @@ public sealed class SqlConformanceTests
         JsonElement status = (await server.GetAsync("/api/v1/status/tier")).Data;
 
         Assert.That(status.GetProperty("tieredBlocks").GetInt32(), Is.Positive, $"{status}");
+        Assert.That(Directory.GetFiles(directory["data"], "chunks.dat", SearchOption.AllDirectories), Is.Empty);
         Assert.That(await RecordedSqlCases.RunAsync(server.Client), Is.Empty, "from the tier");
     }
 

@@ -20,6 +20,7 @@ namespace Tsdb.Server.Endpoints.Influx3;
 /// </remarks>
 internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options) : IEndpoint
 {
+    private const string LanguageMember = "query_type";
     private const string CommandMember = "flight_sql_command";
     private const int CopyFactor = 12; // a command is decoded, and returned both as it is and in a ticket
     private const uint TotalRecordsField = 4;
@@ -79,11 +80,11 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
             return CommandOf(context, new FlightMessage(command)).RunAsync(context, queries);
         }
 
-        return ticket.Find("query_type")?.ToLowerInvariant() switch
+        return ticket.Find(LanguageMember)?.ToLowerInvariant() switch
         {
             null or "sql" => new StatementCommand(SqlQuery.Of(ticket) with { Database = DatabaseOf(context) }).RunAsync(context, queries),
             "influxql" => queries.RunInfluxQLAsync(context, ticket, ArrowFormats.Flight),
-            var other => throw RequestException.InvalidParameter("query_type", $"expected sql or influxql, got \"{other}\""),
+            var other => throw RequestException.InvalidParameter(LanguageMember, $"expected sql or influxql, got \"{other}\""),
         };
     }
 
