@@ -30,6 +30,9 @@ measure_irregular() {
     "${server}_settle"
     record disk_bytes "$("${server}_block_bytes" | cut -f1)"
     ask_queries compacted
+    if [[ $server == ours && $found == *duckdb* ]]; then
+        ask_sql --sql "$here/sql/ours/$scenario.sql" --url "$url" || { kill_server; return 1; }
+    fi
     kill_server
     rm -rf "$data"
 }
@@ -56,6 +59,10 @@ print_irregular() {
                     if (queries) printf "  %-9s query time: geometric mean %.2f, worst %.2f (%s); %d of %d responses equal\n", state,
                         ratio(state "_geometric_mean_ms"), worst, slowest, median[name, peer == "duckdb" ? peer : "ours", state "_equal_answers"], queries
                 }
+                if (peer == "duckdb" && (name, "ours", "sql_equal_answers") in median)
+                    printf "  SQL       query time: geometric mean %.2f; %d of %d responses equal\n",
+                        median[name, "ours", "sql_geometric_mean_ms"] / median[name, peer, "compacted_geometric_mean_ms"],
+                        median[name, "ours", "sql_equal_answers"], queries
             }
         }'
 }

@@ -5,13 +5,18 @@ duckdb_version() { "$duckdb_python" -c 'import duckdb; print(duckdb.__version__)
 duckdb_policy() { echo "one bulk load, which is not measured"; }
 duckdb_formats() { :; }
 
+ask_sql() {
+    local figures line
+    figures=$("$duckdb_python" "$here/sql/measure.py" "$@" --rounds "$rounds" --warm-up-seconds "$warm_up_seconds" \
+        --answers "$out/answers/$scenario/ours-compacted") || return
+    for line in $figures; do record "${line%%=*}" "${line#*=}"; done
+}
+
 measure_duckdb() {
-    local figures line body_file=$work/data/$scenario-$scale
+    local body_file=$work/data/$scenario-$scale
     data=$work/run/$server
     make_irregular "$scenario" || return
     rm -f "$data" "$data".*
-    figures=$("$duckdb_python" "$here/sql/measure.py" --bodies "$body_file" --sql "$here/sql/$scenario.sql" --database "$data" --rounds "$rounds" \
-        --warm-up-seconds "$warm_up_seconds" --answers "$out/answers/$scenario/ours-compacted") || return
-    for line in $figures; do record "${line%%=*}" "${line#*=}"; done
+    ask_sql --sql "$here/sql/$scenario.sql" --bodies "$body_file" --database "$data" || return
     rm -f "$data"
 }

@@ -1,5 +1,6 @@
-"""Loads an irregular workload into DuckDB, times its queries, and prints figure=value lines. See bench/README.md."""
+"""Times the SQL queries of an irregular workload, in DuckDB or at a URL of TsdbServer, and prints figure=value lines. See bench/README.md."""
 import argparse
+import http.client
 import json
 import math
 import re
@@ -8,6 +9,7 @@ import struct
 import sys
 import time
 from pathlib import Path
+from urllib.parse import urlencode, urlsplit
 
 import duckdb
 import pyarrow
@@ -36,19 +38,19 @@ def read_lines(path):
     return pyarrow.table({"line": pyarrow.chunked_array(bodies)})
 
 
-def run(database, query):
+def run(execute, query):
     start = time.perf_counter()
-    table = pyarrow.table(database.execute(query).arrow())
+    table = execute(query)
     return 1000 * (time.perf_counter() - start), table
 
 
-def median_ms(database, query, options):
+def median_ms(execute, query, options):
     warm_until = time.perf_counter() + options.warm_up_seconds
     rounds = 0
     while rounds < WARM_UP_ROUNDS or time.perf_counter() < warm_until:
-        run(database, query)
+        run(execute, query)
         rounds += 1
-    return statistics.median(run(database, query)[0] for _ in range(options.rounds))
+    return statistics.median(run(execute, query)[0] for _ in range(options.rounds))
 
 
 def influx_rows(path, columns):
@@ -61,41 +63,59 @@ def influx_rows(path, columns):
 
 
 def is_equal(table, path):
-    actual = sorted(zip(*table.to_pydict().values()))
+    columns = (column.cast("int64") if pyarrow.types.is_timestamp(column.type) else column for column in table.columns)
+    actual = sorted(zip(*(column.to_pylist() for column in columns)))
     expected = sorted(influx_rows(path, table.column_names))
     cells = (pair for rows in zip(actual, expected) for pair in zip(*rows))
     return len(actual) == len(expected) and all(math.isclose(a, b) if isinstance(a, float) else a == b for a, b in cells)
 
 
+def measure(execute, prefix, sections, options):
+    medians, equal = [], 0
+    for name, query in zip(sections[::2], sections[1::2]):
+        medians.append(median_ms(execute, query, options))
+        print(f"{prefix}_{name}_ms={medians[-1]:.3f}")
+        response = options.answers / f"{name}.json"
+        if not response.exists():
+            continue
+        if is_equal(execute(query), response):
+            equal += 1
+        else:
+            print(f"The result of {options.sql} differs from {response}", file=sys.stderr)
+    print(f"{prefix}_geometric_mean_ms={statistics.geometric_mean(medians):.3f}")
+    print(f"{prefix}_equal_answers={equal}")
+
+
+def ask(server, query):
+    server.request("GET", "/api/v3/query_sql?" + urlencode({"db": "bench", "format": "arrow", "q": query}))
+    response = server.getresponse()
+    if response.status != 200:
+        sys.exit(response.read().decode())
+    return pyarrow.ipc.open_stream(response.read()).read_all()
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--url")
     for name in ("--bodies", "--sql", "--database", "--answers"):
-        parser.add_argument(name, type=Path, required=True)
+        parser.add_argument(name, type=Path, required=name in ("--sql", "--answers"))
     for name in ("--rounds", "--warm-up-seconds"):
         parser.add_argument(name, type=int, required=True)
     options = parser.parse_args()
     load, *sections = re.split(r"^-- query: (\S+)$", options.sql.read_text(), flags=re.MULTILINE)
+    if options.url:
+        server = http.client.HTTPConnection(urlsplit(options.url).netloc)
+        measure(lambda query: ask(server, query), "sql", sections, options)
+        return
 
     with duckdb.connect(options.database) as database:
         database.register("lines", read_lines(options.bodies))
         database.execute("SET enable_progress_bar = false;" + MACROS + load)
     print(f"disk_bytes={options.database.stat().st_size}")
 
-    medians, equal = [], 0
     with duckdb.connect(options.database, read_only=True, config={"threads": 1}) as database:
         database.execute("SET enable_progress_bar = false")
-        for name, query in zip(sections[::2], sections[1::2]):
-            medians.append(median_ms(database, query, options))
-            print(f"compacted_{name}_ms={medians[-1]:.3f}")
-            response = options.answers / f"{name}.json"
-            if not response.exists():
-                continue
-            if is_equal(run(database, query)[1], response):
-                equal += 1
-            else:
-                print(f"DuckDB's result differs from {response}", file=sys.stderr)
-    print(f"compacted_geometric_mean_ms={statistics.geometric_mean(medians):.3f}")
-    print(f"compacted_equal_answers={equal}")
+        measure(lambda query: pyarrow.table(database.execute(query).arrow()), "compacted", sections, options)
 
 
 main()
