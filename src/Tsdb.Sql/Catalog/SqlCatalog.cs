@@ -14,7 +14,10 @@ internal sealed class SqlCatalog(StatementContext context)
 {
     public const string DataSchema = "iox";
 
-    private readonly SchemaReader _schema = new(context) { IncludesRollups = true }; // whose reads then warn
+    private readonly SchemaReader _schema = new(context);
+
+    // A table of which only rollups remain is still found, and its reads warn. Storage does not cache these listings, so they come second.
+    private readonly SchemaReader _withRollups = new(context) { IncludesRollups = true };
     private readonly Dictionary<string, StoredTable?> _tables = [];
 
     private Scope[] Scopes => field ??= new PolicyReader(context).InPolicy(_schema.DatabaseName(named: null), context.Policy);
@@ -45,7 +48,7 @@ internal sealed class SqlCatalog(StatementContext context)
     /// <summary>Returns null if there is no such table.</summary>
     public StoredTable? Read(string name)
     {
-        Measurement[] parts = [.. Scopes.SelectMany(scope => _schema.Find(scope, name, [SchemaNames.ValueField]))];
+        Measurement[] parts = List(schema => Scopes.SelectMany(scope => schema.Find(scope, name, [SchemaNames.ValueField])));
         if (parts is [])
         {
             return null;
@@ -54,7 +57,7 @@ internal sealed class SqlCatalog(StatementContext context)
         // A table that is empty in this policy keeps its fields, so that a query runs and is told where the points are.
         Measurement[] stored = Array.ConvertAll(parts, _schema.WithStoredFields);
         parts = stored.All(part => part.Fields.IsEmpty) ? parts : stored;
-        HashSet<string> tags = [.. parts.SelectMany(part => _schema.TagKeys(part, [], TimeRange.All))];
+        HashSet<string> tags = [.. List(schema => parts.SelectMany(part => schema.TagKeys(part, [], TimeRange.All)))];
         var table = new TableBuilder();
         foreach (string field in parts.SelectMany(part => part.Fields.Keys).Distinct())
         {
@@ -68,4 +71,6 @@ internal sealed class SqlCatalog(StatementContext context)
 
         return table.Build(name, parts, tags);
     }
+
+    private T[] List<T>(Func<SchemaReader, IEnumerable<T>> list) => list(_schema).ToArray() is [_, ..] found ? found : [.. list(_withRollups)];
 }

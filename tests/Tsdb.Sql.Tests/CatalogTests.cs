@@ -1,0 +1,64 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Samples;
+
+namespace Tsdb.Sql.Tests;
+
+public sealed class CatalogTests
+{
+    [TestCase("m v=1i 1\nm v=2.5 2", "1, 2.5", null)]
+    [TestCase("m v=\"a\" 1\nm v=2i 2", "null, 2i", "its string values are NULL")]
+    [TestCase("m v=true 1\nm v=\"a\" 2", "null, a", "its boolean values are NULL")]
+    [TestCase("m v=true 1\nm v=2i 2", "1i, 2i", "its boolean values are 0 and 1")]
+    [TestCase("m,v=a w=1 1\nm v=2 2", "null, 2", "both a field and a tag")]
+    public async Task Column_WithSeveralMeanings_HasOneAndKeepsAllRows(string lines, string expected, string? warning)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(lines);
+
+        Answer answer = test.Query("SELECT v FROM m ORDER BY time");
+
+        Assert.That(answer.ToString(), Is.EqualTo(expected));
+        Assert.That(answer.Warnings, warning is null ? Is.Empty : Has.One.Contains(warning));
+        Assert.That(test.Query("SELECT count(*) FROM m").ToString(), Is.EqualTo("2i"));
+    }
+
+    [Test]
+    public async Task Metric_OfAnotherProtocol_HasAValueAndNoRowsForMarkers()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync();
+        foreach ((string job, long timeNs, double value) in new[] { ("a", 1L, 1), ("a", 2, StalenessMarker.Value), ("b", 3, double.NaN) })
+        {
+            test.Database.Write(LabelSet.OfMetric("up", ("db", "d"), ("job", job)), timeNs, value);
+        }
+
+        await test.Database.CompactAsync();
+
+        Assert.That(test.Query("SELECT * FROM up").ToString(), Is.EqualTo("a 1 1"));
+        Assert.That(test.Query("SELECT DISTINCT job FROM up").ToString(), Is.EqualTo("a"));
+        Assert.That(test.Query("SELECT count(*), max(time) FROM up").ToString(), Is.EqualTo("1i 1"));
+        Assert.That(test.Query("SELECT table_name FROM information_schema.tables WHERE table_schema = 'iox'").ToString(), Is.EqualTo("up"));
+    }
+
+    [Test]
+    public async Task Fraction_ThatAnotherProtocolWroteToIntegers_IsLeftOutWithAWarning()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m n=2i 1");
+        test.Database.Write(LabelSet.OfMetric("m_n", ("db", "d")), 2, 0.5);
+        await test.Database.CompactAsync();
+
+        Answer answer = test.Query("SELECT sum(n), selector_last(n, time) FROM m");
+
+        Assert.That(answer.ToString(), Is.EqualTo("2i 2i 1"));
+        Assert.That(answer.Warnings, Has.One.Contains("left out"));
+    }
+
+    [Test]
+    public async Task Table_InTwoRetentionPolicies_HasTheColumnsAndRowsOfOne()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m,host=a v=1 1");
+        await test.RunInfluxQLAsync("CREATE RETENTION POLICY archive ON d DURATION INF REPLICATION 1");
+        await test.RunInfluxQLAsync("SELECT v * 5 AS w INTO archive.m FROM m");
+
+        Assert.That(test.Query("SELECT * FROM m").ToString(), Is.EqualTo("a 1 1"));
+        Assert.That(test.Query("SELECT * FROM m", TestDatabase.Request with { RetentionPolicy = "archive" }).ToString(), Is.EqualTo("1 5"));
+    }
+}
