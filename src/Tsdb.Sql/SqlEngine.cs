@@ -54,7 +54,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
             cursor.Prepare(text, new BindingSession(context, limits.Syntax)
             {
                 Parameters = request.Values,
-                Optimize = plan => request.PushesDown ? Optimizer.Optimize(plan) : plan,
+                Optimize = plan => request.PushesDown ? Optimizer.Optimize(plan, context.Budget) : plan,
                 RunsSubqueries = runsSubqueries,
             });
             return cursor;

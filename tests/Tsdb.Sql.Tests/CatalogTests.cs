@@ -25,7 +25,7 @@ public sealed class CatalogTests
     public async Task Metric_OfAnotherProtocol_HasAValueAndNoRowsForMarkers()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync();
-        foreach ((string job, long timeNs, double value) in new[] { ("a", 1L, 1), ("a", 2, StalenessMarker.Value), ("b", 3, double.NaN) })
+        foreach ((string job, long timeNs, double value) in new[] { ("a", 1L, 1.0), ("a", 2, StalenessMarker.Value), ("b", 3, double.NaN) })
         {
             test.Database.Write(LabelSet.OfMetric("up", ("db", "d"), ("job", job)), timeNs, value);
         }

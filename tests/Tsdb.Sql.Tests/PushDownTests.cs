@@ -78,4 +78,14 @@ public sealed class PushDownTests
     [TestCase("SELECT v FROM m WHERE n % 2 = 1")]
     [TestCase("SELECT stddev(v), sum(v * n) FROM m")]
     public void Query_ThatIgnoresNullRows_ReadsNoOtherField(string query) => Assert.That(_test.Query("EXPLAIN " + query).ToString(), Does.Not.Contain("_from"));
+
+    [Test]
+    public async Task Selector_OfSeveralSeriesAtOneTime_TakesTheGreatestValueInEachMode()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a v=1,s=\"x\" 1\nm,h=b v=3,s=\"z\" 1\nm,h=c v=2,s=\"y\" 1");
+
+        Assert.That(
+            TestDatabase.Modes.Select(mode => test.Query("SELECT selector_first(v, time), selector_last(s, time) FROM m", mode).ToString()),
+            Is.All.EqualTo("3 1 z 1"));
+    }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
@@ -8,12 +9,15 @@ using Tsdb.Sql.Types;
 namespace Tsdb.Sql.Optimizing;
 
 /// <summary>Moves conditions toward the scans. One that can fail stays where it was written, because it would see more rows elsewhere.</summary>
-internal static class ConditionPushDown
+internal sealed class ConditionPushDown(QueryBudget budget)
 {
+    private const int TermBytes = 64;
+
     /// <summary>Returns the rows of a plan that pass some conditions, none of which can fail.</summary>
-    public static Plan Apply(Plan plan, Expr[] conditions)
+    public Plan Apply(Plan plan, Expr[] conditions)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
+        budget.ThrowIfStopped();
         switch (plan)
         {
             case FilterPlan filter:
@@ -47,14 +51,14 @@ internal static class ConditionPushDown
     // A condition can tell 0 from -0, which are equal keys.
     private static bool IsPlainKey(Expr key) => key is ColumnRef && key.Type != SqlType.Float64;
 
-    private static Plan Pass(UnaryPlan plan, Expr[] conditions, IEnumerable<Projection> passing)
+    private Plan Pass(UnaryPlan plan, Expr[] conditions, IEnumerable<Projection> passing)
     {
         (Expr[] moved, Expr[] kept) = Translate(conditions, passing);
         return Filter(plan with { Input = Apply(plan.Input, moved) }, kept);
     }
 
     // Moves the conditions that read only the defined columns.
-    private static (Expr[] Moved, Expr[] Kept) Translate(Expr[] conditions, IEnumerable<Projection> definitions)
+    private (Expr[] Moved, Expr[] Kept) Translate(Expr[] conditions, IEnumerable<Projection> definitions)
     {
         if (conditions is [])
         {
@@ -63,10 +67,13 @@ internal static class ConditionPushDown
 
         Dictionary<ColumnRef, Expr> values = definitions.DistinctBy(item => item.Column).ToDictionary(item => item.Column, item => item.Value);
         ILookup<bool, Expr> byMoving = conditions.ToLookup(condition => condition.Columns().All(values.ContainsKey));
+
+        // Each branch of a union and each side of a join gets a copy.
+        budget.Take(TermBytes * byMoving[true].SelectMany(moved => moved.SelfAndDescendants()).Sum(term => term is InList list ? list.Values.Count : 1L));
         return ([.. byMoving[true].Select(condition => condition.Substitute(values))], [.. byMoving[false]]);
     }
 
-    private static Plan IntoJoin(JoinPlan join, Expr[] conditions)
+    private Plan IntoJoin(JoinPlan join, Expr[] conditions)
     {
         List<Expr> above = [.. conditions];
         List<Expr> on = [.. join.Condition?.Conjuncts() ?? []];

@@ -1,3 +1,4 @@
+using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Plans;
 
 namespace Tsdb.Sql.Optimizing;
@@ -6,5 +7,6 @@ namespace Tsdb.Sql.Optimizing;
 internal static class Optimizer
 {
     /// <summary>Returns a plan with the same columns.</summary>
-    public static Plan Optimize(Plan plan) => Shortcuts.Apply(ColumnPruning.Exactly(ConditionPushDown.Apply(plan, []), plan.Output));
+    public static Plan Optimize(Plan plan, QueryBudget budget) =>
+        Shortcuts.Apply(ColumnPruning.Exactly(new ConditionPushDown(budget).Apply(plan, []), plan.Output));
 }

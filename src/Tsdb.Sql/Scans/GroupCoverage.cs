@@ -51,7 +51,12 @@ internal sealed class GroupCoverage(IEnumerable<ColumnRef> tags, Bins? bins, Tim
     /// <summary>Returns a point of some fields in each group that has no row yet.</summary>
     public IEnumerable<(SourceSeries Series, long TimeNs)> FindOthers(MeasurementTable[] tables, ScanField[] fields, StatementContext context)
     {
-        var request = new ScanRequest(range) { IsByColumn = true, IsWanted = (series, _) => NextGap(RangesOf(series), range.MinTimeNs) is not null };
+        var request = new ScanRequest(range)
+        {
+            IsByColumn = true,
+            IsWanted = (series, _) => NextGap(RangesOf(series), range.MinTimeNs) is not null,
+            MayWantNothing = true,
+        };
         foreach (MeasurementTable table in tables)
         {
             if (!_grouping.HasKeys && _covered.Values.Any(ranges => NextGap(ranges, range.MinTimeNs) is null))

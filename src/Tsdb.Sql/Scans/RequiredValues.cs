@@ -16,6 +16,7 @@ internal static class RequiredValues
     /// <summary>Returns null if they are not known.</summary>
     public static ValueFilter? Of(Expr? condition, ColumnRef field, StatementContext context)
     {
+        context.Budget.ThrowIfStopped();
         if (condition is null || Expr.And(condition.Conjuncts().Where(part => OnlyCompares(part, field))) is not { } own)
         {
             return null;

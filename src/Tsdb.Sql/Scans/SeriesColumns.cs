@@ -15,7 +15,7 @@ namespace Tsdb.Sql.Scans;
 /// <param name="memory">Owns the buffers.</param>
 internal sealed class SeriesColumns(IReadOnlyList<ColumnRef> columns, ColumnRef[] stored, BatchMemory memory)
 {
-    private readonly int[] _places = [.. columns.Select(column => Array.IndexOf(stored, column))];
+    private readonly int[] _places = PlacesOf(columns, stored);
     private readonly BatchBuffer _tags = new(columns.Count, memory);
     private readonly ColumnVector[] _values = new ColumnVector[columns.Count];
     private SourceSeries? _series; // whose tags are buffered
@@ -53,5 +53,11 @@ internal sealed class SeriesColumns(IReadOnlyList<ColumnRef> columns, ColumnRef[
 
         _series = series;
         return new RowBatch(rows.Count, _values, constants);
+    }
+
+    private static int[] PlacesOf(IReadOnlyList<ColumnRef> columns, ColumnRef[] stored)
+    {
+        Dictionary<ColumnRef, int> places = Enumerable.Range(0, stored.Length).ToDictionary(place => stored[place]);
+        return [.. columns.Select(column => places.GetValueOrDefault(column, -1))];
     }
 }

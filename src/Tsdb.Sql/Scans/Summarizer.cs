@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Query.Numerics;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 
@@ -74,7 +75,7 @@ internal sealed class Summarizer(Summary summary, BatchMemory memory)
         _ => summary.SelectsTime ? state.TimeNs : state.Bits,
     };
 
-    private double SumOf(in State state) => _input == FieldType.Float64 ? state.FloatSum : (double)state.IntegerSum;
+    private double SumOf(in State state) => _input == FieldType.Float64 ? state.FloatSum.Total : (double)state.IntegerSum;
 
     private long BitsOf(double number) => _input == FieldType.Float64 ? BitConverter.DoubleToInt64Bits(number) : (long)number;
 
@@ -82,7 +83,7 @@ internal sealed class Summarizer(Summary summary, BatchMemory memory)
     {
         if (_input == FieldType.Float64)
         {
-            state.FloatSum += Vectorized.Sum(MemoryMarshal.Cast<long, double>(values));
+            state.FloatSum.Add(Vectorized.Sum(MemoryMarshal.Cast<long, double>(values)));
         }
         else
         {
@@ -101,18 +102,26 @@ internal sealed class Summarizer(Summary summary, BatchMemory memory)
 
     private void Select(ref State state, long bits, long timeNs)
     {
-        int order = _input switch
-        {
-            _ when summary.IsAtEnd => timeNs.CompareTo(state.TimeNs),
-            FieldType.Float64 => BitConverter.Int64BitsToDouble(bits).CompareTo(BitConverter.Int64BitsToDouble(state.Bits)),
-            FieldType.Unsigned64 => ((ulong)bits).CompareTo((ulong)state.Bits),
-            _ => bits.CompareTo(state.Bits),
-        };
-        bool isBetter = _kind is SummaryKind.Max or SummaryKind.Last ? order > 0 : order < 0;
-        if (state.Count == 0 || isBetter || (order == 0 && timeNs < state.TimeNs))
+        if (state.Count == 0 || Beats(bits, timeNs, state))
         {
             (state.Bits, state.TimeNs) = (bits, timeNs);
         }
+    }
+
+    // The earliest of equal extremes wins, and the greatest value of one time, so the order of the series does not matter.
+    private bool Beats(long bits, long timeNs, in State best)
+    {
+        int byTime = timeNs.CompareTo(best.TimeNs);
+        int byValue = _input switch
+        {
+            FieldType.Float64 => BitConverter.Int64BitsToDouble(bits).CompareTo(BitConverter.Int64BitsToDouble(best.Bits)),
+            FieldType.Unsigned64 => ((ulong)bits).CompareTo((ulong)best.Bits),
+            FieldType.Text => _strings[bits].SequenceCompareTo(_strings[best.Bits]),
+            _ => bits.CompareTo(best.Bits),
+        };
+        int sign = _kind is SummaryKind.Max or SummaryKind.Last ? 1 : -1;
+        (int first, int second) = summary.IsAtEnd ? (sign * byTime, byValue) : (sign * byValue, -byTime);
+        return first > 0 || (first == 0 && second > 0);
     }
 
     /// <summary>A count, with either a sum or a selected value.</summary>
@@ -123,7 +132,7 @@ internal sealed class Summarizer(Summary summary, BatchMemory memory)
         public Int128 IntegerSum;
 
         [FieldOffset(0)]
-        public double FloatSum;
+        public CompensatedSum FloatSum;
 
         [FieldOffset(0)]
         public long Bits;

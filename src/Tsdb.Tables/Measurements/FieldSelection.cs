@@ -71,6 +71,11 @@ internal sealed class FieldSelection : IDisposable
     {
         using (this)
         {
+            if (_request.MayWantNothing && HasRandomAccess && !List().Any(stored => _request.IsWanted(stored.Series, stored.Field.Column)))
+            {
+                yield break;
+            }
+
             StoredReader reader = CreateReader();
             while (!_selection.Range.IsEmpty && Cursor.MoveNext())
             {

@@ -20,6 +20,9 @@ internal sealed record ScanRequest(TimeRange Range)
     /// <summary>Returns false once no more is needed of a field of a series. Whole rows are read while one of their fields is wanted.</summary>
     public Func<SourceSeries, int, bool> IsWanted { get; init; } = static (_, _) => true;
 
+    /// <summary>A hint that <see cref="IsWanted"/> is often false for all series, which their labels alone then show.</summary>
+    public bool MayWantNothing { get; init; }
+
     /// <summary>A hint that only the series of these groups are wanted.</summary>
     public IReadOnlyList<Group>? Groups { get; init; }
 

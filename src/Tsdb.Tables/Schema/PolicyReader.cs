@@ -99,7 +99,7 @@ internal sealed class PolicyReader(StatementContext context)
             if (find(scope with { Policy = policy.Label }).Any(found => _schema.HasSeries(found, [], range)))
             {
                 context.Notes.Warn($"points that were written to the undeclared retention policy {policy.Name} are left out: name it in FROM to read "
-                    + "them, and correct the writer, or declare it with CREATE RETENTION POLICY");
+                    + "them (for SQL, in the parameter rp), and correct the writer, or declare it with CREATE RETENTION POLICY");
             }
         }
     }
