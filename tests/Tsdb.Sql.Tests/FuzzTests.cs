@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
 using Tsdb.Sql.Tests.Oracle;
 using Tsdb.Tables.Values;
@@ -64,6 +65,17 @@ public sealed partial class FuzzTests
             _ => $"{function}({string.Join(", ", random.Several(random.Next(2), 3, Operand))}){(random.Percent(15) ? " OVER (ORDER BY time)" : "")}",
         };
         return CheckAsync(random.GetItems(Functions, Count).Select(function => $"SELECT {Expression(function)} FROM \"Device Log\""));
+    }
+
+    [TestCase("SELECT * FROM \"m?\"")]
+    [TestCase("SELECT * FROM m WHERE h IN ('?', 'a')")]
+    [TestCase("SELECT * FROM m WHERE h IN ($text, 'a')")]
+    public async Task Query_WithAnUnpairedSurrogate_IsRefused(string query)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a f=1 1");
+        SqlRequest request = TestDatabase.Request with { Values = _ => new BoundScalar(FieldValue.From("\udc00")) };
+
+        Assert.That(() => test.Query(query.Replace('?', '\ud800'), request), Throws.TypeOf<QuerySyntaxException>().With.Message.Contains("surrogate"));
     }
 
     private static async Task CheckAsync(IEnumerable<string> queries)

@@ -13,10 +13,11 @@ namespace Tsdb.Sql.Tests;
 internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposable
 {
     public static readonly SqlRequest Request = new() { Database = "d" };
+    public static readonly int[] BatchSizes = [4096, 3, 1];
 
     /// <summary>The ways to execute a query, which must all give the same result.</summary>
     public static readonly SqlRequest[] Modes =
-        [.. from rows in new[] { 4096, 3, 1 } from pushesDown in new[] { false, true } select Request with { BatchRows = rows, PushesDown = pushesDown }];
+        [.. from rows in BatchSizes from pushesDown in new[] { false, true } select Request with { BatchRows = rows, PushesDown = pushesDown }];
 
     public TimeSeriesDatabase Database => database;
 

@@ -60,10 +60,10 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     public Expr[] ValuesOf(Token parameter) => Session.Parameters?.Invoke(parameter.Text) switch
     {
-        BoundScalar scalar => [Constant.Of(scalar.Value)],
+        BoundScalar scalar => [ConstantOf(parameter, scalar.Value)],
         BoundDuration duration => [Constant.Of(FieldValue.From(duration.Text)).To(SqlType.Duration)],
-        BoundRegex regex => [Constant.Of(FieldValue.From(regex.Pattern))],
-        BoundList list => [.. list.Items.Select(Constant.Of)],
+        BoundRegex regex => [ConstantOf(parameter, FieldValue.From(regex.Pattern))],
+        BoundList list => [.. list.Items.Select(item => ConstantOf(parameter, item))],
         _ => throw parameter.Error($"no value for the parameter {parameter}"),
     };
 
@@ -71,6 +71,12 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     public Plan BindColumn(SubqueryNode subquery) =>
         BindQuery(subquery) is { Output.Count: 1 } plan ? plan : throw subquery.At.Error("the subquery must have one column, which is not a struct");
+
+    private static Constant ConstantOf(Token parameter, FieldValue value)
+    {
+        parameter.RequireUnicode(value.Type == FieldType.Text ? value.AsString() : "");
+        return Constant.Of(value);
+    }
 
     // Running it now makes it a constant, which can limit the time range of a scan.
     private Constant BindScalar(SubqueryNode subquery)

@@ -101,7 +101,9 @@ internal sealed class Lexer(string text, SyntaxLimits limits)
             _end = closing >= 0 ? closing + 1 : throw Make(kind, "").Error("the quote is not closed");
         }
 
-        return Make(kind, text[(_start + 1)..(_end - 1)].Replace($"{quote}{quote}", $"{quote}", StringComparison.Ordinal));
+        Token token = Make(kind, text[(_start + 1)..(_end - 1)].Replace($"{quote}{quote}", $"{quote}", StringComparison.Ordinal));
+        token.RequireUnicode(token.Text);
+        return token;
     }
 
     private Token ReadNumber()

@@ -59,6 +59,18 @@ internal sealed class Token(TokenKind kind, string text, string source, TextSpan
 
     public QuerySyntaxException Unsupported(string construct) => Error($"{construct} is not supported");
 
+    /// <summary>Rejects a text that UTF-8 cannot encode.</summary>
+    public void RequireUnicode(string value)
+    {
+        for (int i = 0; i < value.Length; i += char.IsSurrogate(value[i]) ? 2 : 1)
+        {
+            if (char.IsSurrogate(value[i]) && !char.IsSurrogatePair(value, i))
+            {
+                throw Error("the text has an unpaired surrogate");
+            }
+        }
+    }
+
     public void RequireWithin(long count, int limit, string what, string setting)
     {
         if (count > limit)

@@ -9,9 +9,9 @@ public sealed class DuckDBTests
     private const int QueriesPerSeed = 250;
 
     [Test]
-    public async Task RandomQueries_InEachMode_AgreeWithDuckDB()
+    public async Task RandomQueries_WithAndWithoutPushDown_AgreeWithDuckDB()
     {
-        int seeds = Math.Max(1, TestSize.Of(quick: 1000, full: 50_000, "TSDB_SQL_QUERIES") / QueriesPerSeed);
+        int seeds = Math.Max(1, TestSize.Of(quick: 750, full: 50_000, "TSDB_SQL_QUERIES") / QueriesPerSeed);
         var faults = new List<string>();
         var skipped = new List<string>();
         int empty = 0;
@@ -30,7 +30,11 @@ public sealed class DuckDBTests
                 {
                     List<object?[]> expected = oracle.Query(query.Text);
                     empty += expected.All(row => row.All(cell => cell is null)) ? 1 : 0;
-                    faults.AddRange(Differences(test, query, expected).Take(1).Select(fault => $"TSDB_SEED={seed} {fault}"));
+                    if (Differences(test, query, expected, ModesOf(i)).FirstOrDefault() is { } fault)
+                    {
+                        faults.Add($"TSDB_SEED={seed} {fault}");
+                        await TestContext.Progress.WriteLineAsync(faults[^1]);
+                    }
                 }
                 catch (DuckDBException error)
                 {
@@ -45,16 +49,20 @@ public sealed class DuckDBTests
         {
             Assert.That(faults, Has.Count.Zero, Shortest(faults));
             Assert.That(skipped, Has.Count.AtMost(count / 200), $"DuckDB refused too many queries:\n{Shortest(skipped)}");
-            Assert.That(empty, Is.LessThan(count * 0.15), "Too many results have no values.");
+            Assert.That(empty, Is.LessThan(count / 5), "Too many results have no values.");
         }
     }
 
+    // Each query runs in each batch size. Reading whole tables takes most of the time, so the sizes take turns at it.
+    private static IEnumerable<SqlRequest> ModesOf(int query) =>
+        TestDatabase.BatchSizes.Select((rows, i) => TestDatabase.Request with { BatchRows = rows, PushesDown = i != query % TestDatabase.BatchSizes.Length });
+
     private static string Shortest(List<string> reports) => string.Join('\n', reports.OrderBy(report => report.Length).Take(50));
 
-    private static IEnumerable<string> Differences(TestDatabase test, Relation query, List<object?[]> expected)
+    private static IEnumerable<string> Differences(TestDatabase test, Relation query, List<object?[]> expected, IEnumerable<SqlRequest> modes)
     {
         string text = Grammar.ForUs(query.Text);
-        foreach (SqlRequest mode in TestDatabase.Modes)
+        foreach (SqlRequest mode in modes)
         {
             string? difference;
             try

@@ -14,7 +14,6 @@ internal sealed class DuckDatabase : IDisposable
         SET enable_external_access = false;
         SET default_null_order = 'nulls_last_on_asc_first_on_desc';
         SET integer_division = true;
-        SET asof_loop_join_threshold = 0; -- with this kind of join, DuckDB 1.5.6 can crash
         PRAGMA disable_optimizer;
         CREATE MACRO date_bin(i, t) AS time_bucket(i, t, TIMESTAMP '1970-01-01'), (i, t, origin) AS time_bucket(i, t, origin);
         CREATE MACRO date_bin_wallclock(i, t) AS date_bin(i, t);

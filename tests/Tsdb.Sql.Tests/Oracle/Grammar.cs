@@ -60,13 +60,13 @@ internal static class Grammar
         [
             $"(#k {Compare} ‹#k|#K›)", $"(‹#i|#f|#u› {Compare} ‹#i|#f›)", "(#b ‹AND|OR› #b)", "(#b OR ‹|NOT ›#b AND #b)", "(NOT #b)", "(#k IS ‹|NOT ›NULL)",
             "(#k IS ‹|NOT ›DISTINCT FROM #k)", "(#k ‹|NOT ›BETWEEN #k AND #k)", "(#k ‹|NOT ›IN (#K, ‹#K|#k|NULL›))", $"(#s {Like})", "CAST(#i AS BOOLEAN)",
-            "‹starts_with|ends_with›(#s, ‹#s|#S›)", $"«regexp_like¦regexp_matches»(#s, {Pattern})", $"(#t - #T {Compare} {Interval})", "(NOT isnan(#f))",
+            "‹starts_with|ends_with|contains›(#s, ‹#s|#S›)", $"«regexp_like¦regexp_matches»(#s, {Pattern})", $"(#t - #T {Compare} {Interval})", "(NOT isnan(#f))",
         ],
         ['i'] =
         [
             "(#i ‹+|-› ‹#i|#I›)", "(#i - @i * #I + #I)", "(#i ‹/|%› ‹2|-3|nullif(#i, 0)›)", "CASE WHEN @i1 <> 0 THEN 60 / @i1 END", "(- #i)", "abs(#i)",
-            "(#i & #i)", "(#i | #I)", "(#i >> ‹1|2›)", "CAST(«#f1¦trunc(#f1)» AS BIGINT)", "(‹#b|#u›)::bigint", "length(#s)", "strpos(#s, ‹#s|#S›)", "(#w % 10)",
-            "TRY_CAST(#S AS BIGINT)", $"extract({Part} FROM #t)", $"date_part('{Part}', ‹#t|tz(#t, {Zone})›)",
+            "(#i & #i)", "(#i | #I)", "(#i >> ‹1|2›)", "CAST(«#f1¦trunc(#f1)» AS BIGINT)", "(‹#b|#u›)::bigint", "‹length|ascii›(#s)", "strpos(#s, ‹#s|#S›)",
+            "(#w % 10)", "TRY_CAST(#S AS BIGINT)", $"extract({Part} FROM #t)", $"date_part('{Part}', ‹#t|tz(#t, {Zone})›)",
         ],
         ['f'] =
         [
@@ -75,8 +75,8 @@ internal static class Grammar
         ],
         ['s'] =
         [
-            "(#s || ‹#s|#S›)", "concat(#s, ‹#S|#i›, #s)", "concat_ws('-', #s, #s)", "‹upper|lower|trim|ltrim|rtrim›(#s)", "‹ltrim|rtrim›(#s, 'ab')",
-            "substr(#s, ‹1|2|3›‹|, 0|, 1|, 2›)", "‹left|right›(#s, #i % 4)", "replace(#s, '‹a|b|.|ab›', #s)", "lpad(#s, ‹0|2|5›, '‹0|äb›')",
+            "(#s || ‹#s|#S›)", "concat(#s, ‹#S|#i›, #s)", "concat_ws('-', #s, #s)", "‹upper|lower|trim|ltrim|rtrim|reverse›(#s)", "‹ltrim|rtrim›(#s, 'ab')",
+            "substr(#s, ‹1|2|3›‹|, 0|, 1|, 2›)", "‹left|right›(#s, #i % 4)", "replace(#s, '‹a|b|.|ab›', #s)", "‹lpad|rpad›(#s, ‹0|2|5›, '‹0|äb›')",
             "«¦CASE WHEN #s1 IS NOT NULL THEN »split_part(#s1, '‹/|b|.›', ‹1|2|-1›)«¦ END»", "regexp_replace(#s, '‹(a)|([a-e])|^(.)›', '‹|x|<\\1>›'‹|, 'g'›)",
             "CAST(‹#i|#b|#w|#u› AS VARCHAR)", "«to_char¦strftime»(#t, '‹%Y-%m-%d|%H:%M:%S|%a %d %b›')",
         ],
@@ -107,12 +107,14 @@ internal static class Grammar
     public static readonly Term[] WindowAggregates =
     [
         .. SimpleAggregates, new("‹bool_and|bool_or›(#b)§", 'b'), new("‹stddev|stddev_pop|«var¦var_samp»|var_pop›(‹#f|#i›)§", 'x'),
+        new("«‹median|approx_median›¦median»(#f)§", 'f'), new("‹bit_and|bit_or|bit_xor›(#i)§", 'i'), new("‹covar_samp|covar_pop›(#f, #i)§", 'x'),
     ];
 
     public static readonly Term[] Aggregates =
     [
         .. WindowAggregates, new("count(DISTINCT #k)§", 'i'), new("«approx_distinct(¦count(DISTINCT »‹#i|#s›)§::bigint", 'i'),
-        new("«‹median|approx_median›¦median»(#f)§", 'f'), new("«approx_percentile_cont¦quantile_cont»(#f, ‹0.0|0.25|0.9|1.0›)§", 'x'),
+        new("sum(DISTINCT #f)§", 'f'), new("string_agg(#s1, '/' ORDER BY #s1‹| DESC›)§", 's'),
+        new("«approx_percentile_cont¦quantile_cont»(#f, ‹0.0|0.25|0.9|1.0›)§", 'x'),
         new("percentile_cont(‹0.1|0.5|0.75›) WITHIN GROUP (ORDER BY #f)", 'x'), new("«¦nullif(»‹corr|regr_slope›(#f, #i)§«¦, 'NaN'::DOUBLE)»", 'x'),
         .. "ifs".Select(kind => new Term($"‹first|last›«_value¦»(#a1 ORDER BY #k{Direction}, #a1{Direction})§", kind)),
     ];

@@ -30,7 +30,8 @@ internal sealed class RandomQueries(Random random, RandomData data)
         < 42 => Sorted(Aggregation(Source(depth), isFinal)),
         < 51 => Sorted(Windows(Source(depth), isFinal)),
         < 55 => Sorted(Union(depth)),
-        < 79 => Sorted(Summary(isFinal ? AnyTable() : Table(), isFinal)),
+        < 75 => Sorted(Summary(isFinal ? AnyTable() : Table(), isFinal)),
+        < 79 => Ends(AnyTable()),
         < 86 => FirstRows(AnyTable()),
         < 91 => NumberedRows(Table()),
         < 92 => DistinctOn(Table()),
@@ -143,6 +144,16 @@ internal sealed class RandomQueries(Random random, RandomData data)
         return Grouped(table, keys, random.Several(1, random.Pick(1, 3), Next));
     }
 
+    /// <summary>Aggregates of the first and last rows. Unlike selectors, they see rows that have only other fields.</summary>
+    private Relation Ends(Relation table)
+    {
+        RandomTerms terms = Over(table);
+        Term Next() => random.Percent(70) && terms.Any(random.Next(2)) is var value
+            ? new Term(terms.Expand($"‹first|last›«_value¦»({value.Text} ORDER BY {terms.Order(table.Key!)})"), value.Kind)
+            : new Term(terms.Expand("‹min|max›(time)"), 't');
+        return Grouped(table, random.Some(table.Tags, 70), random.Several(1, 2, Next));
+    }
+
     private Relation Grouped(Relation source, Term[] keys, Term[] aggregates)
     {
         bool hidesKeys = random.Percent(10);
@@ -188,7 +199,9 @@ internal sealed class RandomQueries(Random random, RandomData data)
     {
         RandomTerms terms = Over(table);
         Term[] order = random.Percent(20) ? table.Key![..1] : table.Key!;
-        string rest = $"{table.Text}{Where(table)} ORDER BY {terms.Order(order)} LIMIT {terms.Expand("‹1|1|2|5|20›‹||| OFFSET ‹1|3››")}";
+        order = order == table.Key && random.Percent(25) ? random.Some(order.Union(SomeColumns(table)), 100) : order;
+        string limit = table != RandomData.Dense && random.Percent(15) ? "" : terms.Expand(" LIMIT ‹1|1|2|5|20›‹||| OFFSET ‹1|3››");
+        string rest = $"{table.Text}{Where(table)} ORDER BY {terms.Order(order)}{limit}";
         Relation query = order.Length < table.Key!.Length
             ? Select(order, rest)
             : random.Pick(Select(SomeColumns(table), rest), new Relation($"SELECT * FROM {rest}", table.Columns));
@@ -201,7 +214,8 @@ internal sealed class RandomQueries(Random random, RandomData data)
         string window = random.Percent(60) ? $"PARTITION BY {List(table.Tags)} ORDER BY time‹| DESC| DESC›" : terms.TotalWindow();
         string others = random.Percent(10) ? ", count(*) OVER (PARTITION BY host) AS total" : "";
         string name = Name('w');
-        string numbered = $"SELECT *, ‹row_number|row_number|rank›() OVER {name} AS place{others} FROM {table.Text}{Where(table)} WINDOW {name} AS ({window})";
+        string place = $"‹row_number() OVER {name}|row_number() OVER {name}|‹rank|dense_rank›() OVER (‹|PARTITION BY host ›ORDER BY time‹| DESC›)›";
+        string numbered = $"SELECT *, {place} AS place{others} FROM {table.Text}{Where(table)} WINDOW {name} AS ({window})";
         string condition = "place ‹= 1|= 1|= 1|<= 1|< 2|<= 2|= 2|> 1›" + (random.Percent(25) ? $" ‹AND|AND|OR› {terms.Condition()}" : "");
         Term[] columns = SomeColumns(table);
         return Select(others == "" ? columns : [.. columns, new Term("total", 'i')], terms.Expand($"({numbered}) WHERE {condition}"));
@@ -320,6 +334,7 @@ internal sealed class RandomQueries(Random random, RandomData data)
         return key + tags + (random.Percent(40) ? $" AND {Over(both).Condition()}" : "");
     }
 
+    /// <summary>DuckDB gets the definition: a row matches and the next does not. In 1.5.6, its own operator can crash, or match a NULL time.</summary>
     private Relation AsOfJoin(int depth)
     {
         // Of rows with equal keys and times, any may match. So the keys include all tags, unless times are unique.
@@ -327,9 +342,15 @@ internal sealed class RandomQueries(Random random, RandomData data)
         Relation left = Operand(depth);
         left = (left.Columns.Any(column => column.Kind == 't') && left.Tags.Any() ? left : Table()).As(Name('t'));
         string name = Name('t');
-        Relation right = (random.Percent(30) ? table with { Text = $"(SELECT * FROM {table.Text}{Where(table)})" } : table).As(name);
+        string rows = random.Percent(30) ? $"(SELECT * FROM {table.Text}{Where(table)})" : table.Text;
         string keys = table == RandomData.Mem || random.Percent(50) ? $"{left.Tags.First().Text} = {name}.host AND " : "";
-        string on = left.Key is not null && random.Percent(20) ? "USING (host, time)" : $"ON {keys}‹@t ‹>=|>=|>|<=|<› {name}.time|{name}.time ‹<=|<|>=|>› @t›";
-        return new Relation(Over(left).Expand($"{left.Text} ASOF ‹|LEFT ›JOIN {right.Text} {on}"), [.. left.Columns, .. right.Columns]);
+        (string compare, string mirrored) = random.Pick((">=", "<="), (">=", "<="), (">", "<"), ("<=", ">="), ("<", ">"));
+        string ours = left.Key is not null && keys != "" && compare == ">=" && random.Percent(50)
+            ? "USING (host, time)"
+            : $"ON {keys}‹@t1 {compare} {name}.time|{name}.time {mirrored} @t1›";
+        string theirs = $"ON {keys}@t1 {compare} {name}.time AND (@t1 {compare} {name}.successor) IS NOT TRUE";
+        string window = $"{(keys == "" ? "" : "PARTITION BY host")} ORDER BY time {(compare[0] == '>' ? "ASC" : "DESC")}";
+        string right = $"«¦(SELECT *, lead(time) OVER ({window}) AS successor FROM »{rows}«¦)» AS {name}";
+        return new Relation(Over(left).Expand($"{left.Text} «ASOF ¦»‹|LEFT ›JOIN {right} «{ours}¦{theirs}»"), [.. left.Columns, .. table.As(name).Columns]);
     }
 }

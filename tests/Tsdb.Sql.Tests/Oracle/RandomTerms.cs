@@ -99,13 +99,14 @@ internal sealed partial class RandomTerms(Random random, RandomData data, Relati
             + $"ORDER BY ‹@i|@f›{Grammar.Direction} RANGE BETWEEN 3 PRECEDING AND ‹CURRENT ROW|1 PRECEDING|2 FOLLOWING››";
         char kind = random.Pick(source.Columns).Kind;
         string partition = PartitionBy(Partition());
-        return random.Next(8) switch
+        return random.Next(9) switch
         {
-            0 => new Term($"row_number() OVER ({totalWindow})::bigint", 'i'),
+            0 => new Term(Expand($"‹row_number()|row_number()|ntile(‹1|2›)› OVER ({totalWindow})::bigint"), 'i'),
             1 => new Term(Expand($"‹rank|dense_rank›() OVER ({partition}ORDER BY #k{Grammar.Direction})::bigint", 1), 'i'),
-            2 => new Term(Expand($"‹lag|lead›(#a‹||, 0|, 2|, 3, #A›) OVER ({totalWindow})", 1, kind), kind),
-            3 => new Term(Expand($"‹first|last›_value(#a‹)|«) IGNORE NULLS¦ IGNORE NULLS)»› OVER ({totalWindow}‹| {rows}›)", 1, kind), kind),
+            2 => new Term(Expand($"‹lag|lead›(#a‹||, 0|, 2|, -1|, 3, #A›) OVER ({totalWindow})", 1, kind), kind),
+            3 => new Term(Expand($"‹‹first|last›_value(#a|nth_value(#a, 2›‹)|«) IGNORE NULLS¦ IGNORE NULLS)»› OVER ({totalWindow}‹| {rows}›)", 1, kind), kind),
             4 or 5 => Aggregate(Grammar.WindowAggregates, random.Next(2), isFinal, Expand($" OVER ({totalWindow} {rows})")),
+            6 when isFinal && random.Percent(30) => new Term(Expand($"‹percent_rank|cume_dist›() OVER ({partition}ORDER BY @k{Grammar.Direction})"), 'x'),
             _ => Aggregate(Grammar.WindowAggregates, random.Next(2), isFinal, Expand($" OVER ({partition}{peers})")),
         };
     }
