@@ -7,7 +7,6 @@ using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
 using Tsdb.Sql.Windows;
-using Tsdb.Tables.Scanning;
 
 namespace Tsdb.Sql.Binding;
 

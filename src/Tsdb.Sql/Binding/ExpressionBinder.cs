@@ -4,7 +4,6 @@ using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
-using Tsdb.Tables.Scanning;
 
 namespace Tsdb.Sql.Binding;
 
@@ -116,8 +115,14 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     private Expr BindCast(CastNode cast)
     {
         Expr value = Bind(cast.Operand);
+        if (cast.Target is { Type.Kind: SqlKind.Timestamp, Scale.At.Text: var digits and not "9" })
+        {
+            string unit = digits switch { "0" => "seconds", "3" => "millis", _ => "micros" };
+            value = ScalarFunctions.Bind(Invoke($"to_timestamp_{unit}", value.Type.IsNumber ? value : value.To(SqlType.Timestamp, cast.IsTry)));
+        }
+
         value = value.Type == cast.Target.Type ? value : value.To(cast.Target.Type, cast.IsTry);
-        return cast.Target.Scale is { } scale ? ScalarFunctions.Bind(Invoke("round", value, Bind(scale))) : value;
+        return cast.Target is { Type.IsNumber: true, Scale: { } scale } ? ScalarFunctions.Bind(Invoke("round", value, Bind(scale))) : value;
     }
 
     private Case BindCase(CaseNode node)

@@ -3,7 +3,6 @@ using Tsdb.Query.Syntax;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
-using Tsdb.Tables.Scanning;
 
 namespace Tsdb.Sql.Binding;
 

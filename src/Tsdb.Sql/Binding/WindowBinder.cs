@@ -2,7 +2,6 @@ using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
-using Tsdb.Sql.Rows;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;

@@ -1,7 +1,6 @@
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
-using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Scanning;
 

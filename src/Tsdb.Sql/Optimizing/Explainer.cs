@@ -5,7 +5,6 @@ using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
 using Tsdb.Sql.Types;
-using Tsdb.Tables.Time;
 
 namespace Tsdb.Sql.Optimizing;
 

@@ -1,6 +1,5 @@
 using Sprache;
 using Tsdb.Model.Schema;
-using Tsdb.Tables.Time;
 using static Tsdb.Sql.Syntax.OperatorGrammar;
 using static Tsdb.Sql.Syntax.Terminals;
 

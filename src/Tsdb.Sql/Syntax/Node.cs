@@ -1,7 +1,5 @@
 using Tsdb.Model.Schema;
-using Tsdb.Sql.Plans;
 using Tsdb.Sql.Types;
-using Tsdb.Tables.Scanning;
 
 namespace Tsdb.Sql.Syntax;
 
@@ -22,7 +20,7 @@ internal sealed record StarNode(Token At, string? Table = null, Token[]? Exclude
 /// <summary>An operator, named by its symbol or its words in lower case.</summary>
 internal sealed record OperatorNode(Token At, string Name, params Node[] Operands) : Node(At);
 
-/// <summary>A type, with the decimal places of <c>numeric(p, s)</c>.</summary>
+/// <summary>A type, with the decimal places of <c>numeric(p, s)</c> or <c>timestamp(p)</c>.</summary>
 internal sealed record TypeName(SqlType Type, Node? Scale = null);
 
 internal sealed record CastNode(Token At, Node Operand, TypeName Target, bool IsTry = false) : Node(At);

@@ -1,6 +1,3 @@
-using Tsdb.Tables.Scanning;
-using Tsdb.Tables.Time;
-
 namespace Tsdb.Sql.Syntax;
 
 /// <summary>Anything that yields rows, as written.</summary>

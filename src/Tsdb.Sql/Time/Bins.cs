@@ -30,8 +30,8 @@ internal sealed record Bins(int Months, long StepNs, long OriginNs, DateTimeZone
             return Months == 0 && StepNs < WallClock.DayNs ? localNs - offsetNs : WallClock.ToUtc(localNs, Zone);
         }
 
-        bool isStartSkipped = localNs > WallClock.ToLocal(changeNs - 1, Zone);
-        return isStartSkipped ? changeNs : Floor(changeNs - 1);
+        bool spansChange = localNs == LocalStart(WallClock.ToLocal(changeNs - 1, Zone), 0);
+        return spansChange ? Floor(changeNs - 1) : changeNs;
     }
 
     /// <summary>Returns the start of the bin after that of a time; <see cref="long.MaxValue"/> if there is none.</summary>
