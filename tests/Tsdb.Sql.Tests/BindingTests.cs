@@ -34,14 +34,15 @@ public sealed class BindingTests
     [TestCase("SELECT EXISTS (SELECT * FROM m), EXISTS (SELECT 1 FROM m WHERE n > 9)", "True False")]
     [TestCase("SELECT s.value, (s).time FROM (SELECT selector_max(n, time) AS s FROM m)", "4i 30")]
     [TestCase("SELECT k, a.k FROM (VALUES (1)) a(k) FULL JOIN (VALUES (2)) b(k) USING (k) ORDER BY 1", "1i 1i, 2i null")]
+    [TestCase("SELECT max(n) AS n FROM m GROUP BY host HAVING n > 2", "4i")]
     [TestCase("SELECT -n AS n FROM m GROUP BY -n HAVING -n < -1 ORDER BY -n", "-4i, -2i")]
     [TestCase("SELECT 'a%' LIKE 'a!%' ESCAPE '!', 0.0 / 0 > 1e308, 18446744073709551615 % 10", "True True 5i")]
     [TestCase("""
         SELECT day::text, n FROM (SELECT date_bin_wallclock_gapfill(INTERVAL '1 day', tz(time, 'Asia/Tokyo')) AS day, count(*) AS n
         FROM (SELECT * FROM m WHERE time >= '1970-01-01') WHERE time < '1970-01-02' GROUP BY 1) ORDER BY 1
         """, "1970-01-01T00:00:00+09:00 3i, 1970-01-02T00:00:00+09:00 0i")]
-    public void Query_InEachMode_HasTheRows(string query, string rows) =>
-        Assert.That(TestDatabase.Modes.Select(mode => _test.Query(query, mode with { Values = Parameters.GetValueOrDefault }).ToString()), Is.All.EqualTo(rows));
+    public void Query_InEachMode_HasTheRows(string query, string rows) => Assert.That(
+        TestDatabase.Modes.Select(mode => _test.Query(query, mode with { Values = Parameters.GetValueOrDefault }).ToString()), Is.All.EqualTo(rows));
 
     [Test]
     public void Describe_RepeatedNamesAndAFailingSubquery_GivesUniqueNamesWithoutRunning() => Assert.That(

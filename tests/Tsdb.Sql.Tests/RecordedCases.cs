@@ -8,7 +8,8 @@ internal static class RecordedCases
 {
     public static string Lines { get; } = File.ReadAllText(PathOf("data.lp"));
 
-    public static JsonElement[] All { get; } = [.. File.ReadLines(PathOf("cases.jsonl")).Select(line => JsonElement.Parse(line))];
+    public static JsonElement[] All { get; } =
+        [.. File.ReadLines(PathOf("cases.jsonl")).Concat(File.ReadLines(PathOf("variants.jsonl"))).Select(line => JsonElement.Parse(line))];
 
     public static string QueryOf(JsonElement recorded) => recorded.GetProperty("q").GetString()!;
 

@@ -21,6 +21,9 @@ internal sealed class GroupBinder(Relation input)
 
     public bool CanBeKey(Expr value) => value.Columns().All(_inputs.Contains);
 
+    /// <summary>Returns true if an expression has one value in each group.</summary>
+    public bool Determines(Expr value) => !value.Replace(_keys.GetValueOrDefault).Columns().Any(_inputs.Contains);
+
     public void AddKey(Token at, Expr value)
     {
         if (!CanBeKey(value))

@@ -39,9 +39,9 @@ internal sealed class SelectBinder
 
         BindGroupKeys();
         binder = binder with { Aliases = _items, PrefersAliases = true };
-        Expr? having = _select.Having is null ? null : binder.BindCondition(_select.Having);
+        Expr? having = _select.Having is null ? null : BindHaving(binder, _select.Having);
         Node[] keyNodes = [.. _select.OrderBy.Select(item => item.Value), .. _select.DistinctOn ?? []];
-        Expr[] keys = Array.ConvertAll(keyNodes, node => BindKey(binder, node));
+        Expr[] keys = Array.ConvertAll(keyNodes, node => BindSortKey(binder, node));
 
         // Only now are all aggregates and windows known.
         plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);
@@ -102,6 +102,23 @@ internal sealed class SelectBinder
                 _groups.AddKey(_positions[i], ExpressionBinder.RequireScalar(_positions[i], _items[i].Value));
             }
         }
+    }
+
+    // A name that is both means the column, unless the groups lack it.
+    private Expr BindHaving(ExpressionBinder binder, Node node)
+    {
+        Expr condition = (binder with { PrefersAliases = false }).BindCondition(node);
+        return _groups.Determines(condition) ? condition : binder.BindCondition(node);
+    }
+
+    // A name that is both means the alias, except in a repeated key: SELECT n / 10 AS n ... GROUP BY n / 10 ORDER BY n / 10.
+    private Expr BindSortKey(ExpressionBinder binder, Node node)
+    {
+        var names = new ColumnNames(_rows.Input);
+        bool isRepeated = _groups.IsGrouped && node is not NameNode && _select.Items.Select(item => names.Of(item.Value)).Contains(names.Of(node));
+        return isRepeated && BindKey(binder with { PrefersAliases = false }, node) is var key && _items.Exists(item => item.Value == key)
+            ? key
+            : BindKey(binder, node);
     }
 
     private Expr BindKey(ExpressionBinder binder, Node node)

@@ -87,8 +87,8 @@ internal sealed class WindowBinder
 
         return (key.Kind, distance.Type.Kind) switch
         {
-            (SqlKind.Timestamp, SqlKind.Duration) when distance.Interval is { } interval && (interval.Months > 0 || (interval.Days > 0 && key.Zone is not null)) =>
-                new(kind, Interval: interval),
+            (SqlKind.Timestamp, SqlKind.Duration)
+                when distance.Interval is { } interval && (interval.Months > 0 || (interval.Days > 0 && key.Zone is not null)) => new(kind, Interval: interval),
             (SqlKind.Timestamp or SqlKind.Duration, SqlKind.Duration) => new(kind, As(SqlType.Duration)),
             (SqlKind.Date, SqlKind.Duration) => new(kind, FieldValue.From(As(SqlType.Duration).AsInt64() / WallClock.DayNs)),
             (SqlKind.Int64 or SqlKind.UInt64 or SqlKind.Float64, SqlKind.Int64) or (SqlKind.Float64, SqlKind.Float64) => new(kind, As(key)),

@@ -15,6 +15,7 @@ internal abstract class Evaluator(int[] columns, BatchMemory memory)
     private readonly int[] _columns = columns;
     private ColumnBuffer[]? _selected;
     private ColumnVector[]? _selectedValues;
+    private ColumnBuffer? _distinct;
     private ColumnBuffer? _expanded;
     private long[] _repeated = [];
     private int _repeatedCount;
@@ -116,11 +117,9 @@ internal abstract class Evaluator(int[] columns, BatchMemory memory)
 
         // The batch may itself be the selection, so the distinct strings need buffers of their own.
         var distinct = (ColumnVector[])batch.Columns.Clone();
-        distinct[_columns[0]] = Distinct.Gather(text, firstRows[..count]);
+        distinct[_columns[0]] = (_distinct ??= new ColumnBuffer(memory)).Gather(text, firstRows[..count]);
         return (_expanded ??= new ColumnBuffer(memory)).Gather(Compute(new RowBatch(count, distinct)), places);
     }
-
-    private ColumnBuffer Distinct => field ??= new ColumnBuffer(memory);
 
     private RowBatch Select(in RowBatch batch, ReadOnlySpan<int> rows)
     {

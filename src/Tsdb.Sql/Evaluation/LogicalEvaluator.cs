@@ -12,9 +12,7 @@ internal sealed class LogicalEvaluator(Logical logical, Evaluator[] operands, Ba
 {
     private const int BooleanOrNull = (1 << (int)FieldType.Bool) | (1 << (int)FieldType.None);
 
-    private readonly bool[] _mayFail =
-        [.. logical.Operands.Select(operand => operand.SelfAndDescendants().Any(MayFail))];
-
+    private readonly bool[] _mayFail = [.. logical.Operands.Select(operand => operand.SelfAndDescendants().Any(MayFail))];
     private readonly ColumnBuffer _scattered = new(memory);
     private long[] _bits = [];
     private FieldType[] _types = [];

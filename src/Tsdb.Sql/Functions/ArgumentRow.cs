@@ -8,6 +8,8 @@ namespace Tsdb.Sql.Functions;
 /// <summary>The arguments of a function in one row at a time, and a buffer for its text that is charged to the budget.</summary>
 internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result, StatementContext context) : IBufferWriter<byte>, IDisposable
 {
+    private const int SearchStep = 1 << 28; // the most bytes that a search compares before it can be canceled
+
     private readonly BatchMemory _memory = new(context.Budget);
     private byte[] _bytes = [];
     private int _length;
@@ -30,6 +32,22 @@ internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result,
         context.Stop.ThrowIfCancellationRequested();
         _row++;
         _length = 0;
+    }
+
+    /// <summary>Searches in steps, because the worst case takes the product of both lengths.</summary>
+    public int IndexOf(ReadOnlySpan<byte> text, ReadOnlySpan<byte> part)
+    {
+        long step = 1 + (SearchStep / (part.Length + 1L));
+        for (long start = 0; start + part.Length <= text.Length; start += step)
+        {
+            context.Stop.ThrowIfCancellationRequested();
+            if (text[(int)start..(int)Math.Min(text.Length, start + step + part.Length)].IndexOf(part) is >= 0 and int at)
+            {
+                return (int)start + at;
+            }
+        }
+
+        return -1;
     }
 
     public ArgumentRow Append(ReadOnlySpan<byte> text, long times = 1)

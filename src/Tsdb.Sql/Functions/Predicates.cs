@@ -103,7 +103,8 @@ internal static class Predicates
         _ => Arithmetic.Widen(left.Bits[row], type).CompareTo(Arithmetic.Widen(right.Bits[row], type)),
     };
 
-    private static long OrderOfFloat(long bits) => double.IsNaN(BitConverter.Int64BitsToDouble(bits)) ? long.MaxValue : Math.Sign(bits) * (bits & long.MaxValue);
+    private static long OrderOfFloat(long bits) =>
+        double.IsNaN(BitConverter.Int64BitsToDouble(bits)) ? long.MaxValue : Math.Sign(bits) * (bits & long.MaxValue);
 
     private readonly struct FloatOrderKernel(Outcomes outcomes) : IKernel
     {

@@ -13,17 +13,18 @@ internal static class TextFunctions
         Measure("length char_length character_length", 1, SqlType.Int64, row => Length(row.Text(0))),
         Measure("octet_length", 1, SqlType.Int64, row => row.Text(0).Length),
         Measure("ascii", 1, SqlType.Int64, row => row.Text(0).IsEmpty ? 0 : First(row.Text(0)).Value),
-        Measure("strpos position instr", 2, SqlType.Int64, row => row.Text(0).IndexOf(row.Text(1)) is >= 0 and int at ? Length(row.Text(0)[..at]) + 1 : 0),
+        Measure("strpos position instr", 2, SqlType.Int64, row =>
+            row.IndexOf(row.Text(0), row.Text(1)) is >= 0 and int at ? Length(row.Text(0)[..at]) + 1 : 0),
         Measure("starts_with", 2, SqlType.Boolean, row => row.Text(0).StartsWith(row.Text(1)) ? 1 : 0),
         Measure("ends_with", 2, SqlType.Boolean, row => row.Text(0).EndsWith(row.Text(1)) ? 1 : 0),
-        Measure("contains", 2, SqlType.Boolean, row => row.Text(0).IndexOf(row.Text(1)) >= 0 ? 1 : 0),
+        Measure("contains", 2, SqlType.Boolean, row => row.IndexOf(row.Text(0), row.Text(1)) >= 0 ? 1 : 0),
         Of("upper", 1, [SqlType.Text], row => ChangeCase(row, _ => true)),
         Of("lower", 1, [SqlType.Text], row => ChangeCase(row, _ => false)),
         Of("initcap", 1, [SqlType.Text], row => ChangeCase(row, previous => !Rune.IsLetterOrDigit(previous))),
         Of("reverse", 1, [SqlType.Text], Reverse),
-        Of("trim btrim", 1, [SqlType.Text, SqlType.Text], row => TrimEnd(TrimStart(row.Text(0), OrSpace(row, 1)), OrSpace(row, 1))),
-        Of("ltrim", 1, [SqlType.Text, SqlType.Text], row => TrimStart(row.Text(0), OrSpace(row, 1))),
-        Of("rtrim", 1, [SqlType.Text, SqlType.Text], row => TrimEnd(row.Text(0), OrSpace(row, 1))),
+        Of("trim btrim", 1, [SqlType.Text, SqlType.Text], row => TrimEnd(TrimStart(row.Text(0), row), row)),
+        Of("ltrim", 1, [SqlType.Text, SqlType.Text], row => TrimStart(row.Text(0), row)),
+        Of("rtrim", 1, [SqlType.Text, SqlType.Text], row => TrimEnd(row.Text(0), row)),
         Of("left", 2, [SqlType.Text, SqlType.Int64], row => Take(row.Text(0), row[1] < 0 ? Length(row.Text(0)) + row[1] : row[1])),
         Of("right", 2, [SqlType.Text, SqlType.Int64], row => Skip(row.Text(0), row[1] < 0 ? checked(-row[1]) : Length(row.Text(0)) - row[1])),
         Of("substr substring", 2, [SqlType.Text, SqlType.Int64, SqlType.Int64], Substring),
@@ -86,9 +87,9 @@ internal static class TextFunctions
 
     private static ReadOnlySpan<byte> OrSpace(ArgumentRow row, int argument) => row.Has(argument) ? row.Text(argument) : " "u8;
 
-    private static ReadOnlySpan<byte> TrimStart(ReadOnlySpan<byte> text, ReadOnlySpan<byte> characters)
+    private static ReadOnlySpan<byte> TrimStart(ReadOnlySpan<byte> text, ArgumentRow row)
     {
-        while (!text.IsEmpty && characters.IndexOf(Take(text, 1)) >= 0)
+        while (!text.IsEmpty && row.IndexOf(OrSpace(row, 1), Take(text, 1)) >= 0)
         {
             text = Skip(text, 1);
         }
@@ -96,9 +97,9 @@ internal static class TextFunctions
         return text;
     }
 
-    private static ReadOnlySpan<byte> TrimEnd(ReadOnlySpan<byte> text, ReadOnlySpan<byte> characters)
+    private static ReadOnlySpan<byte> TrimEnd(ReadOnlySpan<byte> text, ArgumentRow row)
     {
-        while (!text.IsEmpty && characters.IndexOf(Last(text)) >= 0)
+        while (!text.IsEmpty && row.IndexOf(OrSpace(row, 1), Last(text)) >= 0)
         {
             text = text[..^Last(text).Length];
         }
@@ -156,7 +157,7 @@ internal static class TextFunctions
         ReadOnlySpan<byte> text = row.Text(0);
         ReadOnlySpan<byte> old = row.Text(1);
         row.Append(old.IsEmpty ? row.Text(2) : []); // the empty string occurs around each character
-        while (!text.IsEmpty && (old.IsEmpty ? Take(text, 1).Length : text.IndexOf(old)) is >= 0 and int at)
+        while (!text.IsEmpty && (old.IsEmpty ? Take(text, 1).Length : row.IndexOf(text, old)) is >= 0 and int at)
         {
             row.Append(text[..at]).Append(row.Text(2));
             text = text[(at + old.Length)..];
@@ -168,21 +169,25 @@ internal static class TextFunctions
     private static ReadOnlySpan<byte> SplitPart(ArgumentRow row)
     {
         ReadOnlySpan<byte> text = row.Text(0);
-        long number = row[2] switch
+        ReadOnlySpan<byte> separator = row.Text(1);
+        long number = row[2] != 0 ? row[2] : throw new StatementException("the position of split_part must not be zero");
+        if (number < 0)
         {
-            0 => throw new StatementException("the position of split_part must not be zero"),
-            < 0 => text.Count(row.Text(1)) + 2 + row[2],
-            _ => row[2],
-        };
-        foreach (Range part in text.Split(row.Text(1)))
-        {
-            if (--number == 0)
+            number += 2;
+            for (ReadOnlySpan<byte> rest = text; Find(rest) is >= 0 and int at; rest = rest[(at + separator.Length)..])
             {
-                return text[part];
+                number++;
             }
         }
 
-        return [];
+        for (; number > 1 && Find(text) is >= 0 and int at; number--)
+        {
+            text = text[(at + separator.Length)..];
+        }
+
+        return number == 1 ? text[..(Find(text) is >= 0 and int end ? end : text.Length)] : [];
+
+        int Find(ReadOnlySpan<byte> within) => row.Text(1).IsEmpty ? -1 : row.IndexOf(within, row.Text(1));
     }
 
     private static ReadOnlySpan<byte> Join(ArgumentRow row, ReadOnlySpan<byte> separator, int first)

@@ -5,6 +5,7 @@ namespace Tsdb.Sql.Time;
 /// <summary>Reads and writes intervals such as <c>1 hour 30 minutes</c> and <c>1.5d</c>.</summary>
 internal static class IntervalText
 {
+    private const int MaxLength = 1024;
     private const int DaysPerMonth = 30; // for a fraction of a month
 
     public static SqlInterval? Unit(string name) => name.ToLowerInvariant() switch
@@ -28,6 +29,11 @@ internal static class IntervalText
     /// <summary>Returns null if the text is invalid. A last number without a unit is seconds.</summary>
     public static SqlInterval? Parse(ReadOnlySpan<char> text)
     {
+        if (text.Length > MaxLength)
+        {
+            return null;
+        }
+
         SqlInterval sum = default;
         do
         {

@@ -65,7 +65,8 @@ internal static class TimeText
 
         text = text[DateLength..];
         TimeOnly clock = default;
-        if (!text.IsEmpty && !(text[0] is 'T' or 't' or ' ' && TimeOnly.TryParseExact(Take(ref text, ':'), ClockFormats, CultureInfo.InvariantCulture, 0, out clock)))
+        if (!text.IsEmpty && !(text[0] is 'T' or 't' or ' '
+            && TimeOnly.TryParseExact(Take(ref text, ':'), ClockFormats, CultureInfo.InvariantCulture, 0, out clock)))
         {
             return null;
         }
