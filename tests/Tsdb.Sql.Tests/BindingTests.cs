@@ -81,6 +81,16 @@ public sealed class BindingTests
         Assert.That(error.Span.Start, Is.EqualTo(parts[0].Length));
     }
 
+    // Each would take minutes.
+    [TestCase("ltrim(repeat('a', 4000000), repeat('b', 4000000) || 'a')")]
+    [TestCase("repeat('ab', 4000000) ~ repeat('[ab]{1000}', 5) || 'c'")]
+    public void Query_CanceledWithinOneHugeString_Stops(string expression)
+    {
+        using var cancellation = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));
+
+        Assert.Catch<OperationCanceledException>(() => _test.Query($"SELECT {expression}", cancellationToken: cancellation.Token));
+    }
+
     [TestCase("nullif(", ", 1)", 60)]
     [TestCase("(", " BETWEEN 0 AND 1)::int", 60)]
     [TestCase("CASE ", " WHEN 1 THEN 1 WHEN 2 THEN 2 END", 60)]

@@ -61,6 +61,9 @@ public sealed class RegexPattern
     /// <summary>Returns true if the entire UTF-8 value matches. Allocates only when the automaton builds states.</summary>
     public bool IsMatch(ReadOnlySpan<byte> value) => _matcher.IsMatch(value);
 
+    /// <summary>Like <see cref="IsMatch"/>, but can be canceled while the automaton builds states.</summary>
+    internal bool IsMatchCancelable(ReadOnlySpan<byte> value, CancellationToken cancellationToken) => _matcher.IsMatch(value, cancellationToken);
+
     /// <summary>Returns the pattern that matches exactly the given values.</summary>
     internal static RegexPattern OneOf(IEnumerable<string> values)
     {

@@ -48,7 +48,7 @@ internal static class CallBinder
         bool isFill = FillNames.Contains(node.Name);
         if (!isFill && !ScalarFunctions.Names.Contains(node.Name))
         {
-            string? similar = ScalarFunctions.Names.Concat(AggregateFunctions.Names).Concat(WindowFunctions.Names).FirstOrDefault(name =>
+            string? similar = AggregateFunctions.Names.Concat(ScalarFunctions.Names).Concat(WindowFunctions.Names).FirstOrDefault(name =>
                 name == $"selector_{node.Name}" || (Math.Abs(name.Length - node.Name.Length) <= 1 && Spelling.Distance(name, node.Name) <= name.Length / 5));
             throw node.At.Error($"the function {node.At} is not supported{(similar is null ? "" : $"; did you mean {similar}?")}");
         }

@@ -17,6 +17,8 @@ internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result,
 
     public int Count => arguments.Length;
 
+    public CancellationToken Stop => context.Stop;
+
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, _length);
 
     public long this[int argument] => arguments[argument].Bits[_row];
@@ -29,7 +31,7 @@ internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result,
 
     public void MoveNext()
     {
-        context.Stop.ThrowIfCancellationRequested();
+        Stop.ThrowIfCancellationRequested();
         _row++;
         _length = 0;
     }
@@ -40,7 +42,7 @@ internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result,
         long step = 1 + (SearchStep / (part.Length + 1L));
         for (long start = 0; start + part.Length <= text.Length; start += step)
         {
-            context.Stop.ThrowIfCancellationRequested();
+            Stop.ThrowIfCancellationRequested();
             if (text[(int)start..(int)Math.Min(text.Length, start + step + part.Length)].IndexOf(part) is >= 0 and int at)
             {
                 return (int)start + at;
@@ -79,7 +81,7 @@ internal sealed class ArgumentRow(ColumnVector[] arguments, ColumnBuffer result,
 
     private Memory<byte> Reserve(long length)
     {
-        context.Stop.ThrowIfCancellationRequested();
+        Stop.ThrowIfCancellationRequested();
         _memory.Reserve(ref _bytes, Math.Min(_length + length, Array.MaxLength), _length);
         return _length + length <= _bytes.Length ? _bytes.AsMemory(_length) : throw new StatementException("a string exceeds 2 GiB");
     }

@@ -118,6 +118,11 @@ internal static class Casts
             text = decimal.Parse(text, FloatStyle, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture);
         }
 
+        if (Math.Abs(number) >= 1e16)
+        {
+            return decimal.Parse(text, CultureInfo.InvariantCulture).ToString("0.################e0", CultureInfo.InvariantCulture);
+        }
+
         return text.Contains('.', StringComparison.Ordinal) ? text : text + ".0";
     }
 }

@@ -52,7 +52,7 @@ internal static class Patterns
                 pattern = Compile(Encoding.UTF8.GetString(text), parse);
             }
 
-            return pattern.IsMatch(row.Text(0)) ? 1 : 0;
+            return pattern.IsMatchCancelable(row.Text(0), row.Stop) ? 1 : 0;
         }), SqlType.Text);
     }
 

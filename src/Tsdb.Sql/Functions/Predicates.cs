@@ -75,7 +75,7 @@ internal static class Predicates
     public static Kernel Of(Matches matches)
     {
         RegexPattern pattern = RegexPattern.Parse(matches.Pattern);
-        return Kernels.OfRows(SqlType.Boolean, row => pattern.IsMatch(row.Text(0)) ? 1 : 0);
+        return Kernels.OfRows(SqlType.Boolean, row => pattern.IsMatchCancelable(row.Text(0), row.Stop) ? 1 : 0);
     }
 
     /// <summary><c>greatest</c> or <c>least</c>, which skip nulls.</summary>

@@ -63,8 +63,8 @@ internal static class TimeFunctions
         }
 
         Expr time = call.As(1, SqlType.Timestamp);
-        Constant? origin = call.Count > 2 ? call.ConstantAt(2, isLocal ? SqlType.Timestamp : time.Type) : null;
-        long originNs = origin is null ? 0 : ((Constant)origin.To(isLocal ? origin.Type : time.Type)).Value.AsInt64();
+        Constant? origin = call.Count > 2 ? call.ConstantAt(2, SqlType.Timestamp) : null;
+        long originNs = origin?.Value.AsInt64() ?? 0;
         return new TimeBin(time, isLocal
             ? new Bins(months, stepNs, WallClock.ToLocal(originNs, origin?.Type.Zone), time.Type.Zone)
             : new Bins(months, stepNs, originNs));
@@ -97,7 +97,12 @@ internal static class TimeFunctions
     private static Call Format(Invocation call)
     {
         string pattern = call.TextAt(1);
-        _ = pattern.Length <= MaxFormatLength ? TimeFormat.Apply(pattern, 0, null) : throw new StatementException("the pattern of to_char is too long");
+        if (pattern.Length > MaxFormatLength)
+        {
+            throw new StatementException($"the pattern of to_char is longer than the limit of {MaxFormatLength}");
+        }
+
+        _ = TimeFormat.Apply(pattern, 0, null); // an invalid pattern fails even without rows
         Kernel kernel = Kernels.OfText(row => Encoding.UTF8.GetBytes(TimeFormat.Apply(pattern, row[0], call[0].Type.Zone)));
         return call.Apply(SqlType.Text, kernel, SqlType.Timestamp, SqlType.Text);
     }

@@ -107,6 +107,7 @@ internal static class OperandGrammar
         ({ Kind: SqlKind.Timestamp }, null, "with") => new(TypeOf("timestamptz")!),
         ({ Kind: SqlKind.Timestamp }, null, "without") => new(SqlType.Timestamp),
         ({ Kind: SqlKind.Timestamp } type, [LiteralNode { At.Text: "0" or "3" or "6" or "9" } digits], null) => new(type, digits),
+        ({ Kind: SqlKind.Text }, [_], null) => new(SqlType.Text),
         ({ } type, null, null) => new(type),
         _ => throw name.Unsupported($"the type {name}{(sizes is null ? "" : " with a size")} {suffix}".TrimEnd()),
     };

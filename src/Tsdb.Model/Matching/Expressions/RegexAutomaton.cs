@@ -30,13 +30,16 @@ internal sealed class RegexAutomaton : ValueMatcher
     }
 
     /// <inheritdoc/>
-    public override bool IsMatch(ReadOnlySpan<byte> value)
+    public override bool IsMatch(ReadOnlySpan<byte> value) => IsMatch(value, CancellationToken.None);
+
+    /// <inheritdoc/>
+    public override bool IsMatch(ReadOnlySpan<byte> value, CancellationToken cancellationToken)
     {
         StateCache cache = FindCache() ?? CreateCache();
         AutomatonState state = cache.Start;
         foreach (byte next in value)
         {
-            state = state.Next[_classes.Of(next)] ?? Step(cache, state, next);
+            state = state.Next[_classes.Of(next)] ?? Step(cache, state, next, cancellationToken);
             if (state.IsDead)
             {
                 return false;
@@ -64,8 +67,9 @@ internal sealed class RegexAutomaton : ValueMatcher
         }
     }
 
-    private AutomatonState Step(StateCache cache, AutomatonState state, byte next)
+    private AutomatonState Step(StateCache cache, AutomatonState state, byte next, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         lock (_gate)
         {
             var reached = new SortedSet<int>();
