@@ -94,5 +94,6 @@ internal static class AggregateShortcuts
         call.Filter?.NeedsField() == true
         || (call.Arguments is [var value, ..] && value.IsNullWithoutFields() && (call.IgnoresNulls || call.Name is not ("first_value" or "last_value")));
 
-    private static bool NeedsOnlyDistinctTags(AggregateCall call) => (call.IsDistinct || call.Name is "min" or "max") && call.Inputs.All(ExprFacts.ReadsOnlyTags);
+    private static bool NeedsOnlyDistinctTags(AggregateCall call) =>
+        (call.IsDistinct || call.Name is "min" or "max") && call.Inputs.All(ExprFacts.ReadsOnlyTags);
 }
