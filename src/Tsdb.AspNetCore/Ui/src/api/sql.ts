@@ -14,10 +14,11 @@ interface SqlRequest {
   variables: Selections;
   /** True to return the plan in place of the rows. */
   explains?: boolean;
+  withAges?: boolean;
 }
 
 /** Import this module lazily: it brings most of the code for SQL. */
-export async function querySql({ query, database, grid, variables, explains }: SqlRequest, signal: AbortSignal): Promise<QueryResponse> {
+export async function querySql({ query, database, grid, variables, explains, withAges }: SqlRequest, signal: AbortSignal): Promise<QueryResponse> {
   const statement = prepare(query, grid, variables);
   if (explains && statement.tokens.length && statement.wordAt(0) !== "explain") statement.replace(0, 0, `EXPLAIN ${statement.textOf(0)}`);
   const db = database || defaultDatabase(await listDatabases(signal));
@@ -30,5 +31,5 @@ export async function querySql({ query, database, grid, variables, explains }: S
     throw Object.assign(error as Error, { message: statement.located((error as Error).message) });
   }
   const { usesRange } = statement;
-  return { tables: rows.tables(), series: rows.series(grid.end), usesRange, isTruncated: false, samplesRead: 0, warnings: rows.warnings, infos: [] };
+  return { tables: rows.tables(), series: rows.series(grid.end, withAges), usesRange, isTruncated: false, samplesRead: 0, warnings: rows.warnings, infos: [] };
 }

@@ -127,11 +127,12 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
 
   // A graph starts with a whole interval. A figure covers exactly the range.
   const filter = { start: use === "figures" ? time - range : requested.start, end: time, step: interval };
+  const withAges = !step && includes !== "reporting";
   const sendStatement = async (query: string) => {
     const db = database || (await findDatabase([query], signal));
-    if (sql) return (await import("../api/sql")).querySql({ query, database: db, grid: filter, variables }, signal);
+    if (sql) return (await import("../api/sql")).querySql({ query, database: db, grid: filter, variables, withAges }, signal);
     const response = await queryInflux(query, db, filter, false, signal);
-    if (step || includes === "reporting") return response;
+    if (!withAges) return response;
     return orPlain(withRowAges(response, query, db, filter, signal), response, "The age of the values is unknown", signal);
   };
   const send = async (query: string) => {

@@ -1,3 +1,4 @@
+import { latestOf } from "../influxql/ages";
 import { isNumber, parseExactly } from "../influxql/tables";
 import { nameLabel } from "../promql/labels";
 import { groupBy } from "../series/groupBy";
@@ -70,12 +71,14 @@ export class RowCollector {
   /**
    * Returns a series for each numeric column and each combination of the strings and Booleans, but not many more than can be shown.
    * @param end The time of the rows of a result that has no times.
+   * @param withAges True to add the time of each last value. Only stored rows tell it, not bins.
    */
-  series(end: number): Series[] {
+  series(end: number, withAges = false): Series[] {
     const { columns } = this;
     const ofType = (...types: string[]) => [...columns.keys()].filter((i) => types.includes(columns[i].type));
     const [times, numbers, texts] = [ofType("timestamp", "date"), ofType("float", "integer", "unsigned", "duration"), ofType("string", "boolean")];
     const time = times.find((i) => columns[i].name === "time") ?? times.at(0);
+    const hasAges = withAges && time !== undefined && columns[time].role === "time";
 
     // Without numbers, a stat shows the other fields, or else the last column.
     const values = [numbers, texts.filter((i) => columns[i].role !== "tag")].find((list) => list.length) ?? [texts.at(-1) ?? columns.length - 1];
@@ -90,10 +93,12 @@ export class RowCollector {
       const tags = new Map(keys.filter((i) => group[0].cells[i] !== null).map((i) => [columns[i].name, String(group[0].cells[i])]));
       return values.map((i): Series => {
         const rows = group.filter(({ cells }) => cells[i] !== null);
+        const rowTimes = Float64Array.from(rows, ({ at }) => at);
         return {
           labels: new Map([[nameLabel, columns[i].name], ...tags]),
           source: { measurement: "", column: columns[i].name, tags },
-          times: Float64Array.from(rows, ({ at }) => at),
+          times: rowTimes,
+          latest: hasAges ? latestOf(rowTimes, end) : undefined,
           values: Float64Array.from(rows, ({ cells }) => (isNumber(cells[i]) ? Number(cells[i]) : NaN)),
           histograms: [],
           texts: rows.some(({ cells }) => typeof cells[i] !== "number") ? rows.map(({ cells }) => String(cells[i])) : undefined,

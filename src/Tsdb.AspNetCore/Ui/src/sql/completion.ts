@@ -4,11 +4,16 @@ import { macroExamples } from "./macros";
 import { identifier, isClosed, keywords, tokensOf, unquoted } from "./text";
 
 export const functions = [
-  "abs approx_distinct approx_median approx_percentile_cont atan2 avg bool_and bool_or ceil coalesce concat concat_ws corr cos count date_bin date_bin_gapfill",
-  "date_bin_wallclock date_part date_trunc degrees dense_rank ends_with exp extract first_value floor from_unixtime greatest interpolate isnan lag last_value",
-  "lead least left length ln locf log10 log2 lower lpad ltrim max median min now nullif nvl pi power radians rank regexp_like regexp_replace regr_slope",
-  "replace right round row_number rtrim selector_first selector_last selector_max selector_min sin split_part sqrt starts_with stddev stddev_pop strpos substr",
-  "sum to_char to_local_time to_timestamp to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime trim trunc tz upper var var_pop",
+  "abs acos acosh approx_distinct approx_median approx_percentile_cont ascii asin asinh atan atan2 atanh avg bit_and bit_or bit_xor bool_and bool_or btrim",
+  "cbrt ceil char_length character_length coalesce concat concat_ws contains corr cos cosh cot count covar covar_pop covar_samp cume_dist current_date",
+  "current_timestamp date_bin date_bin_gapfill date_bin_wallclock date_bin_wallclock_gapfill date_format date_part date_trunc datepart datetrunc degrees",
+  "dense_rank ends_with exp extract first_value floor from_unixtime greatest ifnull initcap instr interpolate isnan iszero lag last_value lead least left",
+  "length ln locf log log10 log2 lower lpad ltrim make_date max mean median min nanvl now nth_value ntile nullif nvl nvl2 octet_length percent_rank",
+  "percentile_cont pi position pow power quantile_cont radians rank regexp_like regexp_replace regr_avgx regr_avgy regr_count regr_intercept regr_r2",
+  "regr_slope regr_sxx regr_sxy regr_syy repeat replace reverse right round row_number rpad rtrim selector_first selector_last selector_max selector_min sign",
+  "signum sin sinh split_part sqrt starts_with stddev stddev_pop stddev_samp string_agg strpos substr substring sum tan tanh to_char to_date to_local_time",
+  "to_timestamp to_timestamp_micros to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime today trim trunc tz upper var var_pop",
+  "var_population var_samp var_sample",
 ].flatMap((line) => line.split(" "));
 
 const words = keywords.map((word) => word.toUpperCase());

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import manual from "../../../../../docs/using/sql.md?raw";
 import { gridOf, newest, resampled } from "../influxql/drawing";
 import { mergedRows } from "../influxql/rows";
 import { errorRange } from "../promql/selectors";
-import { expectationAt } from "./completion";
+import { expectationAt, functions } from "./completion";
 import { toCsv, toJson } from "./export";
 import { prepare } from "./prepare";
 import { RowCollector } from "./RowCollector";
@@ -63,14 +64,19 @@ test.each([
   ["SELECT $|", { words: expect.arrayContaining(["$__dateBin(time)"]) }],
 ])("completion of %s", (text, expected) => expect(expectationAt(text.replace("|", ""), text.indexOf("|"))).toMatchObject(expected));
 
+test("completion offers the functions of the manual's generated list", () => {
+  const section = manual.split("\n## ").find((text) => text.startsWith("Functions")) ?? "";
+  expect(functions).toEqual([...new Set(section.match(/(?<=`)\w+(?=`)/g))].sort());
+});
+
 function responseOf(types: Record<string, string>, ...rows: unknown[]) {
   const collector = new RowCollector();
-  for (const line of [{ columns: Object.entries(types).map(([name, type]) => ({ name, type })) }, ...rows]) collector.add(JSON.stringify(line));
+  for (const line of [{ columns: Object.entries(types).map(([name, type]) => ({ name, type, role: name })) }, ...rows]) collector.add(JSON.stringify(line));
   return {
     query: "",
     position: 0,
     tables: collector.tables(),
-    series: collector.series(grid.end),
+    series: collector.series(grid.end, true),
     isTruncated: false,
     samplesRead: 0,
     warnings: [],
@@ -100,6 +106,11 @@ test("rows in any order become a line for each text, and keep their order in a t
 });
 
 test("a result without times or numbers has a value for a stat", () => expect(newest(responseOf({ state: "string" }, ["on"])).series[0].texts).toEqual(["on"]));
+
+test("only stored rows have an age", () => {
+  const ageOf = (column: string) => responseOf({ [column]: "timestamp", v: "float" }, ["5000000", 1]).series[0].latest?.time;
+  expect([ageOf("time"), ageOf("bin")]).toEqual([5, undefined]);
+});
 
 test("an error after the first rows fails the query", () => expect(() => responseOf({ v: "float" }, [1], { error: "overflow" })).toThrow("overflow"));
 

@@ -51,14 +51,14 @@ export function QueryBar() {
           <Menu class="quiet" icon="clock" title="History" label={<span class="button-text">History</span>}>
             {() => <History />}
           </Menu>
+          <Button class="quiet" aria-pressed={sql} onClick={() => submit({ sql: !sql, variables: [] })}>
+            SQL
+          </Button>
           {!sql && (
             <Button class="quiet" icon="format" title="Format" onClick={formatDrafts}>
               <span class="button-text">Format</span>
             </Button>
           )}
-          <Button class="quiet" aria-pressed={sql} onClick={() => submit({ sql: !sql, variables: [] })}>
-            SQL
-          </Button>
           {(sql || drafts.value.some(isInfluxQL)) && <DatabasePicker />}
           <span class="grow" />
           <LiveMenu />
