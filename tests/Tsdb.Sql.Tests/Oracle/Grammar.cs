@@ -60,7 +60,8 @@ internal static class Grammar
         [
             $"(#k {Compare} ‹#k|#K›)", $"(‹#i|#f|#u› {Compare} ‹#i|#f›)", "(#b ‹AND|OR› #b)", "(#b OR ‹|NOT ›#b AND #b)", "(NOT #b)", "(#k IS ‹|NOT ›NULL)",
             "(#k IS ‹|NOT ›DISTINCT FROM #k)", "(#k ‹|NOT ›BETWEEN #k AND #k)", "(#k ‹|NOT ›IN (#K, ‹#K|#k|NULL›))", $"(#s {Like})", "CAST(#i AS BOOLEAN)",
-            "‹starts_with|ends_with|contains›(#s, ‹#s|#S›)", $"«regexp_like¦regexp_matches»(#s, {Pattern})", $"(#t - #T {Compare} {Interval})", "(NOT isnan(#f))",
+            "‹starts_with|ends_with|contains›(#s, ‹#s|#S›)", $"«regexp_like¦regexp_matches»(#s, {Pattern})", $"(#t - #T {Compare} {Interval})",
+            "(NOT isnan(#f))",
         ],
         ['i'] =
         [
