@@ -16,7 +16,7 @@ public sealed class OriginalDashboardTests
         string path = Path.GetFullPath(Path.Combine(RepositoryPaths.Root, "..", "shared", "dashboards", $"{name}.json"));
         if (!File.Exists(path))
         {
-            Assert.Ignore($"The original dashboard {path} was not found.");
+            throw new IgnoreException($"The original dashboard {path} was not found.");
         }
 
         IReadOnlyList<string> skipped = DashboardDocument.Parse(File.ReadAllBytes(path)).Skipped;
