@@ -4,10 +4,12 @@ using Tsdb.Client;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Query;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
 
-/// <summary>SQL with damaged responses in the client, and at the limits of the library.</summary>
+/// <summary>SQL with damaged responses in the client, and at the limits of time and memory.</summary>
 public sealed class SqlFailureTests
 {
     private const string Header = """{"columns":[{"name":"n","type":"integer"}]}""" + "\n";
@@ -48,6 +50,21 @@ public sealed class SqlFailureTests
         await Assert.ThatAsync(() => db.QuerySqlAsync(Query), Throws.InstanceOf<TsdbException>().With.Message.Contain("memory"));
         Assert.That(await db.QuerySqlAsync<double>(Query).Take(200_000).CountAsync(), Is.EqualTo(200_000));
         Assert.That(memory.HeldBytes, Is.Zero);
+    }
+
+    [Test]
+    public async Task Query_BeyondTheTimeout_ThrowsSqlException([Values] bool isRemote)
+    {
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess? server = isRemote ? await ServerProcess.StartAsync(directory["data"], "--query-timeout", "100ms") : null;
+        await using ITsdb db = server is not null
+            ? new TsdbClient(server.Client.BaseAddress!)
+            : await TimeSeriesDatabase.OpenTemporaryAsync(new() { Query = new() { Timeout = TimeSpan.FromMilliseconds(100) } });
+        await db.WriteRecordsAsync(Enumerable.Range(0, 1000).Select(n => new { n }), new() { Measurement = "m" });
+
+        await Assert.ThatAsync(
+            () => db.QuerySqlAsync<long>("SELECT sum(a.n + b.n + c.n + d.n) FROM m a, m b, m c, m d").SingleAsync().AsTask(),
+            Throws.TypeOf<TsdbSqlException>().With.Message.Contain("Timeout"));
     }
 
     private static async Task<List<int>> ReadAsync(string response)
