@@ -20,15 +20,16 @@ internal sealed class JoinIndex
 
     public JoinIndex(JoinPlan plan, JoinCondition condition, IEnumerable<RowBatch> right, BatchMemory memory, StatementContext context)
     {
+        Compare[] equalities = [.. condition.Keys, .. condition.NullSafeKeys];
         _isAsOf = plan.AsOf is not null;
-        _keys = new KeyTable([.. condition.Keys.Select(key => key.Right.Type.Storage)], memory, context.Budget);
-        _leftKeys = new Projector(condition.Keys.Select(key => key.Left), plan.Left.Output, memory, context);
+        _keys = new KeyTable([.. equalities.Select(key => key.Right.Type.Storage)], memory, context.Budget);
+        _leftKeys = new Projector(equalities.Select(key => key.Left), plan.Left.Output, memory, context);
         _leftBounds = new Projector(condition.Bounds.Select(bound => bound.Left), plan.Left.Output, memory, context);
 
         using var scratch = new BatchMemory(context.Budget);
         IReadOnlyList<ColumnRef> input = plan.Right.Output;
         Expr[] compared = [.. condition.Bounds.Concat(condition.Keys).Select(compare => compare.Right)];
-        var keys = new Projector(condition.Keys.Select(key => key.Right), input, scratch, context);
+        var keys = new Projector(equalities.Select(key => key.Right), input, scratch, context);
         var columns = Projector.Extending(input, compared, scratch, context);
         var store = new RowStore(columns.ColumnCount, memory);
         var groups = new ColumnBuffer(scratch);
