@@ -62,9 +62,9 @@ internal sealed class Aggregator
             _groups.Clear();
             runs.AppendTo(_groups);
             ulong constants = (inputs.Constants << 1) | (runs.Count == 1 ? 1UL : 0);
-            _seen.Find(new RowBatch(inputs.Count, [_groups.Values, .. inputs.Columns.AsSpan(0, _valueCount)], constants), adds: true);
-            inputs = _distinct.Pick(inputs, _seen.AddedRows);
-            runs = _distinct.Pick(runs, _seen.AddedRows);
+            ReadOnlySpan<int> rows = _seen.AddNew(new RowBatch(inputs.Count, [_groups.Values, .. inputs.Columns.AsSpan(0, _valueCount)], constants));
+            inputs = _distinct.Pick(inputs, rows);
+            runs = _distinct.Pick(runs, rows);
         }
 
         if (inputs.Count > 0)

@@ -33,7 +33,7 @@ internal static class OperatorBinder
     private static Expr Apply(Invocation call) => call.Name switch
     {
         _ when Array.IndexOf(Compare.Symbols, call.Name) is >= 0 and int index => Coercions.Comparison((Comparator)index, call[0], call[1]),
-        "not" => new Not(call[0].AsCondition()),
+        "not" => call[0] is Not twice ? twice.Operand : new Not(call[0].AsCondition()),
         "is null" => new IsNull(call[0]),
         "is unknown" => new IsNull(call[0].AsCondition()),
         "is true" => new Coalesce([call[0].AsCondition(), Constant.Of(false)]),

@@ -20,10 +20,11 @@ internal sealed class HashChains(BatchMemory memory)
         return hash ^ (hash >>> 32);
     }
 
+    /// <summary>Returns the first entry with a hash.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public int First(int hash) => Count == 0 ? -1 : _heads[hash & _mask];
+    public int First(int hash) => Count == 0 ? -1 : Match(_heads[hash & _mask], hash);
 
-    public int Next(int entry) => _entries[entry].Next;
+    public int Next(int entry) => Match(_entries[entry].Next, _entries[entry].Hash);
 
     public int Add(int hash)
     {
@@ -41,6 +42,17 @@ internal sealed class HashChains(BatchMemory memory)
 
         Link(Count);
         return Count++;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int Match(int entry, int hash)
+    {
+        while (entry >= 0 && _entries[entry].Hash != hash)
+        {
+            entry = _entries[entry].Next;
+        }
+
+        return entry;
     }
 
     private void Link(int entry)

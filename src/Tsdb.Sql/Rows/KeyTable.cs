@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
@@ -25,19 +26,32 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     private int[] _firstRows = [];
     private int[] _found = [];
     private int[] _byCode = [];
+    private ulong[] _isFirst = []; // a bit per row
     private int[] _addedRows = [];
     private int _addedCount;
 
     public int Count => _chains.Count;
 
-    /// <summary>The rows of the last batch that were the first of their groups, in order.</summary>
-    public ReadOnlySpan<int> AddedRows => _addedRows.AsSpan(0, _addedCount);
+    /// <summary>Adds the keys of some rows, and returns the first row of each that is new, in order.</summary>
+    public ReadOnlySpan<int> AddNew(RowBatch batch)
+    {
+        _addedCount = 0;
+        if (OnlyVaryingText(batch) is { } text)
+        {
+            LookUp(batch, FirstRowsOfCodes(text), adds: true);
+        }
+        else
+        {
+            Find(batch, adds: true);
+        }
+
+        return _addedRows.AsSpan(0, _addedCount);
+    }
 
     /// <summary>Returns the groups of some rows, until the next call. A key that is new and not to be added has the group -1.</summary>
     public GroupRuns Find(RowBatch batch, bool adds)
     {
         memory.Reserve(ref _firstRows, batch.Count + 1L);
-        memory.Reserve(ref _found, batch.Count);
         _addedCount = 0;
         if (FindRuns(batch) is { } runCount)
         {
@@ -51,7 +65,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
             Kernels.Sequence(_allRows);
         }
 
-        if (OnlyVarying(batch) is { IsUniform: true, Type: FieldType.Text } text && text.Strings!.Count / MaxCodesPerRow <= batch.Count)
+        if (OnlyVaryingText(batch) is { } text)
         {
             LookUpByCode(batch, text, adds);
         }
@@ -81,10 +95,11 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
         }
     }
 
-    private static ColumnVector? OnlyVarying(in RowBatch batch)
+    private static ColumnVector? OnlyVaryingText(in RowBatch batch)
     {
         ulong varying = batch.Columns.Length < 64 ? ~batch.Constants & (RowBatch.BitOf(batch.Columns.Length) - 1) : 0;
-        return BitOperations.IsPow2(varying) ? batch.Columns[BitOperations.Log2(varying)] : null;
+        ColumnVector only = BitOperations.IsPow2(varying) ? batch.Columns[BitOperations.Log2(varying)] : default;
+        return only is { IsUniform: true, Type: FieldType.Text } && only.Strings!.Count / MaxCodesPerRow <= batch.Count ? only : null;
     }
 
     private static int EndOfRun(in ColumnVector column, int start)
@@ -128,25 +143,48 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
         return count;
     }
 
-    private void LookUpByCode(in RowBatch batch, in ColumnVector text, bool adds)
+    // Going backward needs only a store per row. The bits then put the rows in order.
+    private Span<int> FirstRowsOfCodes(in ColumnVector text)
     {
         ReadOnlySpan<long> codes = text.Bits;
         Span<int> byCode = memory.Reserve(ref _byCode, text.Strings!.Count);
-        Span<int> firstRows = _firstRows;
-        Span<int> found = _found.AsSpan(0, codes.Length);
-        byCode.Fill(1);
-        int count = 0;
-        for (int row = 0; row < codes.Length; row++)
+        byCode.Fill(-1);
+        for (int row = codes.Length - 1; row >= 0; row--)
         {
-            // Branchless: a code counts 1 the first time, and then 0.
-            ref int isNew = ref byCode[(int)codes[row]];
-            firstRows[count] = row;
-            count += isNew;
-            isNew = 0;
+            byCode[(int)codes[row]] = row;
         }
 
-        LookUp(batch, firstRows[..count], adds);
-        for (int i = 0; i < count; i++)
+        Span<ulong> isFirst = memory.Reserve(ref _isFirst, (codes.Length + 63) / 64);
+        isFirst.Clear();
+        foreach (int row in byCode)
+        {
+            if (row >= 0)
+            {
+                isFirst[row / 64] |= 1UL << row;
+            }
+        }
+
+        Span<int> rows = memory.Reserve(ref _firstRows, codes.Length);
+        int count = 0;
+        for (int word = 0; word < isFirst.Length; word++)
+        {
+            for (ulong bits = isFirst[word]; bits != 0; bits &= bits - 1)
+            {
+                rows[count++] = (64 * word) + BitOperations.TrailingZeroCount(bits);
+            }
+        }
+
+        return rows[..count];
+    }
+
+    private void LookUpByCode(in RowBatch batch, in ColumnVector text, bool adds)
+    {
+        ReadOnlySpan<int> firstRows = FirstRowsOfCodes(text);
+        LookUp(batch, firstRows, adds);
+        ReadOnlySpan<long> codes = text.Bits;
+        Span<int> byCode = _byCode;
+        Span<int> found = _found.AsSpan(0, codes.Length);
+        for (int i = 0; i < firstRows.Length; i++)
         {
             byCode[(int)codes[firstRows[i]]] = found[i];
         }
@@ -161,6 +199,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     {
         Span<long> sought = memory.Reserve(ref _sought, (long)rows.Length * _width);
         sought.Clear();
+        memory.Reserve(ref _found, batch.Count);
         for (int column = 0; column < types.Length; column++)
         {
             Encode(batch.Columns[column], column, rows, adds);
@@ -176,13 +215,27 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
             }
 
             int group = _chains.First((int)hash);
-            while (group >= 0 && !key.SequenceEqual(_keys.AsSpan(group * _width, _width)))
+            while (group >= 0 && !HasKey(group, key))
             {
                 group = _chains.Next(group);
             }
 
             _found[i] = group < 0 && adds ? Add(key, (int)hash, rows[i]) : group;
         }
+    }
+
+    // For so few words, a loop is faster than SequenceEqual.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool HasKey(int group, ReadOnlySpan<long> key)
+    {
+        ReadOnlySpan<long> held = _keys.AsSpan(group * key.Length, key.Length);
+        long differences = 0;
+        for (int i = 0; i < key.Length; i++)
+        {
+            differences |= key[i] ^ held[i];
+        }
+
+        return differences == 0;
     }
 
     private int Add(ReadOnlySpan<long> key, int hash, int row)
