@@ -21,13 +21,13 @@ internal sealed partial class RandomTerms(Random random, RandomData data, Relati
         return Placeholder.Replace(template, match =>
         {
             string name = match.Value;
-            if (name.Length == 2 || !repeated.ContainsKey(name))
+            if (name.Length == 2 || !repeated.TryGetValue(name, out string? text))
             {
                 char kind = char.ToLowerInvariant(name[1]) switch { 'a' => ownKind, 'k' => anyKind, var other => other };
-                repeated[name] = char.IsUpper(name[1]) ? Literal(kind) : Scalar(kind, name[0] == '@' ? 0 : depth).Text;
+                repeated[name] = text = char.IsUpper(name[1]) ? Literal(kind) : Scalar(kind, name[0] == '@' ? 0 : depth).Text;
             }
 
-            return repeated[name];
+            return text;
         });
     }
 
