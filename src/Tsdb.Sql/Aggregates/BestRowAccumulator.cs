@@ -110,11 +110,8 @@ internal sealed class BestRowAccumulator(SortColumn[] keys, int columnCount, Bat
         return best;
     }
 
-    private bool Beats(in RowBatch later, int laterRow, in RowBatch earlier, int earlierRow)
-    {
-        _checkpoint.Pass();
-        return SortColumn.Compare(keys, later.Columns, laterRow, earlier.Columns, earlierRow) < (PrefersLater ? 1 : 0);
-    }
+    private bool Beats(in RowBatch later, int laterRow, in RowBatch earlier, int earlierRow) =>
+        SortColumn.Compare(keys, later.Columns, laterRow, earlier.Columns, earlierRow, _checkpoint) < (PrefersLater ? 1 : 0);
 
     private void DropReplaced()
     {

@@ -10,7 +10,7 @@ namespace Tsdb.Sql.Operators;
 /// <summary>The operators that return their input in another order.</summary>
 internal static class Sorting
 {
-    /// <summary>Sorts rows. Only the first are valid, up to a limit, and about twice as many are held.</summary>
+    /// <summary>Sorts rows. The caller takes at most a limit, so those beyond it may be missing.</summary>
     public static IEnumerable<RowBatch> Run(SortPlan plan, IEnumerable<RowBatch> input, int limit, StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);

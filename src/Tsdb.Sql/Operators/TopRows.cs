@@ -11,6 +11,7 @@ internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, Bat
 {
     private readonly RowStore _store = new(columnCount, memory);
     private readonly Picker _picker = new(memory);
+    private readonly Checkpoint _checkpoint = new(budget);
     private long[] _leadingKeys = [];
     private int[] _rows = [];
     private bool _isFull;
@@ -44,7 +45,8 @@ internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, Bat
         int count = 0;
         for (int row = 0; row < rows.Length; row++)
         {
-            if (leading.IsEmpty || leading[row] == worst ? SortColumn.Compare(keys, batch.Columns, row, held, limit - 1) < 0 : leading[row] < worst)
+            bool isUndecided = leading.IsEmpty || leading[row] == worst;
+            if (isUndecided ? SortColumn.Compare(keys, batch.Columns, row, held, limit - 1, _checkpoint) < 0 : leading[row] < worst)
             {
                 rows[count++] = row;
             }
