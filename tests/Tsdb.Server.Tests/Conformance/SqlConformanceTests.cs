@@ -18,6 +18,9 @@ public sealed class SqlConformanceTests
         (string, string)[] settings = [("DataDirectory", directory["data"]), ("Query:BatchRows", $"{batchRows}")];
         await using (RunningServer local = await RunningServer.StartAsync(settings))
         {
+            // Sparse blocks are not tiered, so another database fills the last 3 days, which have all tables but energy.
+            IEnumerable<string> filler = Enumerable.Range(0, 20_000).Select(i => $"filler v=1,s=\"s\" {1_774_656_000 + (13 * i)}");
+            await local.WriteAsync("/write?db=filler&precision=s", string.Join('\n', filler));
             await RecordedSqlCases.LoadAsync(local.Client);
             Assert.That(await RecordedSqlCases.RunAsync(local.Client), Is.Empty, "from memtables");
             Assert.That((await local.PostFormAsync("/api/v1/admin/tsdb/compact")).Status, Is.EqualTo(204));
@@ -30,7 +33,7 @@ public sealed class SqlConformanceTests
         JsonElement status = (await server.GetAsync("/api/v1/status/tier")).Data;
 
         Assert.That(status.GetProperty("tieredBlocks").GetInt32(), Is.Positive, $"{status}");
-        Assert.That(Directory.GetFiles(directory["data"], "chunks.dat", SearchOption.AllDirectories), Is.Empty);
+        Assert.That(Directory.GetFiles(directory["data"], "chunks.dat", SearchOption.AllDirectories), Has.Length.AtMost(1), "the sparse year of energy");
         Assert.That(await RecordedSqlCases.RunAsync(server.Client), Is.Empty, "from the tier");
     }
 

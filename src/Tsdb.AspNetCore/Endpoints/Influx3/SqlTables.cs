@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+using Tsdb.Model.Schema;
 using Tsdb.Sql;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
@@ -11,6 +12,9 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
     // Each part waits for a slot and changes threads twice, which costs more than to copy its batches.
     private const int PartBytes = 512 << 10;
 
+    // A writer holds a whole row several times: escaped, or in UTF-16 between rules of its width.
+    private const int RowCopies = 16;
+
     /// <summary>Returns the columns of a query.</summary>
     public TableLayout Describe(string text) => LayoutOf(engine.Describe(text, request with { Progress = null }, stop));
 
@@ -21,11 +25,17 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
         using var memory = new BatchMemory(cursor.Budget);
         TableLayout layout = LayoutOf(cursor.Columns);
         ColumnBuffer[] held = [];
+        long partBytes = Math.Min(PartBytes, cursor.Budget.MaxBytes / 16);
+        long coveredRowBytes = partBytes;
         while (cursor.MoveNext())
         {
             ColumnVector[] columns = cursor.Current.Columns;
-            if (SizeOf(held, columns) > PartBytes)
+            if (SizeOf(held, columns) > partBytes)
             {
+                // Many columns can share one long string, so a row can be much larger than what the query was charged.
+                long rowBytes = Math.Max(coveredRowBytes, columns.Sum(LongestTextOf));
+                memory.Take(RowCopies * (rowBytes - coveredRowBytes));
+                coveredRowBytes = rowBytes;
                 yield return new TablePart(layout, [.. RowsOf(held), new TableRows(cursor.Current.Count, columns)], cursor.Warnings, IsLast: false);
                 Array.ForEach(held, buffer => buffer.Clear());
                 continue;
@@ -45,6 +55,17 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
         held is [{ Count: > 0 }, ..] ? [new TableRows(held[0].Count, Array.ConvertAll(held, buffer => buffer.Values))] : [];
 
     private static long SizeOf(ColumnBuffer[] held, ColumnVector[] more) => held.Sum(buffer => buffer.Values.SizeBytes) + more.Sum(column => column.SizeBytes);
+
+    private static long LongestTextOf(ColumnVector column)
+    {
+        int longest = 0;
+        for (int row = 0; column.MayHave(FieldType.Text) && row < column.Count; row++)
+        {
+            longest = Math.Max(longest, column.IsNull(row) ? 0 : column.TextAt(row).Length);
+        }
+
+        return longest;
+    }
 
     private static TableLayout LayoutOf(IReadOnlyList<SqlColumn> columns)
     {

@@ -18,7 +18,8 @@ internal sealed class TableResponse(HttpContext context, TableFormat format)
     {
         try
         {
-            await WithStatusAsync(run(WriteAsync));
+            // SQL can fail before its first part. A later error needs its status before the query is recorded.
+            await WithStatusAsync(run((parts, stop) => WithStatusAsync(WriteAsync(parts, stop))));
         }
         catch (Exception error) when (context.Response.HasStarted && !_isEnding && _writer is TypedTableWriter typed)
         {

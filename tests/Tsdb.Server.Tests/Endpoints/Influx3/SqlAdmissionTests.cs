@@ -56,6 +56,7 @@ public sealed class SqlAdmissionTests
     }
 
     [TestCase("SELECT a.v, b.v AS w FROM apples a, apples b ORDER BY a.v * b.v", "query_bytes")]
+    [TestCase("SELECT s, s, s, s, s, s, s, s FROM (SELECT lpad(table_name, 100000) AS s FROM information_schema.tables)", "query_bytes")]
     [TestCase("SELECT lpad(table_name, 9000000) FROM information_schema.tables", "query_bytes")]
     [TestCase("SELECT date_bin_gapfill(INTERVAL '1 minute', time), max(v) FROM apples " +
         "WHERE time BETWEEN '1970-01-01' AND '1970-01-02' GROUP BY 1", "Query:MaxBuckets")]
