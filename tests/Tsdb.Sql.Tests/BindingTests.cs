@@ -34,6 +34,8 @@ public sealed class BindingTests
     [TestCase("SELECT EXISTS (SELECT * FROM m), EXISTS (SELECT 1 FROM m WHERE n > 9)", "True False")]
     [TestCase("SELECT s.value, (s).time FROM (SELECT selector_max(n, time) AS s FROM m)", "4i 30")]
     [TestCase("SELECT k, a.k FROM (VALUES (1)) a(k) FULL JOIN (VALUES (2)) b(k) USING (k) ORDER BY 1", "1i 1i, 2i null")]
+    [TestCase("SELECT to_timestamp_millis(time + INTERVAL '2s')::bigint, from_unixtime(n)::double FROM m WHERE n = 4", "2000i 4")]
+    [TestCase("SELECT '1970-01-01T00:00:02'::timestamp(6)::bigint, to_timestamp_seconds(-3)::bigint", "2000000i -3i")]
     [TestCase("SELECT max(n) AS n FROM m GROUP BY host HAVING n > 2", "4i")]
     [TestCase("SELECT -n AS n FROM m GROUP BY -n HAVING -n < -1 ORDER BY -n", "-4i, -2i")]
     [TestCase("SELECT 'a%' LIKE 'a!%' ESCAPE '!', 0.0 / 0 > 1e308, 18446744073709551615 % 10", "True True 5i")]
@@ -49,6 +51,18 @@ public sealed class BindingTests
         _test.Database.Open.Sql.Describe("SELECT a.n, b.n, (SELECT 1 / n FROM m) AS n FROM m a, m b", TestDatabase.Request, default).Select(c => c.Name),
         Is.EqualTo(["n", "b.n", "n:3"]));
 
+    [Test]
+    public void Describe_OrderedAggregate_HasTheOrderInItsName() => Assert.That(
+        _test.Database.Open.Sql.Describe("SELECT first_value(n ORDER BY time DESC) FROM m", TestDatabase.Request, default)[0].Name,
+        Is.EqualTo("first_value(m.n) ORDER BY [m.time DESC NULLS FIRST]"));
+
+    [Test]
+    public void Query_NegativeDifferenceOfRanks_NamesTheRemedy() => Assert.That(
+        () => _test.Query("SELECT row_number() OVER (PARTITION BY host ORDER BY time) - row_number() OVER (ORDER BY time) FROM m"),
+        Throws.Exception.With.Message.Contains("1 - 3 is negative, but both are unsigned: cast"));
+
+    [TestCase("SELECT »TOP 5 n FROM m", "use LIMIT")]
+    [TestCase("»DESCRIBE m", "use SHOW COLUMNS")]
     [TestCase("SELECT »hots FROM m", "did you mean \"host\"")]
     [TestCase("SELECT »Load FROM m", "did you mean \"Load\"")]
     [TestCase("SELECT * FROM »mm", "did you mean \"m\"")]

@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Samples;
+using Tsdb.Testing.Files;
 
 namespace Tsdb.Sql.Tests;
 
@@ -36,6 +37,21 @@ public sealed class CatalogTests
         Assert.That(test.Query("SELECT DISTINCT job FROM up").ToString(), Is.EqualTo("a"));
         Assert.That(test.Query("SELECT count(*), max(time) FROM up").ToString(), Is.EqualTo("1i 1"));
         Assert.That(test.Query("SELECT table_name FROM information_schema.tables WHERE table_schema = 'iox'").ToString(), Is.EqualTo("up"));
+    }
+
+    [Test]
+    public async Task Table_NotFoundAfterTheCatalogWasLost_NamesTheLoss()
+    {
+        var disk = new InMemoryFileSystem();
+        await using (TestDatabase before = await TestDatabase.OpenAsync("m v=1 1", options => options with { FileSystem = disk }))
+        {
+            await before.Database.CompactAsync();
+        }
+
+        disk.DeleteFile("/data/SCHEMA");
+        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => options with { FileSystem = disk });
+
+        Assert.That(() => test.Query("SELECT v FROM m"), Throws.Exception.With.Message.Contains("catalog was corrupt or missing"));
     }
 
     [Test]

@@ -44,7 +44,10 @@ internal sealed class ColumnNames(Relation input)
 
     private string OfCall(FunctionNode call) =>
         $"{(call.Name == "mean" ? "avg" : call.Name)}({(call.IsDistinct ? "DISTINCT " : "")}{string.Join(',', call.Arguments.Select(Of))})"
-        + (call.Filter is null ? "" : $" FILTER (WHERE {Of(call.Filter)})");
+        + (call.Filter is null ? "" : $" FILTER (WHERE {Of(call.Filter)})")
+        + (call.OrderBy is null ? "" : $" ORDER BY [{string.Join(", ", call.OrderBy.Select(OfKey))}]");
+
+    private string OfKey(OrderItem key) => $"{Of(key.Value)} {(key.IsDescending ? "DESC" : "ASC")} NULLS {(key.NullsFirst ? "FIRST" : "LAST")}";
 
     private string Optional(string prefix, Node? node) => node is null ? "" : prefix + Of(node);
 }

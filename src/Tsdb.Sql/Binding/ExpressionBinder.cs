@@ -77,6 +77,16 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         return Constant.Of(value);
     }
 
+    // DataFusion's timestamps have a unit, which a cast to a number counts. Our types have none, so only the operand itself tells it.
+    private static long UnitNsOf(Node node) => node switch
+    {
+        FunctionNode { Name: "to_timestamp_seconds" or "from_unixtime" } => 1_000_000_000,
+        FunctionNode { Name: "to_timestamp_millis" } => 1_000_000,
+        FunctionNode { Name: "to_timestamp_micros" } => 1000,
+        CastNode { Target: { Type.Kind: SqlKind.Timestamp, Scale.At.Text: [var digits] } } => (long)Math.Pow(10, '9' - digits),
+        _ => 1,
+    };
+
     // Running it now makes it a constant, which can limit the time range of a scan.
     private Constant BindScalar(SubqueryNode subquery)
     {
@@ -119,6 +129,11 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         {
             string unit = digits switch { "0" => "seconds", "3" => "millis", _ => "micros" };
             value = ScalarFunctions.Bind(Invoke($"to_timestamp_{unit}", value.Type.IsNumber ? value : value.To(SqlType.Timestamp, cast.IsTry)));
+        }
+
+        if (cast.Target.Type.IsNumber && UnitNsOf(cast.Operand) is > 1 and var unitNs)
+        {
+            value = Arithmetic.Bind("/", value.To(SqlType.Int64), Constant.Of(FieldValue.From(unitNs)));
         }
 
         value = value.Type == cast.Target.Type ? value : value.To(cast.Target.Type, cast.IsTry);

@@ -116,8 +116,13 @@ internal sealed record QueryBinder(BindingSession Session)
         }
 
         string schema = SchemaOf(table);
-        Plan plan = Session.Catalog.Find(schema, name)
-            ?? throw Relation.Unknown(table.At, "table", name, schema == "iox" ? defined.Concat(Session.Catalog.TableNames()) : []);
+        if (Session.Catalog.Find(schema, name) is not { } plan)
+        {
+            throw Session.Context.Store.Schema.LossWarning is { } loss
+                ? table.At.Error($"table \"{name}\" not found: {loss}")
+                : Relation.Unknown(table.At, "table", name, schema == "iox" ? defined.Concat(Session.Catalog.TableNames()) : []);
+        }
+
         Session.CountTerms(table.At, plan.Output.Count);
         return Relation.Of(plan, name);
     }

@@ -78,6 +78,11 @@ internal static class Arithmetic
             '<' => a << (int)(b & 63),
             _ => a >> (int)(b & 63),
         };
+        if (type.Kind == SqlKind.UInt64 && symbol == '-' && result < 0)
+        {
+            throw new StatementException($"overflow: {a} - {b} is negative, but both are unsigned: cast one to bigint");
+        }
+
         return type.Kind == SqlKind.UInt64 ? (long)checked((ulong)result) : checked((long)result);
     };
 

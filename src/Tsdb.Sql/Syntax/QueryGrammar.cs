@@ -46,7 +46,7 @@ internal static class QueryGrammar
         select new ValuesNode(at, rows);
 
     private static readonly Parser<SelectItem> Item =
-        from value in Expression
+        from value in Choose(at => at.Keyword == "top" && at.Next.Kind == TokenKind.Number ? throw at.Error("TOP is not supported: use LIMIT") : Expression)
         from alias in (value is NameNode or LiteralNode ? Alias : OneOf("", Alias, Quoted)).OrNull() // x'1f' and 'a' 'b' are no aliases
         select new SelectItem(value, alias);
 
@@ -106,6 +106,7 @@ internal static class QueryGrammar
         ("explain", _) => After("explain", FullQuery).Select(query => new ExplainNode(at, query)),
         ("show", "columns") => After("show", After("columns", Key("from", "in"))).Then(_ => TableName).Select(table => new ShowNode(at, table)),
         ("show", _) => After("show", Key("tables")).Return(new ShowNode(at, null)),
+        ("describe", _) => throw at.Error("DESCRIBE is not supported: use SHOW COLUMNS FROM"),
         ("insert" or "update" or "delete" or "create" or "drop" or "alter" or "truncate" or "copy" or "set" or "merge", _) =>
             throw at.Error($"{at.Text.ToUpperInvariant()} is not supported: SQL is read-only"),
         _ => FullQuery,
