@@ -1,6 +1,5 @@
 using Tsdb.Embedded;
 using Tsdb.InfluxQL.Syntax;
-using Tsdb.InfluxQL.Syntax.Lexing;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
 using Tsdb.Tables.Values;
