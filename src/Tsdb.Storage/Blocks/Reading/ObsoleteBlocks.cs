@@ -38,6 +38,10 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         {
             // Already deleted.
         }
+        catch (ObjectDisposedException)
+        {
+            // The reader has outlived the database and its lock. The next startup quarantines the block, as after a crash.
+        }
         catch (IOException error)
         {
             Defer(directory, error);
