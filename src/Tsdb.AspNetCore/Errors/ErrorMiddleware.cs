@@ -47,8 +47,10 @@ internal sealed partial class ErrorMiddleware(RequestDelegate next, ILogger<Erro
         }
 
         // A rejected reader, such as a stream beyond the limit, would otherwise keep an idle connection that writers need.
+        // A gRPC client may already be sending on it, and would get a broken pipe instead of a status.
         if (failure.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable
-            && RoutePolicy.Of(context).Permission == AccessRights.Read)
+            && RoutePolicy.Of(context).Permission == AccessRights.Read
+            && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) != true)
         {
             context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }

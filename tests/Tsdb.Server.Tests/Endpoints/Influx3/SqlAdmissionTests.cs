@@ -55,6 +55,30 @@ public sealed class SqlAdmissionTests
         }
     }
 
+    [Test]
+    public async Task Call_WithoutAToken_KeepsItsConnection()
+    {
+        int connections = 0;
+        using var handler = new SocketsHttpHandler
+        {
+            PlaintextStreamFilter = (connection, _) =>
+            {
+                Interlocked.Increment(ref connections);
+                return ValueTask.FromResult(connection.PlaintextStream);
+            },
+        };
+        using var client = new HttpClient(handler) { BaseAddress = _harness.Server.Client.BaseAddress };
+
+        for (int i = 0; i < 50; i++)
+        {
+            using HttpRequestMessage request = FlightCall.RequestOf(FlightCall.Framed("{}"));
+            using HttpResponseMessage response = await client.SendAsync(request);
+            Assert.That((await FlightCall.OfAsync(response)).Status, Is.EqualTo("16"));
+        }
+
+        Assert.That(connections, Is.EqualTo(1));
+    }
+
     [TestCase("SELECT a.v, b.v AS w FROM apples a, apples b ORDER BY a.v * b.v", "query_bytes")]
     [TestCase("SELECT s, s, s, s, s, s, s, s FROM (SELECT lpad(table_name, 100000) AS s FROM information_schema.tables)", "query_bytes")]
     [TestCase("SELECT lpad(table_name, 9000000) FROM information_schema.tables", "query_bytes")]
