@@ -92,7 +92,8 @@ internal static class Grammar
         ['x'] =
         [
             "(#f / nullif(‹#f|#i›, 0))", "‹sqrt|ln|log2|log10›(abs(‹#f|#i›) + 1)", "‹sin|cos|degrees|radians›(#f)", "exp(#f % 5)", "power(#f, 2)",
-            "atan2(#f, pi())", "round(#f, 1)", "extract(epoch FROM ‹#t|#t - #T›)", "CAST(#t AS DATE)", "«CAST(#t1 AS BIGINT)¦epoch_ns(#t1)»",
+            "atan2(#f, pi())", "round(#f, 1)", "extract(epoch FROM ‹#t|#t - #T›)", "CAST(#t AS DATE)",
+            "«CAST(to_timestamp_nanos(#t1) AS BIGINT)¦epoch_ns(#t1)»", // a cast counts in the unit that its operand names
             "«to_unixtime(date_trunc('day', tz(#t1, 'Europe/Berlin')))¦epoch(timezone('Europe/Berlin', date_trunc('day', tz(#t1, 'Europe/Berlin'))))::BIGINT»",
         ],
     };
