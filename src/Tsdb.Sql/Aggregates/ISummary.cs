@@ -42,18 +42,7 @@ internal record struct IntegerSum(long Count, Int128 Sum) : ISummary<IntegerSum>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static IntegerSum Of(long first, long second) => new(1, first);
 
-    public static IntegerSum Of(ReadOnlySpan<long> first, ReadOnlySpan<long> second)
-    {
-        long high = 0;
-        long low = 0;
-        foreach (long value in first)
-        {
-            high += value >> 32;
-            low += (uint)value;
-        }
-
-        return new(first.Length, ((Int128)high << 32) + low);
-    }
+    public static IntegerSum Of(ReadOnlySpan<long> first, ReadOnlySpan<long> second) => new(first.Length, Vectorized.SumExactly(first, isSigned: true));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Merge(in IntegerSum other)
