@@ -12,7 +12,7 @@ namespace Tsdb.Sql;
 /// <summary>A running query. It computes each batch on the calling thread, which it blocks. Not thread-safe.</summary>
 /// <param name="context">The query's context, whose budget the cursor owns.</param>
 /// <param name="deadline">The deadline of the query, which it owns too.</param>
-/// <param name="isTimedPerBatch">True if the deadline starts anew with each batch.</param>
+/// <param name="isTimedPerBatch">True if the deadline restarts with each batch.</param>
 internal sealed class SqlCursor(StatementContext context, Deadline deadline, bool isTimedPerBatch) : IDisposable
 {
     private Func<IEnumerable<RowBatch>> _run = () => [];
