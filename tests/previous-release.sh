@@ -4,7 +4,7 @@
 # DIRECTORY is a built checkout of that release. If it does not exist, it is built from the git history. A PROJECT is a name such as Embedded.
 # Only the tests in previous-release-exceptions.tsv may fail, and they must.
 set -euo pipefail
-previous_release=98a8312f # 0.4.0
+previous_release=756a0259 # 0.5.0
 
 # A project, and prefixes of the names of its tests.
 suites=(
@@ -15,9 +15,6 @@ suites=(
     'EndToEnd .Clients.Api.ContractTests .Clients.Api.RecordContractTests .Clients.Api.ClientTests .Clients.Manual .SampleDataTests
         .PackageTests.InstallLines .TwoLineTests .ClusterManualTests'
 )
-
-# Tests of internal types that no longer exist. They are in no suite, but would keep their assembly from loading.
-obsolete=(Tsdb.Server.Tests/Queries Tsdb.Server.Tests/Tenants/SharedSlotTests.cs)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -32,7 +29,6 @@ if [ ! -e "$old" ] || [ -e "$old/unfinished" ]; then
     mkdir -p "$old"
     touch "$old/unfinished"
     git archive "$previous_release" | tar -x -C "$old"
-    (cd "$old/tests" && rm -r "${obsolete[@]}")
     for project in "${projects[@]}"; do
         dotnet build "$old/tests/Tsdb.$project.Tests" --configuration Release --verbosity quiet -p:WebPage=plain -p:RunAnalyzers=false -p:NuGetAudit=false
     done
