@@ -4,12 +4,15 @@ using static System.Globalization.CultureInfo;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>The stored forms of a type that needs no converter. They are part of the data format.</summary>
+/// <summary>The stored forms of a type that needs no converter. They are specified in docs/formats/records.md.</summary>
 /// <param name="ToField">Returns the field of a value, or throws <see cref="OverflowException"/> with the reason that it has none.</param>
 /// <param name="ToTag">Likewise for the text of a tag.</param>
 /// <param name="FromCell">Returns the value of a cell of another type, in either form; null if it does not fit.</param>
 internal sealed record ValueCodec(Func<object, FieldValue> ToField, Func<object, string> ToTag, Func<object, object?> FromCell)
 {
+    /// <summary>Not stored. A tag's text is part of the name of its series, so no form may change.</summary>
+    public const int FormatVersion = 1;
+
     private const string DateFormat = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK";
     private const string TimeFormat = "HH:mm:ss.FFFFFFF";
 
