@@ -94,7 +94,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     /// <inheritdoc/>
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
     {
-        using RecordLine line = RecordWriter<T>.Encode(record, _clock);
+        using RecordLine line = RecordEncoder<T>.Encode(record, _clock, _notices);
         _buffer.Add(DatabaseOf(database), line.Text);
     }
 
@@ -106,7 +106,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         string database = DatabaseOf(options?.Database);
         CancellationToken disposed = _stop.Token;
-        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), _clock, _options.MaxBatchBytes, SendAsync);
+        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), _clock, _notices, _options.MaxBatchBytes, SendAsync);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disposed, cancellationToken);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
@@ -205,7 +205,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         Dictionary<string, BoundValue>? values = ParameterValues.Bind(parameters);
         return ReadAsync(
             InfluxStatements.Request(query, values, database ?? _options.Database, isStreamed: false),
-            (response, warnings) => response.Read(body => InfluxStatements.Result(body, warnings)),
+            (response, warnings) => _notices.ReportHintsOf(response.Read(body => InfluxStatements.Result(body, warnings))),
             cancellationToken);
     }
 
@@ -223,13 +223,14 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ArgumentNullException.ThrowIfNull(query);
         ApiRequest request = InfluxStatements.Request(query, ParameterValues.Bind(parameters), DatabaseOf(database), isStreamed: true);
         IAsyncEnumerable<RecordPart> parts = StreamAsync(request, RecordStream.ReadAsync, CancellationToken.None); // canceled through its enumerator
-        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? _notices.Report), onWarning, cancellationToken);
+        return RecordReader<T>.ReadAsync(parts, onWarning, _notices, cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task<TsdbTableResult> QuerySqlAsync(
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default) =>
-        SqlTable.CollectAsync(StreamAsync(SqlQuery.Request(query, parameters, DatabaseOf(database)), SqlQuery.ReadAsync, cancellationToken), memory: null);
+        SqlTable.CollectAsync(
+            StreamAsync(SqlQuery.Request(query, parameters, DatabaseOf(database)), SqlQuery.ReadAsync, cancellationToken), memory: null, _notices);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
@@ -237,7 +238,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         CancellationToken cancellationToken = default)
     {
         ApiRequest request = SqlQuery.Request(query, parameters, DatabaseOf(database));
-        return RecordReader<T>.ReadSqlAsync(StreamAsync(request, SqlQuery.ReadAsync, CancellationToken.None), onWarning, cancellationToken);
+        return RecordReader<T>.ReadSqlAsync(StreamAsync(request, SqlQuery.ReadAsync, CancellationToken.None), onWarning, _notices, cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -48,11 +48,15 @@ internal static class CommonApi
         using InfluxResult result = await database.QueryInfluxQLAsync(query, parameters, cancellationToken).ConfigureAwait(false);
         using MemoryAccount memory = OpenCopyAccount(database);
         memory.Take(result.Statements.SelectMany(statement => statement.Series).Sum(series => series.RowCount * (series.Columns.Count + 1L)) * CopyBytes);
-        return result.Statements.FirstOrDefault(statement => statement.Error is not null) is { } failed
-            ? throw new QueryExecutionException(failed.Error!)
-            : TsdbTableResult.Of(
-                [.. result.Statements.SelectMany((statement, index) => statement.Series.Select(series => TableOf(index, series)))],
-                [.. result.Statements.SelectMany(statement => statement.Warnings)]);
+        if (result.Statements.FirstOrDefault(statement => statement.Error is not null) is { } failed)
+        {
+            throw new QueryExecutionException(failed.Error!);
+        }
+
+        TsdbTable[] tables = [.. result.Statements.SelectMany((statement, index) => statement.Series.Select(series => TableOf(index, series)))];
+        string[] warnings = [.. result.Statements.SelectMany(statement => statement.Warnings)];
+        string[] hints = [.. result.Statements.SelectMany(statement => statement.Hints)];
+        return database.State.Notices.ReportHintsOf(new TsdbTableResult(tables, warnings) { Hints = hints });
     }
 
     /// <summary>Lists the values of a label, or the label names if <paramref name="name"/> is null.</summary>

@@ -1,5 +1,4 @@
 using Tsdb.Model.Errors;
-using Tsdb.Model.Operations;
 using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Storage;

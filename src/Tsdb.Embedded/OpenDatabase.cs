@@ -178,14 +178,18 @@ internal sealed class OpenDatabase : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(stream);
         PipeReader body = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 128 << 10, leaveOpen: true));
         LineProtocolRequest request = Options.Request(precision) with { MaxBodyBytes = long.MaxValue };
-        WriteReport report = await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false);
+        WriteReport report = await WriteLinesAsync(body, request, cancellationToken).ConfigureAwait(false);
         await body.CompleteAsync().ConfigureAwait(false);
-        return Rejections.Log(report);
+        return report;
     }
+
+    public async ValueTask<WriteReport> WriteLinesAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken) =>
+        Rejections.Log(await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        Rejections.LogPending();
         await Storage.DisposeAsync().ConfigureAwait(false);
         Telemetry.Dispose();
     }

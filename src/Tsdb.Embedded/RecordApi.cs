@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Model.Operations;
@@ -9,10 +10,10 @@ namespace Tsdb.Embedded;
 /// <summary>Implements the records of <see cref="ITsdb"/> with line protocol and streamed InfluxQL, as a server does for a client.</summary>
 internal static class RecordApi
 {
-    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, WriteClock clock, T record, string? database)
+    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database)
     {
         string name = ApiArguments.Database(database);
-        using RecordLine line = RecordWriter<T>.Encode(record, clock);
+        using RecordLine line = RecordEncoder<T>.Encode(record, state.Clock, state.Notices);
         WriteReport report = open.WriteLinesTo(name, line.Text);
         if (!report.IsComplete)
         {
@@ -26,9 +27,18 @@ internal static class RecordApi
     {
         ArgumentNullException.ThrowIfNull(query);
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
-        IAsyncEnumerable<RecordPart> parts = database.StreamInfluxQLAsync(query, parameters, CancellationToken.None) // canceled through its enumerator
-            .Select(part => new RecordPart(part.Series.Select(TableOf), part.Warnings));
-        return RecordReader<T>.ReadAsync(Hints.Divert(parts, onWarning ?? database.State.Notices.Report), onWarning, cancellationToken);
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, query, parameters, CancellationToken.None); // canceled through its enumerator
+        return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
+    }
+
+    // Not Select: the operators of System.Linq resume on the caller's context, which may be a UI thread that waits for them.
+    private static async IAsyncEnumerable<RecordPart> StreamAsync(
+        TimeSeriesDatabase database, string query, InfluxQueryParameters parameters, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await foreach (InfluxStatementResult part in database.StreamInfluxQLAsync(query, parameters, stop).ConfigureAwait(false))
+        {
+            yield return new RecordPart(part.Series.Select(TableOf), part.Warnings) { Hints = part.Hints };
+        }
     }
 
     private static RecordTable TableOf(InfluxSeries series) =>

@@ -13,10 +13,10 @@ internal static class RecordBatches
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(60); // as for a client
 
     public static async Task WriteAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-        TimeSeriesDatabase database, WriteClock clock, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
+        TimeSeriesDatabase database, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
     {
         string name = ApiArguments.Database(options.Database);
-        var batcher = new RecordBatcher<T>(options, clock, BatchBytes, StoreAsync);
+        var batcher = new RecordBatcher<T>(options, database.State.Clock, database.State.Notices, BatchBytes, StoreAsync);
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 

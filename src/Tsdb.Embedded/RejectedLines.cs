@@ -1,27 +1,49 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Ingest;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Reports rejected lines to the log, and to the caller that wrote them. Thread-safe.</summary>
+/// <summary>Reports rejected lines to the log or to standard error, and to the caller that wrote them. Thread-safe.</summary>
 internal sealed partial class RejectedLines(TimeSeriesDatabaseOptions options)
 {
     private readonly LogThrottle _throttle = new(options.TimeProvider, TimeSpan.FromMinutes(1));
     private long _count;
+    private string? _pendingReason; // of the newest rejection, until it is logged
 
     public WriteReport Log(WriteReport report)
     {
         if (!report.IsComplete)
         {
-            long count = Interlocked.Add(ref _count, report.RefusedLines);
+            Interlocked.Add(ref _count, report.RefusedLines);
+            Volatile.Write(ref _pendingReason, report.Message);
             if (_throttle.IsDue())
             {
-                LogRejected(options.LoggerFactory.CreateLogger<TimeSeriesDatabase>(), report.Message, count);
+                LogPending();
             }
         }
 
         return report;
+    }
+
+    /// <summary>Logs the newest rejection unless it has been logged. Closing calls this, so that the last message has the whole count.</summary>
+    public void LogPending()
+    {
+        if (Interlocked.Exchange(ref _pendingReason, null) is not { } reason)
+        {
+            return;
+        }
+
+        long count = Volatile.Read(ref _count);
+        if (options.LoggerFactory == NullLoggerFactory.Instance)
+        {
+            Notices.WriteToStandardError($"Line protocol was rejected: {reason}. Rejected lines so far: {count}");
+        }
+        else
+        {
+            LogRejected(options.LoggerFactory.CreateLogger<TimeSeriesDatabase>(), reason, count);
+        }
     }
 
     /// <summary>Returns the report, or throws it if the application has chosen that.</summary>

@@ -26,7 +26,7 @@ internal static class SqlApi
         async Task<TsdbTableResult> CollectAsync()
         {
             using MemoryAccount memory = CommonApi.OpenCopyAccount(database);
-            return await SqlTable.CollectAsync(StreamAsync(database, query, request, cancellationToken), memory).ConfigureAwait(false);
+            return await SqlTable.CollectAsync(StreamAsync(database, query, request, cancellationToken), memory, database.State.Notices).ConfigureAwait(false);
         }
     }
 
@@ -36,7 +36,7 @@ internal static class SqlApi
     {
         SqlRequest request = RequestOf(query, values, name) with { IsStreamed = true };
         IAsyncEnumerable<RecordPart> parts = StreamAsync(database, query, request, CancellationToken.None); // canceled through its enumerator
-        return RecordReader<T>.ReadSqlAsync(parts, onWarning, cancellationToken);
+        return RecordReader<T>.ReadSqlAsync(parts, onWarning, database.State.Notices, cancellationToken);
     }
 
     private static SqlRequest RequestOf(string query, IReadOnlyDictionary<string, object>? values, string? name) =>
@@ -51,10 +51,10 @@ internal static class SqlApi
         while (await TranslateErrorsAsync(Task.Run(cursor.MoveNext, stop)).ConfigureAwait(false))
         {
             IEnumerable<object?[]> rows = Enumerable.Range(0, cursor.Current.Count).Select(row => RowOf(cursor.Columns, cursor.Current.Columns, row));
-            yield return new RecordPart([new RecordTable([], names, rows)], cursor.Warnings);
+            yield return new RecordPart([new RecordTable([], names, rows)], cursor.Warnings) { Hints = cursor.Hints };
         }
 
-        yield return new RecordPart([new RecordTable([], names, [])], cursor.Warnings);
+        yield return new RecordPart([new RecordTable([], names, [])], cursor.Warnings) { Hints = cursor.Hints };
     }
 
     private static async Task<T> TranslateErrorsAsync<T>(Task<T> work)

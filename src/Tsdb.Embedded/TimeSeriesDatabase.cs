@@ -147,13 +147,13 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
 
     /// <inheritdoc/>
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
-        RecordApi.Write(Open, _state.Clock, record, database);
+        RecordApi.Write(Open, _state, record, database);
 
     /// <inheritdoc/>
     [OverloadResolutionPriority(1)]
     public Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
-        RecordBatches.WriteAsync(this, _state.Clock, records, options ?? new TsdbWriteOptions(), cancellationToken);
+        RecordBatches.WriteAsync(this, records, options ?? new TsdbWriteOptions(), cancellationToken);
 
     /// <inheritdoc/>
     public Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
@@ -213,7 +213,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<WriteReport> WriteLineProtocolAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken = default) =>
-        Open.LineProtocol.WriteAsync(body, request, cancellationToken);
+        Open.WriteLinesAsync(body, request, cancellationToken);
 
     /// <summary>Writes the valid series of a Prometheus remote-write message and waits for the requested durability.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>

@@ -111,7 +111,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             using QueryBudget budget = context.Budget;
             long written = 0;
             TsdbException? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
-            job.Warning = context.Notes.Warnings is [var first, ..] ? first : null;
+            job.Warning = context.Notes.Warnings.Concat(context.Notes.Hints).FirstOrDefault();
             return (written, error?.Message);
         });
     }
@@ -153,6 +153,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             Shape = series is [var first, ..] ? first : null,
             Exception = error,
             Warnings = [.. context.Notes.Warnings, .. context.Notes.Infos],
+            Hints = context.Notes.Hints,
             Zone = (statement as SelectStatement)?.Zone,
         };
 

@@ -27,6 +27,9 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
     /// <summary>The warnings so far.</summary>
     public IReadOnlyList<string> Warnings => [.. context.Notes.Warnings, .. context.Notes.Infos];
 
+    /// <summary>The hints so far.</summary>
+    public IReadOnlyList<string> Hints => context.Notes.Hints;
+
     /// <summary>The budget, to which a reader charges the rows that it keeps.</summary>
     public QueryBudget Budget => context.Budget;
 

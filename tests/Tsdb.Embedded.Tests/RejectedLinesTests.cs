@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.IO.Pipelines;
 using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 
@@ -25,5 +27,21 @@ public sealed class RejectedLinesTests
         Assert.That(logs.Logger.Messages.Select(entry => entry.Message), Has.One.Contain("line 2"));
 
         async Task<WriteReport> WriteAsync() => isStream ? await db.WriteLineProtocolAsync(new MemoryStream(Lines)) : db.WriteLineProtocol(Lines);
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task Write_WithoutALogger_ReportsTheFirstRejectionAndTheTotalOnStandardError()
+    {
+        using var errors = new CapturedStandardError();
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync("data", new() { FileSystem = new InMemoryFileSystem() }))
+        {
+            db.WriteLineProtocol(Lines);
+            Assert.That(errors.Text, Does.Match("^tsdb: Line protocol was rejected: .*line 2.* so far: 1"));
+            await db.WriteLineProtocolAsync(new MemoryStream(Lines));
+            await db.WriteLineProtocolAsync(PipeReader.Create(new MemoryStream(Lines)), new LineProtocolRequest { ReceivedNs = 0 });
+        }
+
+        Assert.That(errors.Text, Does.Contain("so far: 3").And.Not.Contain("so far: 2"));
     }
 }

@@ -38,20 +38,21 @@ public sealed class PolicyTests
     }
 
     [Test]
-    public async Task Select_DefaultPolicy_WarnsOfPointsInAnUndeclaredOne()
+    public async Task Select_DefaultPolicy_AdvisesOfPointsInAnUndeclaredOne()
     {
         await using TestDatabase test = await OpenAsync("other v=1 1");
         await test.WriteAsync("m v=2 2", policy: "year");
 
         foreach (string source in (string[])["m", "autogen.m", "/m/"])
         {
-            Assert.That(await test.WarningsAsync($"SELECT v FROM {source}"), Has.One.Contains("undeclared retention policy year"));
+            Assert.That(await test.HintsAsync($"SELECT v FROM {source}"), Has.One.Contains("undeclared retention policy year"));
+            Assert.That(await test.WarningsAsync($"SELECT v FROM {source}"), Is.Empty);
         }
 
-        Assert.That(await test.WarningsAsync("SELECT v FROM other, year.m"), Is.Empty);
-        Assert.That(await test.WarningsAsync("SELECT v FROM m WHERE time > 2s"), Is.Empty);
+        Assert.That(await test.HintsAsync("SELECT v FROM other, year.m"), Is.Empty);
+        Assert.That(await test.HintsAsync("SELECT v FROM m WHERE time > 2s"), Is.Empty);
         await test.RunAsync(CreateYear);
-        Assert.That(await test.WarningsAsync("SELECT v FROM m"), Is.Empty);
+        Assert.That(await test.HintsAsync("SELECT v FROM m"), Is.Empty);
     }
 
     [Test]

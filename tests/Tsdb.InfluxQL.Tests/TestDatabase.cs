@@ -71,6 +71,13 @@ internal sealed class TestDatabase : IAsyncDisposable
         return result.Statements[0].Warnings;
     }
 
+    /// <summary>Returns the hints of one statement.</summary>
+    public async Task<IReadOnlyList<string>> HintsAsync(string statement)
+    {
+        using InfluxResult result = await Database.QueryInfluxQLAsync(statement, new InfluxQueryParameters { Database = "d" });
+        return result.Statements[0].Hints;
+    }
+
     /// <summary>Returns the database <c>d</c> as line protocol.</summary>
     public string Export() =>
         string.Concat(Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), _ => [], default).Select(lines => Text.UTF8.GetString(lines.Span)));

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Net.Http.Headers;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.AspNetCore.Transport;
@@ -22,6 +23,9 @@ internal static class WarningHeader
 
     /// <summary>Adds one header.</summary>
     public static void Add(HttpResponse response, string warning) => response.Headers.Append(HeaderNames.Warning, $"299 - \"{Quote(warning)}\"");
+
+    /// <summary>Adds a hint, in a header of its own: clients take a <c>Warning</c> for an incomplete result.</summary>
+    public static void AddHint(HttpResponse response, string hint) => response.Headers.Append(QueryHint.Header, $"\"{Quote(hint)}\"");
 
     // Headers are ASCII, so other bytes are percent-encoded.
     private static string Quote(string text)

@@ -25,9 +25,12 @@ internal static class InfluxStatements
     public static TsdbTableResult Result(byte[] body, IReadOnlyList<string> warnings)
     {
         Map[] statements = Statements(body);
-        return TsdbTableResult.Of(
+        return new TsdbTableResult(
             [.. statements.SelectMany((statement, index) => Items<Map>(statement, "series").Select(series => Table(index, series)))],
-            [.. warnings, .. Warnings(statements)]);
+            [.. warnings, .. Warnings(statements)])
+        {
+            Hints = Hints(statements),
+        };
     }
 
     /// <summary>Reads a document of a chunked response, and whether its statement continues in the next.</summary>
@@ -37,7 +40,7 @@ internal static class InfluxStatements
         Map[] statements = Statements(document);
         IEnumerable<RecordTable> tables = statements.SelectMany(statement => Items<Map>(statement, "series")).Select(series =>
             new RecordTable([.. Tags(series)], [.. Items<string>(series, "columns")], Items<object?[]>(series, "values")));
-        return (new RecordPart([.. tables], [.. Warnings(statements)]), statements[^1].ContainsKey("partial"));
+        return (new RecordPart([.. tables], Warnings(statements)) { Hints = Hints(statements) }, statements[^1].ContainsKey("partial"));
     }
 
     private static Map[] Statements(byte[] body)
@@ -48,7 +51,12 @@ internal static class InfluxStatements
             : statements;
     }
 
-    private static IEnumerable<string> Warnings(Map[] statements) =>
+    // The prefix decides, because a server of 0.5.0 gives its hints the level of warnings.
+    private static string[] Hints(Map[] statements) => [.. Messages(statements).Where(QueryHint.Is)];
+
+    private static string[] Warnings(Map[] statements) => [.. Messages(statements).Where(message => !QueryHint.Is(message))];
+
+    private static IEnumerable<string> Messages(Map[] statements) =>
         statements.SelectMany(statement => Items<Map>(statement, "messages")).Select(message => $"{message["text"]}");
 
     private static IEnumerable<Label> Tags(Map series) => (series.GetValueOrDefault("tags") as Map ?? []).Select(tag => new Label(tag.Key, $"{tag.Value}"));

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Compression;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Errors;
@@ -111,10 +112,23 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         telemetry.Written(count, rejected?.RejectedSamples ?? 0);
         if (rejected is not null)
         {
-            logger.Lost(rejected.Message);
+            ReportLoss(rejected.Message);
         }
 
         return rejected;
+    }
+
+    // A program without a logger that never syncs would not learn of the loss.
+    private void ReportLoss(string reason)
+    {
+        if (options.LoggerFactory == NullLoggerFactory.Instance)
+        {
+            Notices.WriteToStandardError($"Samples are lost. {reason}");
+        }
+        else
+        {
+            logger.Lost(reason);
+        }
     }
 
     private async Task<ApiResponse> SendAsync(ApiRequest request, CancellationToken stop)

@@ -10,7 +10,7 @@ namespace Tsdb.InfluxQL.Analysis;
 /// <summary>Suggests why a <c>SELECT</c> had no rows: a name that differs only in case and underscores, or a tag that is compared with a number.</summary>
 internal static class EmptyResultHints
 {
-    private const int MaxHints = 5; // below the limit of the notes, which would add a message that is no hint
+    private const int MaxHints = 5;
 
     public static void Add(SelectStatement statement, SelectPlan plan, StatementContext context)
     {
@@ -19,7 +19,7 @@ internal static class EmptyResultHints
             // The search has its own notes, because what it cannot read is not missing from the result.
             foreach (string hint in Find(statement, plan, TimeRange.All, context with { Notes = new() }).Distinct().Take(MaxHints))
             {
-                context.Notes.Inform(QueryHint.Prefix + hint);
+                context.Notes.Advise(hint);
             }
         }
         catch (TsdbException)

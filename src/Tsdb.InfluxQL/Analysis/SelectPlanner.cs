@@ -135,7 +135,7 @@ internal sealed class SelectPlanner(StatementContext context)
             foreach (Scope scope in _policies.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy))
             {
                 _policies.WarnOfUnassigned(scope, range, other => _schema.Find(other, source, fields));
-                _policies.WarnOfUndeclared(scope, range, other => _schema.Find(other, source, fields));
+                _policies.AdviseOfUndeclared(scope, range, other => _schema.Find(other, source, fields));
                 Measurement[] found = [.. _schema.Find(scope, source, fields)];
                 if (source.Name is { } name && scope.MayHoldEarlierLines)
                 {
@@ -155,7 +155,7 @@ internal sealed class SelectPlanner(StatementContext context)
     {
         if (!isFound && scope.Schema.Owners.GetValueOrDefault(name) is { } owner && owner.Measurement != name)
         {
-            context.Notes.Warn($"{name} is the metric name of the field {owner.Name}: select that from {owner.Measurement}");
+            context.Notes.Advise($"{name} is the metric name of the field {owner.Name}: select that from {owner.Measurement}");
         }
         else if (hasWildcard && _schema.UnrecordedFields(scope, name, [], range).FirstOrDefault() is { } metric)
         {

@@ -16,8 +16,11 @@ public sealed class InfluxStatementResult
     /// <summary>Why the statement failed; null if it succeeded.</summary>
     public string? Error => Exception?.Message;
 
-    /// <summary>Warnings, such as samples that were skipped because of corruption.</summary>
+    /// <summary>Reasons why the result is incomplete, such as samples that were skipped because of corruption.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
+    /// <summary>Advice, such as that another retention policy has points too. Each text starts with <c>hint:</c>.</summary>
+    public IReadOnlyList<string> Hints { get; internal init; } = [];
 
     /// <summary>The cause of <see cref="Error"/>: an invalid statement, an exceeded limit or the timeout.</summary>
     internal TsdbException? Exception { get; init; }

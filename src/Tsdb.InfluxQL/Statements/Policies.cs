@@ -87,7 +87,7 @@ internal sealed class Policies(StatementContext context)
         else if (scope.MayHoldEarlierLines || policies.Any(other => other.Data == BaseData.Unassigned) || _policies.Find(scope, options.Name) is not null)
         {
             Create(scope, policies, options);
-            context.Notes.Warn($"the retention policy {options.Name} was not declared, and has been created");
+            context.Notes.Advise($"the retention policy {options.Name} was not declared, and has been created");
         }
         else
         {
@@ -97,7 +97,7 @@ internal sealed class Policies(StatementContext context)
         if (statement.Database != SchemaNames.DefaultDatabase && !_schema.Exists(scope))
         {
             StatementContext.Wait(context.Store.AddDatabaseAsync(statement.Database));
-            context.Notes.Warn($"the database {statement.Database} did not exist, and has been created");
+            context.Notes.Advise($"the database {statement.Database} did not exist, and has been created");
         }
     }
 

@@ -1,5 +1,3 @@
-using Tsdb.Model.Schema;
-
 namespace Tsdb;
 
 /// <summary>The result of InfluxQL statements, or of an SQL query, which always has one table. Immutable; it needs no disposal.</summary>
@@ -13,13 +11,9 @@ public sealed class TsdbTableResult(IReadOnlyList<TsdbTable> tables, IReadOnlyLi
     /// <summary>Notices that data is missing or may be stale.</summary>
     public IReadOnlyList<string> Warnings { get; } = warnings;
 
-    /// <summary>Suggestions why a statement has no rows, such as a name that differs only in case.</summary>
-    public IReadOnlyList<string> Hints { get; private init; } = [];
+    /// <summary>Advice, such as a name that differs only in case from a stored one. Unlike a warning, it does not mean that data is missing.</summary>
+    public IReadOnlyList<string> Hints { get; internal init; } = [];
 
     /// <summary>Formats the first tables, the warnings and the hints.</summary>
     public override string ToString() => string.Join(Environment.NewLine, Hints.Prepend(ResultText.Lines(Tables, "(no tables)", Warnings)));
-
-    /// <summary>Returns a result with the messages of its statements, which are warnings or hints.</summary>
-    internal static TsdbTableResult Of(IReadOnlyList<TsdbTable> tables, IReadOnlyList<string> messages) =>
-        new(tables, [.. messages.Where(message => !QueryHint.Is(message))]) { Hints = [.. messages.Where(QueryHint.Is)] };
 }

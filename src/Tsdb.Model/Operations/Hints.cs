@@ -1,6 +1,5 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Operations;
@@ -9,17 +8,6 @@ namespace Tsdb.Model.Operations;
 internal static class Hints
 {
     private const int MaxDatabases = 10; // to search for a measurement
-
-    /// <summary>Takes the hints out of the warnings of a result, where they would end the enumeration of its records.</summary>
-    public static IAsyncEnumerable<RecordPart> Divert(IAsyncEnumerable<RecordPart> parts, Action<string> report) => parts.Select(part =>
-    {
-        foreach (string hint in part.Warnings.Where(QueryHint.Is))
-        {
-            report(hint);
-        }
-
-        return part with { Warnings = part.Warnings.Where(warning => !QueryHint.Is(warning)) };
-    });
 
     /// <summary>Reports a completed deletion whose metric name is that of a measurement. Its fields have other metric names, and so remain.</summary>
     public static async Task CheckDeletionAsync(ITsdb db, string selector, Notices notices, CancellationToken cancellationToken)

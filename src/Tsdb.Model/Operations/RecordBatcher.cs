@@ -11,7 +11,7 @@ internal delegate Task LineSink(ReadOnlyMemory<byte> lines, int count, Cancellat
 
 /// <summary>Writes one sequence of records in batches. It fills a batch while the one before is stored, and reads no further ahead.</summary>
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-    TsdbWriteOptions options, WriteClock clock, int maxBatchBytes, LineSink sink)
+    TsdbWriteOptions options, WriteClock clock, Notices notices, int maxBatchBytes, LineSink sink)
 {
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
@@ -134,7 +134,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     {
         try
         {
-            return RecordWriter<T>.Encode(record, clock, options.Measurement);
+            return RecordEncoder<T>.Encode(record, clock, notices, options.Measurement);
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {

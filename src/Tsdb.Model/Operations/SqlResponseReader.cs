@@ -7,7 +7,7 @@ using Tsdb.Model.Records;
 namespace Tsdb.Model.Operations;
 
 /// <summary>Reads a response of <c>/api/v3/query_sql</c> in the format <c>typed</c>, for the client and the tool. Not thread-safe.</summary>
-/// <remarks>Each line is JSON: an object with the columns, an array for each row, and an object with the warnings or an error.</remarks>
+/// <remarks>Each line is JSON: an object with the columns, an array for each row, and an object with the warnings and hints, or an error.</remarks>
 /// <param name="body">The response; the caller disposes it.</param>
 internal sealed class SqlResponseReader(Stream body)
 {
@@ -94,12 +94,14 @@ internal sealed class SqlResponseReader(Stream body)
         if (_columns is not null)
         {
             _isComplete = true;
-            return new RecordPart([], Strings(line.GetProperty("warnings")));
+            return new RecordPart([], Strings(line.GetProperty("warnings"))) { Hints = Optional("hints") };
         }
 
         _columns = ColumnsOf(line.GetProperty("columns"));
         _names = [.. _columns.Select(column => column.Name)];
-        return new RecordPart([new RecordTable([], _names, [])], line.TryGetProperty("warnings", out JsonElement early) ? Strings(early) : []);
+        return new RecordPart([new RecordTable([], _names, [])], Optional("warnings")) { Hints = Optional("hints") };
+
+        string[] Optional(string name) => line.TryGetProperty(name, out JsonElement array) ? Strings(array) : [];
 
         static string[] Strings(JsonElement array) => [.. array.EnumerateArray().Select(item => $"{item}")];
     }

@@ -9,14 +9,16 @@ internal static class SqlTable
     private const int ObjectBytes = 40; // about the size of a row without its cells, and of a boxed cell
 
     /// <summary>Reads all parts, and charges the rows to <paramref name="memory"/> unless that is null.</summary>
-    public static async Task<TsdbTableResult> CollectAsync(IAsyncEnumerable<RecordPart> parts, IMemoryAccount? memory)
+    public static async Task<TsdbTableResult> CollectAsync(IAsyncEnumerable<RecordPart> parts, IMemoryAccount? memory, Notices notices)
     {
         IReadOnlyList<string> columns = [];
         List<IReadOnlyList<object?>> rows = [];
         List<string> warnings = [];
+        List<string> hints = [];
         await foreach (RecordPart part in parts.ConfigureAwait(false))
         {
             warnings = [.. warnings.Union(part.Warnings)];
+            hints = [.. hints.Union(part.Hints)];
             foreach (RecordTable table in part.Tables)
             {
                 columns = table.Columns;
@@ -28,7 +30,7 @@ internal static class SqlTable
             }
         }
 
-        return new TsdbTableResult([new TsdbTable { Columns = columns, Rows = rows }], warnings);
+        return notices.ReportHintsOf(new TsdbTableResult([new TsdbTable { Columns = columns, Rows = rows }], warnings) { Hints = hints });
     }
 
     private static object? PublicCell(object? cell) => cell switch

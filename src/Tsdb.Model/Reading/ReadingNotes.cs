@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Reading;
 
@@ -13,8 +14,9 @@ public sealed class ReadingNotes
     public const int MostTexts = 10;
 
     private readonly Lock _gate = new();
-    private List<string>? _warnings; // guarded by _gate and allocated lazily, as is _infos
+    private List<string>? _warnings; // guarded by _gate and allocated lazily, as are the other lists
     private List<string>? _infos;
+    private List<string>? _hints;
     private ImmutableHashSet<object> _unreadableBlocks = [];
 
     /// <summary>Reasons why the result is incomplete, such as missing samples.</summary>
@@ -22,6 +24,9 @@ public sealed class ReadingNotes
 
     /// <summary>Informational messages.</summary>
     public IReadOnlyList<string> Infos => Read(ref _infos);
+
+    /// <summary>Advice about a result that is complete. Each text starts with <see cref="QueryHint.Prefix"/>.</summary>
+    internal IReadOnlyList<string> Hints => Read(ref _hints);
 
     /// <summary>True if the reader accepts a warning in place of the samples of an unavailable storage tier.</summary>
     internal bool AllowsPartial { get; init; }
@@ -38,6 +43,9 @@ public sealed class ReadingNotes
     /// <summary>Adds an informational message.</summary>
     public void Inform(string text) => Add(ref _infos, text);
 
+    /// <summary>Adds a hint. Released clients throw for a warning, so advice must never be one.</summary>
+    internal void Advise(string text) => Add(ref _hints, text, QueryHint.Prefix);
+
     /// <summary>Adds to <see cref="UnreadableBlocks"/>.</summary>
     internal void AddUnreadableBlock(object id) => ImmutableInterlocked.Update(ref _unreadableBlocks, blocks => blocks.Add(id));
 
@@ -49,14 +57,14 @@ public sealed class ReadingNotes
         }
     }
 
-    private void Add(ref List<string>? texts, string text)
+    private void Add(ref List<string>? texts, string text, string prefix = "")
     {
         lock (_gate)
         {
             texts ??= [];
-            if (texts.Count <= MostTexts && !texts.Contains(text))
+            if (texts.Count <= MostTexts && !texts.Contains(prefix + text))
             {
-                texts.Add(texts.Count < MostTexts ? text : "further messages omitted");
+                texts.Add(prefix + (texts.Count < MostTexts ? text : "further messages omitted"));
             }
         }
     }

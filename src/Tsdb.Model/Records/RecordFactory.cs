@@ -1,8 +1,8 @@
-using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
 
@@ -15,7 +15,7 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     private readonly object?[] _defaults; // of the constructor's parameters
     private readonly List<(int Index, int Position, bool IsOptional)> _parameters = [];
     private readonly List<(int Index, MethodInvoker Setter, bool IsOptional)> _setters = [];
-    private readonly List<(int Index, FieldInfo? Field)> _readOnly = [];
+    private readonly List<ReadOnlyProperty> _readOnly = [];
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public RecordFactory(bool isSql)
@@ -28,8 +28,8 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
         _constructor = constructor is null ? null : ConstructorInvoker.Create(constructor);
         _defaults = [.. parameters.Select(parameter => parameter.HasDefaultValue ? parameter.DefaultValue : null)];
 
-        // If all state is in properties, one without a setter or a field is computed from the others.
-        FieldInfo[] fields = UndeclaredMembers.Fields(typeof(T));
+        // If all state is in properties, one without a setter or a field is computed from the others. The handlers of an event are no state.
+        FieldInfo[] fields = [.. UndeclaredMembers.Fields(typeof(T)).Where(field => !field.FieldType.IsAssignableTo(typeof(Delegate)))];
         bool hasOtherState = !UndeclaredMembers.AreKept(typeof(T)) || fields.Any(field => !all.Any(property => UndeclaredMembers.Backs(field, property)));
         foreach ((int index, RecordProperty property) in _properties.Index())
         {
@@ -46,22 +46,37 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
             }
             else if (backing is not null || hasOtherState)
             {
-                _readOnly.Add((index, backing));
+                _readOnly.Add(new ReadOnlyProperty(property, index, backing));
             }
         }
     }
 
     /// <summary>Returns the function that creates the record of a row of a table. It is not thread-safe.</summary>
-    public Func<object?[], T> Bind(RecordTable table, Action<string> onHint)
+    public Func<object?[], T> Bind(RecordTable table, RecordMessages messages)
     {
         var columns = new RecordColumns(table, _properties, _isSql);
         foreach (int index in _parameters.Select(each => each.Index).Concat(_setters.Select(each => each.Index)).Where(columns.IsMisnamed))
         {
-            onHint(columns.DescribeAbsence(index));
+            // Null is a true value for an absent column, whereas the default of any other property would be an invented one.
+            string absence = columns.DescribeAbsence(index);
+            if (_properties[index].IsNullable)
+            {
+                messages.Advise(QueryHint.Prefix + absence);
+            }
+            else
+            {
+                messages.Warn(absence, error: absence);
+            }
         }
 
         object?[] arguments = [.. _defaults];
-        return row => Create(columns, row, arguments);
+        List<ReadOnlyProperty> unreported = [.. _readOnly];
+        return row =>
+        {
+            object record = Create(columns, row, arguments);
+            ReportDifferences(record, columns, row, unreported, messages);
+            return (T)record;
+        };
     }
 
     private static ConstructorInfo? ConstructorOf(PropertyInfo[] properties)
@@ -90,15 +105,22 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "The type has a boxed instance, and no constructor is called.")]
     private static bool IsZero(object? value) => value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 
-    private static bool Holds(object record, RecordProperty property, object? value) => (property.GetValue(record), value) switch
+    // A getter that depends on the clock or on an injected service cannot be told from one whose state was lost, so a difference is only a hint.
+    private static void ReportDifferences(object record, RecordColumns columns, object?[] row, List<ReadOnlyProperty> unreported, RecordMessages messages)
     {
-        (null or "", null or "") when property.IsTag => true,
-        (DateTime actual, DateTime stored) when property.IsTime => actual == stored || actual.ToUniversalTime() == stored,
-        ({ } actual, { } stored) when property.Values.HasConverter => property.Values.ToTag(actual) == property.Values.ToTag(stored),
-        var (actual, stored) => StructuralComparisons.StructuralEqualityComparer.Equals(actual, stored),
-    };
+        for (int i = unreported.Count - 1; i >= 0; i--)
+        {
+            if (unreported[i].DiffersFromStored(record, columns, row))
+            {
+                messages.Advise(
+                    $"{QueryHint.Prefix}The property {unreported[i]} cannot be set to its stored value. Give it a setter, which may be private, " +
+                    $"a constructor parameter, or [TsdbIgnore].{UndeclaredMembers.Advice(typeof(T))}");
+                unreported.RemoveAt(i);
+            }
+        }
+    }
 
-    private T Create(RecordColumns columns, object?[] row, object?[] arguments)
+    private object Create(RecordColumns columns, object?[] row, object?[] arguments)
     {
         foreach ((int index, int position, bool isOptional) in _parameters)
         {
@@ -125,29 +147,11 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
             }
         }
 
-        SetReadOnly(record, columns, row);
-        return (T)record;
-    }
-
-    private void SetReadOnly(object record, RecordColumns columns, object?[] row)
-    {
-        foreach ((int index, FieldInfo? field) in _readOnly)
+        foreach (ReadOnlyProperty property in _readOnly)
         {
-            if (field is not null && columns.TryRead(row, index, out object? value) && !Holds(record, _properties[index], value))
-            {
-                field.SetValue(record, value);
-            }
+            property.SetBackingField(record, columns, row);
         }
 
-        // Only now are all the values set that a getter may compute with.
-        foreach ((int index, _) in _readOnly)
-        {
-            if (columns.HasValue(row, index) && columns.TryRead(row, index, out object? value) && !Holds(record, _properties[index], value))
-            {
-                throw new TsdbRecordException(
-                    $"The property {_properties[index]} cannot be set to its stored value. Give it a setter, which may be private, a constructor parameter, " +
-                    $"or [TsdbIgnore].{UndeclaredMembers.Advice(typeof(T))}");
-            }
-        }
+        return record;
     }
 }

@@ -9,22 +9,25 @@ internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.Reco
     private static RecordReader<T>? _influxQL;
     private static RecordReader<T>? _sql;
 
-    private readonly Func<RecordTable, Action<string>, Func<object?[], T>> _bind;
+    private readonly Func<RecordTable, RecordMessages, Func<object?[], T>> _bind;
 
     private RecordReader(bool isSql) =>
         _bind = ValueMapping.Of(typeof(T), "result") is { } scalar ? (table, _) => BindScalar(table, scalar, isSql) : new RecordFactory<T>(isSql).Bind;
 
     /// <summary>Returns the records of an InfluxQL result, which is enumerated as they are.</summary>
     /// <param name="parts">The result.</param>
-    /// <param name="onWarning">Receives each distinct warning and hint; null to throw it.</param>
+    /// <param name="onWarning">Receives each distinct warning and hint; null to throw a warning.</param>
+    /// <param name="notices">Receives the hints if there is no <paramref name="onWarning"/>.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
-    public static IAsyncEnumerable<T> ReadAsync(IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, CancellationToken cancellationToken) =>
-        (_influxQL ??= new RecordReader<T>(isSql: false)).EnumerateAsync(parts, onWarning, cancellationToken);
+    public static IAsyncEnumerable<T> ReadAsync(
+        IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, Notices notices, CancellationToken cancellationToken) =>
+        (_influxQL ??= new RecordReader<T>(isSql: false)).EnumerateAsync(parts, onWarning, notices, cancellationToken);
 
     /// <summary>Like <see cref="ReadAsync"/>, for an SQL result.</summary>
-    public static IAsyncEnumerable<T> ReadSqlAsync(IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, CancellationToken cancellationToken) =>
-        (_sql ??= new RecordReader<T>(isSql: true)).EnumerateAsync(parts, onWarning, cancellationToken);
+    public static IAsyncEnumerable<T> ReadSqlAsync(
+        IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, Notices notices, CancellationToken cancellationToken) =>
+        (_sql ??= new RecordReader<T>(isSql: true)).EnumerateAsync(parts, onWarning, notices, cancellationToken);
 
     private static Func<object?[], T> BindScalar(RecordTable table, ValueMapping scalar, bool isSql)
     {
@@ -46,37 +49,29 @@ internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.Reco
     }
 
     private async IAsyncEnumerable<T> EnumerateAsync(
-        IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, Notices notices, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var reported = new HashSet<string>();
+        var messages = new RecordMessages(onWarning, notices);
         await foreach (RecordPart part in parts.WithCancellation(cancellationToken).ConfigureAwait(false))
         {
             foreach (string warning in part.Warnings)
             {
-                Report(warning, $"The result may be incomplete; pass onWarning to read it anyway. Warning: {warning}");
+                messages.Warn(warning, $"The result may be incomplete; pass onWarning to read it anyway. Warning: {warning}");
+            }
+
+            foreach (string hint in part.Hints)
+            {
+                messages.Advise(hint);
             }
 
             foreach (RecordTable table in part.Tables)
             {
-                Func<object?[], T> create = _bind(table, hint => Report(hint, hint));
+                Func<object?[], T> create = _bind(table, messages);
                 foreach (object?[] row in table.Rows)
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     yield return create(row);
                 }
-            }
-        }
-
-        void Report(string warning, string error)
-        {
-            if (onWarning is null)
-            {
-                throw new TsdbRecordException(error);
-            }
-
-            if (reported.Add(warning))
-            {
-                onWarning(warning);
             }
         }
     }

@@ -11,4 +11,8 @@ internal sealed record RecordTable(IReadOnlyList<Label> Tags, IReadOnlyList<stri
 /// <summary>A part of a streamed result.</summary>
 /// <param name="Tables">Its tables.</param>
 /// <param name="Warnings">Its warnings, which may repeat those of earlier parts.</param>
-internal sealed record RecordPart(IEnumerable<RecordTable> Tables, IEnumerable<string> Warnings);
+internal sealed record RecordPart(IEnumerable<RecordTable> Tables, IEnumerable<string> Warnings)
+{
+    /// <summary>Its hints, which may repeat too.</summary>
+    public IEnumerable<string> Hints { get; init; } = [];
+}

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Tsdb.Model.Schema;
@@ -6,7 +5,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>Encodes records of one type, which is or derives from <typeparamref name="T"/>, as line protocol. Thread-safe.</summary>
+/// <summary>Encodes the properties of one type, which is or derives from <typeparamref name="T"/>, as line protocol. Thread-safe.</summary>
 /// <remarks>
 /// The most common property types are read without allocating, by delegates whose types are all named here, so that Native AOT has compiled them.
 /// Other values are boxed.
@@ -15,10 +14,6 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 {
     private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
 
-    private static readonly ConcurrentDictionary<Type, RecordWriter<T>> Derived = new();
-
-    private static RecordWriter<T>? _cached; // not from a static constructor, which would wrap the error of an invalid type
-
     private readonly Column[] _tags;
     private readonly Column[] _fields;
     private readonly Func<T, DateTimeOffset?> _time;
@@ -26,7 +21,8 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     private readonly Type _measurementType;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
 
-    private RecordWriter(Type actual)
+    /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
+    public RecordWriter(Type actual)
     {
         // What a generated proxy adds, as for lazy loading, is not data.
         while (actual != typeof(T) && actual.Assembly.IsDynamic)
@@ -52,21 +48,13 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     /// <param name="record">The record.</param>
     /// <param name="clock">The time of a record that has none.</param>
     /// <param name="measurement">The measurement; null for that of the type.</param>
-    /// <exception cref="ArgumentException">The type cannot be mapped, or a line cannot hold the record.</exception>
-    public static RecordLine Encode(T record, WriteClock clock, string? measurement = null)
+    /// <exception cref="ArgumentException">A line cannot hold the record.</exception>
+    public RecordLine Encode(T record, WriteClock clock, string? measurement)
     {
-        if (!typeof(T).IsValueType)
-        {
-            ArgumentNullException.ThrowIfNull(record);
-        }
-
-        RecordWriter<T> writer = typeof(T).IsValueType || record!.GetType() == typeof(T)
-            ? _cached ??= new RecordWriter<T>(typeof(T))
-            : Derived.GetOrAdd(record.GetType(), static actual => new RecordWriter<T>(actual));
         var line = RecordLine.Rent();
         if (measurement is null)
         {
-            line.Append(writer._measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(writer._measurementType))));
+            line.Append(_measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(_measurementType))));
         }
         else if (!line.Measurement(measurement))
         {
@@ -74,16 +62,16 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
                 "A measurement must not be empty, start with #, contain a control character, or end with a backslash.", nameof(measurement));
         }
 
-        Append(line, writer._tags, record, "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash");
+        Append(line, _tags, record, "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash");
         int fieldsAt = line.Text.Length;
-        Append(line, writer._fields, record, "a number must be finite, and a string cannot contain an unpaired surrogate");
+        Append(line, _fields, record, "a number must be finite, and a string cannot contain an unpaired surrogate");
         if (line.Text.Length == fieldsAt)
         {
             throw new ArgumentException($"The {typeof(T).Name} has no field with a value, so nothing would be stored.", nameof(record));
         }
 
         line.StartFieldsAt(fieldsAt);
-        line.End(writer._time(record) is { } time ? writer.TimestampOf(time) : clock.NextNs());
+        line.End(_time(record) is { } time ? TimestampOf(time) : clock.NextNs());
 
         // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
         return line.Text.Length <= MaxMultilineBytes || !line.Text[..^1].Contains((byte)'\n') ? line : throw new ArgumentException(

@@ -1,9 +1,12 @@
 namespace Tsdb.Model.Schema;
 
-/// <summary>Marks the messages of a statement that suggest why it has no rows. Unlike its warnings, they do not mean that data is missing.</summary>
+/// <summary>Marks a message as advice. Unlike a warning, a hint does not mean that the result is incomplete, and never fails a call.</summary>
 internal static class QueryHint
 {
     public const string Prefix = "hint: ";
+
+    /// <summary>The HTTP header of formats that have no place for hints.</summary>
+    public const string Header = "Tsdb-Hint";
 
     public static bool Is(string message) => message.StartsWith(Prefix, StringComparison.Ordinal);
 }

@@ -39,7 +39,7 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
         return Range.IsEmpty ? [] : Array.ConvertAll(Table.Parts, part =>
         {
             policies.WarnOfUnassigned(part.Scope, Range, FindIn);
-            policies.WarnOfUndeclared(part.Scope, Range, FindIn);
+            policies.AdviseOfUndeclared(part.Scope, Range, FindIn);
             LabelMatcher[] matchers = [.. Matchers.Select(matcher => matcher.WithName(part.LabelOf(matcher.Name)))];
             return new MeasurementTable(part, matchers, Range, memory, context) { Includes = includes };
         });

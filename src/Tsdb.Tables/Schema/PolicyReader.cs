@@ -68,17 +68,18 @@ internal sealed class PolicyReader(StatementContext context)
         }
 
         Scope[] earlier = In(scopes.Where(scope => !scope.Schema.DeclaresPolicies(scope.Owner)), null) is [_, ..] some ? some : throw NotFound(name);
-        context.Notes.Warn($"the retention policy {name} is not declared: the result covers all lines that were written before {database} declared policies");
+        context.Notes.Advise(
+            $"the retention policy {name} is not declared: the result covers all lines that were written before {database} declared policies");
         return earlier;
     }
 
-    /// <summary>Warns if a read of one policy may miss some of its points, or include those of another.</summary>
+    /// <summary>Warns if a read of one policy may miss some of its points, and advises if it includes those of another.</summary>
     public void WarnOfUnassigned(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
     {
         string[] sharing = [.. scope.Policies.Where(policy => policy.Data == BaseData.Unassigned).Select(policy => policy.Name)];
         if (scope.Policy is "" && sharing.Length > 1)
         {
-            context.Notes.Warn($"the retention policies {string.Join(", ", sharing)} read the same points, because {UnassignedNote(scope)}");
+            context.Notes.Advise($"the retention policies {string.Join(", ", sharing)} read the same points, because {UnassignedNote(scope)}");
         }
         else if (scope.Policy is not "" && sharing.Length > 0 && find(scope with { Policy = "" }).Any(found => _schema.HasSeries(found, [], range)))
         {
@@ -86,8 +87,8 @@ internal sealed class PolicyReader(StatementContext context)
         }
     }
 
-    /// <summary>Warns if a read of the default policy misses points whose writes named an undeclared one, which up to 0.3.0 meant the default.</summary>
-    public void WarnOfUndeclared(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
+    /// <summary>Advises if the default policy is read beside points whose writes named an undeclared one, which up to 0.3.0 meant the default.</summary>
+    public void AdviseOfUndeclared(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
     {
         if (scope.Policy != scope.Schema.FindPolicy(scope.Owner, null)?.Label)
         {
@@ -98,7 +99,7 @@ internal sealed class PolicyReader(StatementContext context)
         {
             if (find(scope with { Policy = policy.Label }).Any(found => _schema.HasSeries(found, [], range)))
             {
-                context.Notes.Warn($"points that were written to the undeclared retention policy {policy.Name} are left out: name it in FROM to read "
+                context.Notes.Advise($"points that were written to the undeclared retention policy {policy.Name} are left out: name it in FROM to read "
                     + "them (for SQL, in the parameter rp), and correct the writer, or declare it with CREATE RETENTION POLICY");
             }
         }

@@ -8,27 +8,11 @@ public sealed class RecordWriterTests
 {
     private static readonly DateTimeOffset Time = DateTimeOffset.UnixEpoch;
     private static readonly WriteClock Clock = new(TimeProvider.System);
+    private static readonly Notices Unexpected = new(Assert.Fail);
 
     public interface ILevel
     {
         int Level { get; }
-    }
-
-    [Test]
-    public void Encode_EachKindOfValue_KeepsItsStoredForm()
-    {
-        Stores(19.90m, "19.9", "19.9");
-        Stores(21.1f, "21.1", "21.1");
-        Stores(7u, "7", "7i");
-        Stores(7UL, "7", "7u");
-        Stores(true, "true", "t");
-        Stores(DayOfWeek.Monday, "Monday", "\"Monday\"");
-        Stores(TimeSpan.FromSeconds(2), "00:00:02", "2000000000i");
-        Stores(Time, "1970-01-01T00:00:00Z", "\"1970-01-01T00:00:00Z\"");
-        Stores(new DateOnly(2026, 1, 2), "2026-01-02", "\"2026-01-02\"");
-
-        static void Stores<T>(T value, string tag, string field) =>
-            Assert.That(Line(new Pair<T>(value, Time, value)), Is.EqualTo($"m,key={tag} value={field} 0\n"));
     }
 
     [Test]
@@ -46,12 +30,32 @@ public sealed class RecordWriterTests
         Rejects(new Link(null!, 1), "Link.Target");
         Rejects(new Converted<int>(300), ".Value cannot be stored");
         Rejects(new Converted<long>(1), ".Value must be a TsdbConverter<Int64");
-        Rejects<Tank>(new HidingTank(), "HidingTank.Level");
-        Rejects<Tank>(new TimedTank(Time), "TimedTank.Time");
-        Rejects<ILevel>(new TaggedLevel(1, 2), "TaggedLevel.Level");
+        Rejects<object>(new ListingTank([]), "ListingTank.Remarks");
+        Rejects<object>(new ExtendedTank<double>(double.NaN), "ExtendedTank`1.Extra");
         Assert.That(() => Line(new Tank()), Throws.InstanceOf<OverflowException>().With.Message.Contains("Tank.At"));
 
         static void Rejects<T>(T record, string reason) => Assert.That(() => Line(record), Throws.ArgumentException.With.Message.Contains(reason));
+    }
+
+    [Test]
+    public void Encode_SubclassThatCannotBeStoredWhole_IsItsDeclaredTypeWithOneHint()
+    {
+        FallsBack<Tank>(new HidingTank { At = Time }, "HidingTank.Level");
+        FallsBack<Tank>(new TimedTank(Time) { At = Time }, "TimedTank.Time");
+        FallsBack<Tank>(new ListingTank([]) { At = Time }, "ListingTank.Remarks");
+        FallsBack<Tank>(new ExtendedTank<double>(double.NaN) { At = Time }, ".Extra");
+        FallsBack<Tank>(new ExtendedTank<decimal>(1m / 3) { At = Time }, ".Extra");
+        FallsBack<Tank>(new FailingTank { At = Time }, "divide by zero");
+        FallsBack<ILevel>(new TaggedLevel(0, 2), "TaggedLevel.Level");
+        Assert.That(Line<Tank>(new ExtendedTank<double>(1.5) { At = Time }), Is.EqualTo("m level=0i,extra=1.5 0\n"), "the values decide for each record");
+
+        static void FallsBack<T>(T record, string reason)
+        {
+            List<string> hints = [];
+            var notices = new Notices(hints.Add);
+            Assert.That(new[] { Line(record, notices), Line(record, notices) }, Is.All.StartWith("m level=0i "));
+            Assert.That(hints.Single(), Does.Contain($"was stored as a {typeof(T).Name}").And.Contain(reason));
+        }
     }
 
     [Test]
@@ -69,7 +73,7 @@ public sealed class RecordWriterTests
             long before = GC.GetAllocatedBytesForCurrentThread();
             for (int i = 0; i < 1000; i++)
             {
-                RecordWriter<T>.Encode(record, Clock).Dispose();
+                RecordEncoder<T>.Encode(record, Clock, Unexpected).Dispose();
             }
 
             return GC.GetAllocatedBytesForCurrentThread() - before;
@@ -93,9 +97,9 @@ public sealed class RecordWriterTests
         Assert.That(() => StoredValues.Tag("Moonday", "key", key), Throws.ArgumentException);
     }
 
-    private static string Line<T>(T record)
+    private static string Line<T>(T record, Notices? notices = null)
     {
-        using RecordLine line = RecordWriter<T>.Encode(record, Clock, "m");
+        using RecordLine line = RecordEncoder<T>.Encode(record, Clock, notices ?? Unexpected, "m");
         return System.Text.Encoding.UTF8.GetString(line.Text);
     }
 
@@ -129,6 +133,15 @@ public sealed class RecordWriterTests
     }
 
     internal sealed record TimedTank(DateTimeOffset Time) : Tank;
+
+    internal sealed record ListingTank(List<string> Remarks) : Tank;
+
+    internal sealed record ExtendedTank<T>(T Extra) : Tank;
+
+    internal sealed record FailingTank : Tank
+    {
+        public int Ratio => 100 / Level;
+    }
 
     internal sealed record TaggedLevel([property: TsdbTag] int Level, int Value) : ILevel;
 }

@@ -10,7 +10,7 @@ namespace Tsdb.Tool.Querying;
 /// <summary>Formats an SQL result as a table.</summary>
 internal static class SqlTableText
 {
-    /// <summary>Reads a whole response, so that a query that fails shows no rows.</summary>
+    /// <summary>Reads a whole response, so that a query that fails shows no rows. The hints are among the warnings.</summary>
     public static async Task<(Table Table, IEnumerable<string> Warnings)> ReadAsync(Stream response, CancellationToken cancellationToken)
     {
         var reader = new SqlResponseReader(response);
@@ -18,7 +18,7 @@ internal static class SqlTableText
         List<string> warnings = [];
         while (await reader.ReadAsync(cancellationToken) is { } part)
         {
-            warnings.AddRange(part.Warnings);
+            warnings.AddRange(part.Warnings.Concat(part.Hints));
             if (table.Columns.Count == 0)
             {
                 table.AddColumns([.. part.Tables.Single().Columns.Select(column => new TableColumn(new Text(column)))]);

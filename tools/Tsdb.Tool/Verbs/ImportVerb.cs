@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Microsoft.Extensions.Logging.Abstractions;
 using Spectre.Console;
 using Tsdb.Embedded;
 using Tsdb.Ingest.Importing;
@@ -112,7 +113,8 @@ internal static class ImportVerb
     {
         ServerOption.RejectTenantForDirectory();
         var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
-        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { Storage = storage }, cancellationToken);
+        var silent = new NullLoggerFactory(); // by default, rejected lines go to standard error, where the import reports them itself
+        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { Storage = storage, LoggerFactory = silent }, cancellationToken);
     }
 
     private static Task RunAsync(LineImport import, string[] files, List<ImportProgress> trackers, SendStats stats, CancellationToken cancellationToken)

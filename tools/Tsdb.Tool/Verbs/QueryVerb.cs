@@ -140,6 +140,7 @@ internal static partial class QueryVerb
         if (asJson)
         {
             ShowWarnings(response.Headers.Warning.Select(warning => warning.Text));
+            ShowWarnings(response.Headers.TryGetValues(QueryHint.Header, out IEnumerable<string>? hints) ? hints : []);
             return PrintJson((await response.Content.ReadAsStringAsync(cancellationToken)).TrimEnd(), response.IsSuccessStatusCode);
         }
 

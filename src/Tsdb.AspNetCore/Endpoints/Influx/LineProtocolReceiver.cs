@@ -66,7 +66,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         await using RequestBody body = await RequestBody.OpenAsync(context, write.MaxLineProtocolBytes, WriteSettings.MaxLineProtocolBytes);
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
-            : await open.WriteLineProtocolAsync(body.Reader, request, context.RequestAborted);
+            : await open.Open.LineProtocol.WriteAsync(body.Reader, request, context.RequestAborted);
         string written = database.Length > 0 || addsLabel ? database : SchemaNames.DefaultDatabase; // a deletion must know who shares the series
         foreach (string name in report.WrittenLines > 0 && written.Length > 0 ? report.Databases.Prepend(written) : report.Databases)
         {
@@ -104,7 +104,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MaxBufferedBytes), request.MaxBodySetting);
         WriteReport check = LineCheck.Read(text.Memory.Span, request, cluster.Options.Write.Lines, open.Appender);
         return check.IsComplete
-            ? await open.WriteLineProtocolAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
+            ? await open.Open.LineProtocol.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
             : check;
     }
 

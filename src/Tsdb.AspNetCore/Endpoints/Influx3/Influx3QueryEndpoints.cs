@@ -9,7 +9,8 @@ namespace Tsdb.AspNetCore.Endpoints.Influx3;
 /// <summary>The query routes of InfluxDB 3: <c>/api/v3/query_sql</c> and <c>/api/v3/query_influxql</c>.</summary>
 internal sealed class Influx3QueryEndpoints(TableQueries queries, EndpointOptions options, TableFormat? arrow = null) : IEndpoint
 {
-    private const string Description = "Streams the result of one statement as one table. Warnings are in Warning headers. " +
+    private const string Description = "Streams the result of one statement as one table. " +
+        "Warnings are in Warning headers, and advice is in Tsdb-Hint headers. " +
         "A failure or warning after the start aborts the response, unless the format is typed.";
 
     private readonly TableFormat[] _formats = TableFormat.All(arrow);

@@ -73,7 +73,7 @@ internal sealed class InfluxTable
                 table ??= new InfluxTable(statement, database, result);
             }
 
-            yield return new TablePart(table?._layout, table?.RowsOf(result) ?? [], result.Warnings, isLast);
+            yield return new TablePart(table?._layout, table?.RowsOf(result) ?? [], result.Warnings, result.Hints, isLast);
         }
     }
 

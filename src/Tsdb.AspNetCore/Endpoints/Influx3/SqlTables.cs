@@ -36,7 +36,8 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
                 long rowBytes = Math.Max(coveredRowBytes, columns.Sum(LongestTextOf));
                 memory.Take(RowCopies * (rowBytes - coveredRowBytes));
                 coveredRowBytes = rowBytes;
-                yield return new TablePart(layout, [.. RowsOf(held), new TableRows(cursor.Current.Count, columns)], cursor.Warnings, IsLast: false);
+                TableRows[] rows = [.. RowsOf(held), new TableRows(cursor.Current.Count, columns)];
+                yield return new TablePart(layout, rows, cursor.Warnings, cursor.Hints, IsLast: false);
                 Array.ForEach(held, buffer => buffer.Clear());
                 continue;
             }
@@ -48,7 +49,7 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
             }
         }
 
-        yield return new TablePart(layout, RowsOf(held), cursor.Warnings, IsLast: true);
+        yield return new TablePart(layout, RowsOf(held), cursor.Warnings, cursor.Hints, IsLast: true);
     }
 
     private static TableRows[] RowsOf(ColumnBuffer[] held) =>

@@ -6,8 +6,8 @@ namespace Tsdb.AspNetCore.Endpoints.Influx3;
 /// <summary>A response format of InfluxDB 3's query APIs.</summary>
 /// <param name="Name">The value of the parameter <c>format</c>.</param>
 /// <param name="ContentType">The content type.</param>
-/// <param name="Open">Creates the writer, given the warnings so far.</param>
-internal sealed record TableFormat(string Name, string ContentType, Func<HttpResponse, TableLayout, IReadOnlyList<string>, ITableWriter> Open)
+/// <param name="Open">Creates the writer, given the messages so far.</param>
+internal sealed record TableFormat(string Name, string ContentType, Func<HttpResponse, TableLayout, TableMessages, ITableWriter> Open)
 {
     public const string JsonLinesType = "application/jsonl";
 
@@ -19,7 +19,7 @@ internal sealed record TableFormat(string Name, string ContentType, Func<HttpRes
         new("csv", "text/csv", (response, layout, _) => new CsvTableWriter(response, layout)),
         new("pretty", "text/plain; charset=utf-8", (response, layout, _) => new PrettyTableWriter(response, layout)),
         .. arrow is null ? (TableFormat[])[] : [arrow],
-        new("typed", JsonLinesType, (response, layout, warnings) => new TypedTableWriter(response, layout, warnings)),
+        new("typed", JsonLinesType, (response, layout, messages) => new TypedTableWriter(response, layout, messages)),
     ];
 
     /// <summary>Returns the format that a request names, or else the first one that it accepts.</summary>

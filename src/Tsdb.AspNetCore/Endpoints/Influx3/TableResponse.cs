@@ -53,18 +53,24 @@ internal sealed class TableResponse(HttpContext context, TableFormat format)
     private async Task WriteAsync(IAsyncEnumerable<TablePart> parts, CancellationToken stop)
     {
         context.Response.ContentType = format.ContentType;
-        List<string> warnings = [.. StaleData.WarningsOf(context)];
+        var messages = new TableMessages { Warnings = [.. StaleData.WarningsOf(context)] };
         await foreach (TablePart part in parts.WithCancellation(stop))
         {
-            foreach (string warning in part.Warnings.Where(warning => !warnings.Contains(warning)))
+            foreach (string warning in part.Warnings.Where(warning => !messages.Warnings.Contains(warning)))
             {
                 Announce(warning);
-                warnings.Add(warning);
+                messages.Warnings.Add(warning);
+            }
+
+            foreach (string hint in part.Hints.Where(hint => !messages.Hints.Contains(hint)))
+            {
+                Advise(hint);
+                messages.Hints.Add(hint);
             }
 
             if (part.Layout is { } layout)
             {
-                _writer ??= format.Open(context.Response, layout, warnings);
+                _writer ??= format.Open(context.Response, layout, messages);
             }
 
             foreach (TableRows rows in part.Rows)
@@ -75,6 +81,15 @@ internal sealed class TableResponse(HttpContext context, TableFormat format)
 
         _isEnding = true;
         await _writer!.EndAsync(stop);
+    }
+
+    // A late hint does not cut the result off, because the result is complete without it.
+    private void Advise(string hint)
+    {
+        if (!context.Response.HasStarted)
+        {
+            WarningHeader.AddHint(context.Response, hint);
+        }
     }
 
     // Clients show no trailers, and HTTP/1.1 has none here. The warning may say that rows are missing.

@@ -7,8 +7,8 @@ namespace Tsdb.Server.Endpoints.Influx3;
 internal static class ArrowFormats
 {
     public static TableFormat Stream { get; } =
-        new("arrow", "application/vnd.apache.arrow.stream", (response, layout, warnings) => new ArrowTableWriter(response, layout, warnings, isFlight: false));
+        new("arrow", "application/vnd.apache.arrow.stream", (response, layout, messages) => new ArrowTableWriter(response, layout, messages, isFlight: false));
 
     public static TableFormat Flight { get; } =
-        new("flight", FlightErrorForm.ContentType, (response, layout, warnings) => new ArrowTableWriter(response, layout, warnings, isFlight: true));
+        new("flight", FlightErrorForm.ContentType, (response, layout, messages) => new ArrowTableWriter(response, layout, messages, isFlight: true));
 }

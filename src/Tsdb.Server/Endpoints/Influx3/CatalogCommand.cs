@@ -46,7 +46,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
 
     /// <inheritdoc/>
     public override Task DescribeAsync(HttpContext context, TableQueries queries, Func<Schema, Task> respond) =>
-        respond(ArrowSchemas.Of(new TableLayout(_columns), warnings: []));
+        respond(ArrowSchemas.Of(new TableLayout(_columns), new TableMessages()));
 
     /// <inheritdoc/>
     public override Task RunAsync(HttpContext context, TableQueries queries)
@@ -76,7 +76,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
             {
                 ColumnVector[] cells = [.. rows.Columns.Select(column => column.Slice(row, 1))];
                 TableLayout table = tables.Describe($"SELECT * FROM {Quoted(cells[1])}.{Quoted(cells[2])}");
-                schema.Reset(1, FieldType.Text)[0] = schema.Strings.Add(ArrowSchemas.Serialize(ArrowSchemas.Of(table, warnings: [])));
+                schema.Reset(1, FieldType.Text)[0] = schema.Strings.Add(ArrowSchemas.Serialize(ArrowSchemas.Of(table, new TableMessages())));
                 yield return part with { Rows = [new TableRows(1, [.. cells, schema.Values])], IsLast = false };
             }
         }

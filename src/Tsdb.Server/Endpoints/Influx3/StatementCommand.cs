@@ -1,5 +1,6 @@
 using Apache.Arrow;
 using Tsdb.AspNetCore.Endpoints.Influx3;
+using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 using Tsdb.Server.Endpoints.Influx3.Tables;
 
 namespace Tsdb.Server.Endpoints.Influx3;
@@ -21,7 +22,7 @@ internal sealed class StatementCommand(SqlQuery query) : FlightCommand
 
     /// <inheritdoc/>
     public override Task DescribeAsync(HttpContext context, TableQueries queries, Func<Schema, Task> respond) =>
-        queries.DescribeSqlAsync(context, query, layout => respond(ArrowSchemas.Of(layout, warnings: [])));
+        queries.DescribeSqlAsync(context, query, layout => respond(ArrowSchemas.Of(layout, new TableMessages())));
 
     /// <inheritdoc/>
     public override Task RunAsync(HttpContext context, TableQueries queries) =>

@@ -64,15 +64,12 @@ public sealed class RecordMappingTests(string implementation)
     }
 
     [Test]
-    public async Task Query_MisnamedColumns_GiveAHint()
+    public async Task Query_MisnamedColumnWithADefault_FailsInsteadOfInventingIt()
     {
         _db.WriteRecord(new Row<double>(Time, 1), Database);
-        List<string> hints = [];
 
-        await FailsAsync<Row<double?>>("SELECT mean(value) FROM row", "only time, mean. Select it, or name a column with AS");
-        await FailsAsync<Row<double?>>("SELECT value AS \"VALUE\" FROM row", "\"VALUE\" differs only in case");
-        Assert.That(await _db.QueryRecordsAsync<Row<double?>>("SELECT mean(value) FROM row", null, Database, hints.Add).CountAsync(), Is.EqualTo(1));
-        Assert.That(hints, Has.Count.EqualTo(1));
+        await FailsAsync<Defaulted>("SELECT mean(value) FROM row", "only time, mean. Select it, or name a column with AS");
+        await FailsAsync<Defaulted>("SELECT value AS \"VALUE\" FROM row", "\"VALUE\" differs only in case");
     }
 
     [Test]
@@ -80,13 +77,11 @@ public sealed class RecordMappingTests(string implementation)
     {
         const string Gap = "SELECT max(value) AS value FROM row WHERE time >= '2026-01-01' AND time < '2026-01-03' GROUP BY time(1d)";
         _db.WriteRecord(new Row<double>(Time, 1e-30), Database);
-        _db.WriteRecord(new Counter().Add(2), Database);
 
         await FailsAsync<Settable>(Gap, "Settable.Value");
         await FailsAsync<Settable>("SELECT max(value) AS value, min(value) FROM row", "Settable.Low");
         await FailsAsync<Upgraded>("SELECT count(value) AS celsius FROM row", "Upgraded.Device");
         await FailsAsync<Row<decimal>>("SELECT * FROM row", "Decimal property Row`1.Value");
-        await FailsAsync<Counter>("SELECT * FROM counter", "Counter.Total cannot be set");
         await FailsAsync<double>(Gap, "make it nullable");
         await FailsAsync<double>("SELECT min(value), max(value) FROM row", "one column");
         Assert.That(await ReadAsync<double?>(Gap), Is.EqualTo(new double?[] { 1e-30, null }));
@@ -107,16 +102,5 @@ public sealed class RecordMappingTests(string implementation)
         public double Low { get; set; }
     }
 
-    internal sealed class Counter
-    {
-        private readonly List<int> _amounts = [];
-
-        public int Total => _amounts.Sum();
-
-        public Counter Add(int amount)
-        {
-            _amounts.Add(amount);
-            return this;
-        }
-    }
+    internal sealed record Defaulted(double Value = 0);
 }

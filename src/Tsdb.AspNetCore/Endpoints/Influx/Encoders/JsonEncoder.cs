@@ -137,14 +137,14 @@ internal sealed class JsonEncoder(JsonText output, bool isIndented) : ResultEnco
             Close(']');
         }
 
-        if (statement.Warnings.Count > 0)
+        if (statement.Messages.Count > 0)
         {
             OpenMember("messages", '[');
-            foreach (string warning in statement.Warnings)
+            foreach ((string level, string text) in statement.Messages)
             {
                 OpenItem('{');
-                Member("level", "warning");
-                Member("text", warning);
+                Member("level", level);
+                Member("text", text);
                 Close('}');
             }
 

@@ -39,18 +39,18 @@ internal sealed class MessagePackEncoder(JsonText output) : ResultEncoder(output
             return;
         }
 
-        Map(2 + (statement.Warnings.Count > 0 ? 1 : 0) + (statement.IsPartial ? 1 : 0));
+        Map(2 + (statement.Messages.Count > 0 ? 1 : 0) + (statement.IsPartial ? 1 : 0));
         Text("statement_id");
         Integer(statement.Id);
-        if (statement.Warnings.Count > 0)
+        if (statement.Messages.Count > 0)
         {
             Text("messages");
-            Array(statement.Warnings.Count);
-            foreach (string warning in statement.Warnings)
+            Array(statement.Messages.Count);
+            foreach ((string level, string text) in statement.Messages)
             {
                 Map(2);
-                Member("level", "warning");
-                Member("text", warning);
+                Member("level", level);
+                Member("text", text);
             }
         }
 

@@ -41,10 +41,18 @@ internal abstract class ResultEncoder(JsonText output)
 /// <summary>What one document holds of a statement's result.</summary>
 /// <param name="Id">The statement's index in the request.</param>
 /// <param name="Error">Its error; null on success.</param>
-/// <param name="Warnings">Its warnings.</param>
+/// <param name="Messages">Its warnings and hints.</param>
 /// <param name="SeriesCount">The number of series in this document.</param>
 /// <param name="IsPartial">True if the next document continues the result.</param>
-internal readonly record struct StatementPart(int Id, string? Error, IReadOnlyList<string> Warnings, int SeriesCount, bool IsPartial);
+internal readonly record struct StatementPart(int Id, string? Error, IReadOnlyList<StatementMessage> Messages, int SeriesCount, bool IsPartial);
+
+/// <summary>An item of a statement's <c>messages</c>.</summary>
+internal readonly record struct StatementMessage(string Level, string Text)
+{
+    public static StatementMessage Warning(string text) => new("warning", text);
+
+    public static StatementMessage Hint(string text) => new("info", text);
+}
 
 /// <summary>The rows of a series that one document holds.</summary>
 /// <param name="Series">The series, or its first piece.</param>

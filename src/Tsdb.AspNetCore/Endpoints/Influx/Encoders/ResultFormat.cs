@@ -18,15 +18,22 @@ internal sealed record ResultFormat(string ContentType, bool IsIndented, long? E
     public const string MessagePack = "application/x-msgpack";
     public const int DefaultChunkRows = 10_000;
 
+    /// <summary>False for MessagePack without <c>hints=true</c>, as the client of 0.4.0 requests it. That client throws for any message.</summary>
+    public bool HasHints { get; private init; }
+
     public static ResultFormat Of(HttpContext context)
     {
         var parameters = RequestParameters.Of(context);
         bool hasChunkSize = int.TryParse(parameters.Find("chunk_size"), NumberStyles.None, CultureInfo.InvariantCulture, out int rows) && rows > 0;
+        string contentType = ContentTypeOf(context.Request);
         return new ResultFormat(
-            ContentTypeOf(context.Request),
+            contentType,
             parameters.Find("pretty") == "true",
             UnitNsOf(parameters.Find("epoch")),
-            parameters.Find("chunked") != "true" ? null : hasChunkSize ? rows : DefaultChunkRows);
+            parameters.Find("chunked") != "true" ? null : hasChunkSize ? rows : DefaultChunkRows)
+        {
+            HasHints = contentType != MessagePack || parameters.Find("hints") == "true",
+        };
     }
 
     public ResultEncoder CreateEncoder(JsonText output) => ContentType switch

@@ -14,7 +14,7 @@ internal sealed class ResultResponse
     private readonly JsonOutput _output;
     private readonly ResultEncoder _encoder;
     private readonly CancellationToken _stop;
-    private readonly HashSet<string> _warnings = []; // that a CSV response has reported
+    private readonly HashSet<string> _reported = []; // the warnings and hints that a CSV response has reported
 
     private ResultResponse(HttpContext context, CancellationToken stop)
     {
@@ -30,7 +30,7 @@ internal sealed class ResultResponse
         var response = new ResultResponse(context, stop);
         foreach (InfluxStatementResult statement in statements)
         {
-            response.Warn(statement);
+            response.ReportInCsv(statement);
         }
 
         await (response._format.ChunkRows is null
@@ -47,18 +47,30 @@ internal sealed class ResultResponse
         await response._output.EndAsync(stop);
     }
 
-    private void Warn(InfluxStatementResult statement)
+    // CSV has no messages. A hint that is too late for a header is omitted, because a table of its own would change the result.
+    private void ReportInCsv(InfluxStatementResult statement)
     {
-        foreach (string warning in _format.ContentType == ResultFormat.Csv ? statement.Warnings.Where(_warnings.Add) : [])
+        if (_format.ContentType != ResultFormat.Csv)
         {
-            if (_output.Context.Response.HasStarted)
+            return;
+        }
+
+        HttpResponse response = _output.Context.Response;
+        foreach (string warning in statement.Warnings.Where(_reported.Add))
+        {
+            if (response.HasStarted)
             {
                 _encoder.WriteLateWarning(warning);
             }
             else
             {
-                WarningHeader.Add(_output.Context.Response, warning);
+                WarningHeader.Add(response, warning);
             }
+        }
+
+        foreach (string hint in statement.Hints.Where(hint => !response.HasStarted && _reported.Add(hint)))
+        {
+            WarningHeader.AddHint(response, hint);
         }
     }
 
@@ -87,7 +99,7 @@ internal sealed class ResultResponse
         var cutter = new ChunkCutter(_format.ChunkRows!.Value);
         await foreach ((int id, InfluxStatementResult statement, bool isLast) in parts)
         {
-            Warn(statement);
+            ReportInCsv(statement);
             (var partial, var times) = (new StatementPart(id, null, [], 1, IsPartial: true), new ResultTimes(statement.Zone, _format.EpochUnitNs));
             foreach (Chunk chunk in statement.Series.SelectMany(cutter.Add))
             {
@@ -138,10 +150,17 @@ internal sealed class ResultResponse
         _encoder.EndSeries(part);
     }
 
+    private StatementMessage[] MessagesOf(InfluxStatementResult statement)
+    {
+        IEnumerable<string> warnings = StaleData.WarningsOf(_output.Context).Concat(statement.Warnings);
+        IEnumerable<string> hints = _format.HasHints ? statement.Hints : [];
+        return [.. warnings.Select(StatementMessage.Warning), .. hints.Select(StatementMessage.Hint)];
+    }
+
     private StatementPart Whole(int id, InfluxStatementResult statement) => new(
         id,
         statement.Exception is { } error ? Failure.Of(error, clientLeft: false).Message : null,
-        [.. StaleData.WarningsOf(_output.Context), .. statement.Warnings],
+        MessagesOf(statement),
         statement.Series.Count,
         IsPartial: false);
 }

@@ -12,21 +12,20 @@ internal sealed class TypedTableWriter : ITableWriter
 {
     private readonly JsonOutput _output;
     private readonly TableCells[] _columns;
-    private readonly IReadOnlyList<string> _warnings;
+    private readonly TableMessages _messages;
 
     /// <param name="response">The response.</param>
     /// <param name="layout">The table.</param>
-    /// <param name="warnings">Read again at the end.</param>
-    public TypedTableWriter(HttpResponse response, TableLayout layout, IReadOnlyList<string> warnings)
+    /// <param name="messages">Read again at the end.</param>
+    public TypedTableWriter(HttpResponse response, TableLayout layout, TableMessages messages)
     {
         _output = new JsonOutput(response);
         _columns = TableCells.Of(layout.Columns);
-        _warnings = warnings;
+        _messages = messages;
         _output.Raw("{\"columns\":"u8);
         _output.Items(layout.Columns, WriteColumn);
-        _output.Raw(",\"warnings\":"u8); // those so far, for a client that reads only the first rows
-        _output.Texts(warnings);
-        _output.Raw("}\n"u8);
+        _output.Raw(","u8);
+        EndWithMessages(); // those so far, for a client that reads only the first rows
     }
 
     /// <inheritdoc/>
@@ -49,9 +48,8 @@ internal sealed class TypedTableWriter : ITableWriter
     /// <inheritdoc/>
     public ValueTask EndAsync(CancellationToken cancellationToken)
     {
-        _output.Raw("{\"warnings\":"u8);
-        _output.Texts(_warnings);
-        _output.Raw("}\n"u8);
+        _output.Raw("{"u8);
+        EndWithMessages();
         return _output.EndAsync(cancellationToken);
     }
 
@@ -101,6 +99,19 @@ internal sealed class TypedTableWriter : ITableWriter
         SqlKind.Duration => "duration",
         _ => "string",
     };
+
+    private void EndWithMessages()
+    {
+        _output.Raw("\"warnings\":"u8);
+        _output.Texts(_messages.Warnings);
+        if (_messages.Hints.Count > 0)
+        {
+            _output.Raw(",\"hints\":"u8);
+            _output.Texts(_messages.Hints);
+        }
+
+        _output.Raw("}\n"u8);
+    }
 
     private void WriteCell(TableCells cells, int row)
     {

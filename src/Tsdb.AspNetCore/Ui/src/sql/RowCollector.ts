@@ -41,6 +41,7 @@ function cellOf(value: unknown, { type, fields = [] }: Column): Cell {
 
 /** Reads the lines of a response in the format `typed`. */
 export class RowCollector {
+  /** With the hints, which start with `hint:`, as in InfluxQL. */
   warnings: string[] = [];
   isComplete = false;
   private columns: Column[] = [];
@@ -52,12 +53,12 @@ export class RowCollector {
 
   /** Throws the error of a query that failed after its first rows. */
   add(line: string) {
-    const parsed: unknown[] | { columns?: Column[]; warnings?: string[]; error?: string } = parseExactly(line);
+    const parsed: unknown[] | { columns?: Column[]; warnings?: string[]; hints?: string[]; error?: string } = parseExactly(line);
     if (Array.isArray(parsed)) this.rows.push(parsed.map((value, i) => cellOf(value, this.columns[i])));
     else if (parsed.error) throw new Error(parsed.error);
     else {
       // The last line repeats the warnings of the first.
-      this.warnings = parsed.warnings ?? [];
+      this.warnings = [...(parsed.warnings ?? []), ...(parsed.hints ?? [])];
       this.columns = parsed.columns ?? this.columns;
       this.isComplete = !parsed.columns;
     }

@@ -13,8 +13,9 @@ internal static class ArrowSchemas
     private const string ColumnTypeKey = "iox::column::type";
     private const string GroupKey = "iox::influxql::group_key::metadata";
     private const string WarningsKey = "tsdb::warnings";
+    private const string HintsKey = "tsdb::hints";
 
-    public static Schema Of(TableLayout layout, IReadOnlyCollection<string> warnings)
+    public static Schema Of(TableLayout layout, TableMessages messages)
     {
         var metadata = new Dictionary<string, string>();
         if (layout.GroupTags is not null)
@@ -27,9 +28,14 @@ internal static class ArrowSchemas
             metadata[GroupKey] = new JsonObject { ["measurement_column_index"] = 0, ["tag_key_columns"] = new JsonArray(tags) }.ToJsonString();
         }
 
-        if (warnings.Count > 0)
+        if (messages.Warnings.Count > 0)
         {
-            metadata[WarningsKey] = string.Join('\n', warnings);
+            metadata[WarningsKey] = string.Join('\n', messages.Warnings);
+        }
+
+        if (messages.Hints.Count > 0)
+        {
+            metadata[HintsKey] = string.Join('\n', messages.Hints);
         }
 
         return new Schema(layout.Columns.Select(FieldOf), metadata);

@@ -6,9 +6,9 @@ namespace Tsdb.Server.Endpoints.Influx3.Tables;
 /// <summary>Sends a table as an Arrow IPC stream, or as the messages of Flight's <c>DoGet</c>. Not thread-safe.</summary>
 /// <param name="response">The response.</param>
 /// <param name="layout">The table.</param>
-/// <param name="warnings">Read when the response starts.</param>
+/// <param name="messages">Read when the response starts.</param>
 /// <param name="isFlight">True to send each IPC message as a <c>FlightData</c> in a gRPC frame.</param>
-internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout, IReadOnlyCollection<string> warnings, bool isFlight)
+internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout, TableMessages messages, bool isFlight)
     : ITableWriter, IDisposable
 {
     // Together they keep a batch below 2 MiB unless one row is larger. By default, gRPC clients reject a message of more than 4 MiB.
@@ -80,7 +80,7 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
 
     private void WriteBatch()
     {
-        _messages ??= new ArrowMessages(response, ArrowSchemas.Of(layout, warnings), isFlight);
+        _messages ??= new ArrowMessages(response, ArrowSchemas.Of(layout, messages), isFlight);
         if (_rows > 0)
         {
             _messages.WriteBatch(layout.Columns.Select(ArrayOf), _rows);

@@ -1,0 +1,67 @@
+using System.Collections;
+using System.Reflection;
+
+namespace Tsdb.Model.Records;
+
+/// <summary>A property without a setter or a constructor parameter. Reading a record never fails because of it. Immutable.</summary>
+/// <param name="property">The property.</param>
+/// <param name="index">Its index for <see cref="RecordColumns"/>.</param>
+/// <param name="backing">The field that has its name; null if there is none.</param>
+internal sealed class ReadOnlyProperty(RecordProperty property, int index, FieldInfo? backing)
+{
+    /// <summary>Stores the value of a row in the backing field, if the getter then returns it.</summary>
+    public void SetBackingField(object record, RecordColumns columns, object?[] row)
+    {
+        if (backing is null || !TryRead(columns, row, out object? value) || Holds(record, value))
+        {
+            return;
+        }
+
+        // The name is only a convention. With `Level => _level * 100`, the field holds another property's value, which must stay.
+        object? previous = backing.GetValue(record);
+        backing.SetValue(record, value);
+        if (!Holds(record, value))
+        {
+            backing.SetValue(record, previous);
+        }
+    }
+
+    /// <summary>Returns true if the row has a value that the getter does not return. Call it when all values are set.</summary>
+    public bool DiffersFromStored(object record, RecordColumns columns, object?[] row) =>
+        columns.HasValue(row, index) && !(TryRead(columns, row, out object? value) && Holds(record, value));
+
+    public override string ToString() => $"{property}";
+
+    private bool TryRead(RecordColumns columns, object?[] row, out object? value)
+    {
+        try
+        {
+            return columns.TryRead(row, index, out value);
+        }
+        catch (TsdbRecordException)
+        {
+            value = null; // such as the mean of a computed integer
+            return false;
+        }
+    }
+
+    private bool Holds(object record, object? value)
+    {
+        try
+        {
+            return AreEqual(property.GetValue(record), value);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return false; // the getter is the application's code, and may need state that the row does not have
+        }
+    }
+
+    private bool AreEqual(object? actual, object? stored) => (actual, stored) switch
+    {
+        (null or "", null or "") when property.IsTag => true,
+        (DateTime time, DateTime storedTime) when property.IsTime => time == storedTime || time.ToUniversalTime() == storedTime,
+        (not null, not null) when property.Values.HasConverter => property.Values.ToTag(actual) == property.Values.ToTag(stored),
+        _ => StructuralComparisons.StructuralEqualityComparer.Equals(actual, stored),
+    };
+}
