@@ -164,9 +164,19 @@ public interface ITsdb : IAsyncDisposable
     {
         var selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
         string query = $"{selection.Select} ORDER BY time DESC LIMIT 1";
+        return LastAsync(QueryRecordsAsync<T>(query, selection.Parameters, filter?.Database, onWarning, cancellationToken));
 
-        // The result is read to its end, because a warning may follow the row.
-        return QueryRecordsAsync<T>(query, selection.Parameters, filter?.Database, onWarning, cancellationToken).LastOrDefaultAsync(cancellationToken).AsTask();
+        // The result is read to its end, because a warning may follow the row. LastOrDefaultAsync would resume on the caller's context.
+        async Task<T?> LastAsync(IAsyncEnumerable<T> records)
+        {
+            T? last = default;
+            await foreach (T record in records.WithCancellation(cancellationToken).ConfigureAwait(false))
+            {
+                last = record;
+            }
+
+            return last;
+        }
     }
 
     /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
