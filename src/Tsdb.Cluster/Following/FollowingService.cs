@@ -20,9 +20,10 @@ namespace Tsdb.Cluster.Following;
 /// <param name="replica">This node's data and role.</param>
 /// <param name="tails">Merges the tails of standbys.</param>
 /// <param name="identity">Identifies callers by their certificates.</param>
+/// <param name="peers">Knows the releases of callers.</param>
 /// <param name="files">The file system.</param>
 /// <param name="time">The clock.</param>
-internal sealed class FollowingService(Replica replica, TailReceiver tails, NodeIdentity identity, IFileSystem files, TimeProvider time)
+internal sealed class FollowingService(Replica replica, TailReceiver tails, NodeIdentity identity, PeerMonitor peers, IFileSystem files, TimeProvider time)
     : Protocol.Following.FollowingBase
 {
     /// <inheritdoc/>
@@ -61,7 +62,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         ReplicationSource source = RequirePrimary();
         NodeId replicaId = NodeOf(context);
-        RejectOldCallerIf(!request.LogsState, context);
+        RejectOldCaller(context, hasOldFormat: !request.LogsState);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
         StateLineage.Ensure(source.Database.Storage.Stored.State);
@@ -122,7 +123,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             while (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
             {
                 ReturnPart part = requestStream.Current;
-                RejectOldCallerIf(part.Catalog is not null || !replica.IsMember, context); // a standby calls Merge
+                RejectOldCaller(context, hasOldFormat: part.Catalog is not null || !replica.IsMember); // a standby calls Merge
                 StorageEngine storage = RequirePrimary().Database.Storage;
                 returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)part.Shards)
                 {
@@ -164,11 +165,14 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         return Task.FromResult(new LossReply());
     }
 
-    private void RejectOldCallerIf(bool isOld, ServerCallContext context)
+    // A standby does not register, so only its probes name its release.
+    private void RejectOldCaller(ServerCallContext context, bool hasOldFormat)
     {
-        if (isOld)
+        NodeId caller = NodeOf(context);
+        string? rejection = hasOldFormat ? PeerRelease.Describe(caller.ToString()) : peers.FindRejection(caller);
+        if (rejection is not null)
         {
-            throw new ClusterException(PeerRelease.Describe(NodeOf(context).ToString()));
+            throw new ClusterException(rejection);
         }
     }
 
@@ -176,8 +180,8 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false);
         Followed first = requestStream.Current;
-        RejectOldCallerIf(!first.LogsState, context);
         NodeId replicaId = NodeOf(context);
+        RejectOldCaller(context, hasOldFormat: !first.LogsState);
         ReplicationSource source = replica.Source;
         NodeRole role = replica.Role;
         if (first.Log != role.OwnWalId(identity.Id) || (replica.IsMember ? source.InSync is null : role.DataLoss is not null))

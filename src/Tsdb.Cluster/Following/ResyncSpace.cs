@@ -21,7 +21,7 @@ internal sealed class ResyncSpace(IFileSystem files, DataDirectory directory, Ti
     private long FreeBytes => new[] { Volume, directory.Path }.Distinct().Sum(path => files.SpaceOf(path)?.FreeBytes ?? 0);
 
     /// <summary>Returns why the primary's data should not be copied now; null if it may fit.</summary>
-    /// <param name="sourceBytes">The size of the primary's blocks; 0 from release 0.4.0.</param>
+    /// <param name="sourceBytes">The size of the primary's blocks.</param>
     public string? FindObstacle(long sourceBytes)
     {
         if (FindLack(Volume, sourceBytes, "a copy of the primary's data") is { } lack)

@@ -87,7 +87,6 @@ internal sealed partial class DataRole(MemberContext member, Replica replica, Re
             IsConsistent = role is { IsCatchingUp: false },
             IsCurrent = replica.IsVerified,
             Successor = _candidacy?.Successor?.Number.Value ?? 0,
-            SupportsGroups = true,
             IsFull = IsFull,
         };
         if (reserve.SpareBytes is { } spareBytes)

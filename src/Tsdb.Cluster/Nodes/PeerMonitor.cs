@@ -4,6 +4,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Transport;
 using Tsdb.Storage.Threads;
 
@@ -28,6 +29,7 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromSeconds(10); // the first call of a process is slow
 
     private readonly ConcurrentDictionary<Uri, PeerState> _peers = [];
+    private readonly ConcurrentDictionary<string, string?> _rejections = []; // by node id: why the release in its last probe is too old
     private ITimer? _timer;
     private volatile Uri? _watched;
     private volatile HashSet<Uri> _others = []; // copy-on-write
@@ -65,11 +67,16 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <summary>Restarts the timeout of a node that was not being probed, so that the earlier lack of contact is ignored.</summary>
     public void Reset(Uri node) => _peers[node] = new PeerState(null, time.GetTimestamp(), IsRefused: false);
 
+    /// <summary>Returns why the release of a node is too old, according to the last probe that it sent; null if it is not.</summary>
+    public string? FindRejection(NodeId node) => _rejections.GetValueOrDefault(node.ToString());
+
     /// <summary>Records a probe that another node sent.</summary>
     /// <exception cref="ClusterException">Its release is too old.</exception>
     public void Receive(Node request)
     {
-        if (PeerRelease.FindRejection(request.ClusterAddress, request.Version) is { } rejection)
+        string? rejection = PeerRelease.FindRejection(request.ClusterAddress, request.Version);
+        _rejections[request.Id] = rejection;
+        if (rejection is not null)
         {
             throw new ClusterException(rejection);
         }

@@ -4,7 +4,7 @@ namespace Tsdb.Cluster.Nodes;
 /// <remarks>Only what a running node reports counts: the shard map of a stopped cluster may name any release.</remarks>
 internal static class PeerRelease
 {
-    private static readonly Version Oldest = new(0, 4, 0);
+    private static readonly Version Oldest = new(0, 5, 0);
 
     /// <summary>Returns why a node is rejected; null if it is not.</summary>
     public static string? FindRejection(string address, string version) => Version.TryParse(version.Split('-')[0], out Version? release) && release < Oldest

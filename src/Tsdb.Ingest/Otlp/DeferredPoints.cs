@@ -1,4 +1,3 @@
-using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
@@ -9,16 +8,13 @@ namespace Tsdb.Ingest.Otlp;
 /// Deltas depend on the stored samples of their series. In a sharded cluster the receiving node serializes them, and the owner of the series applies them.
 /// Not thread-safe.
 /// </summary>
-/// <param name="sink">Receives the zeros of start times, which only nodes up to release 0.4.0 defer.</param>
 /// <param name="totals">Accumulates deltas.</param>
-internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals)
+internal sealed class DeferredPoints(DeltaTotals totals)
 {
     private enum Kind : byte
     {
         FloatDeltas = 1,
         HistogramDeltas = 2,
-        FloatStart = 3,
-        HistogramStart = 4,
     }
 
     /// <summary>Serializes the deltas of a series.</summary>
@@ -36,19 +32,17 @@ internal sealed class DeferredPoints(SampleSink sink, DeltaTotals totals)
         while (reader.BaseStream.Position < operation.Length)
         {
             (long startMs, long timeMs, ulong fingerprint) = (reader.ReadInt64(), reader.ReadInt64(), reader.ReadUInt64());
-            IntegerHistogram? histogram = kind is Kind.HistogramDeltas or Kind.HistogramStart ? ReadHistogram(reader) : null;
-            double value = histogram is null ? reader.ReadDouble() : 0;
             if (kind == Kind.FloatDeltas)
             {
-                totals.Add(series, new Delta<double>(startMs, timeMs, fingerprint, value));
+                totals.Add(series, new Delta<double>(startMs, timeMs, fingerprint, reader.ReadDouble()));
             }
             else if (kind == Kind.HistogramDeltas)
             {
-                totals.Add(series, new Delta<IntegerHistogram>(startMs, timeMs, fingerprint, histogram!));
+                totals.Add(series, new Delta<IntegerHistogram>(startMs, timeMs, fingerprint, ReadHistogram(reader)));
             }
             else
             {
-                sink.AddStart(series, startMs, timeMs, histogram);
+                throw new InvalidDataException($"A deferred operation has the unknown kind {kind}.");
             }
         }
 

@@ -32,7 +32,7 @@ internal sealed class OtlpSession
         var creator = new SeriesCreator(sink, _labels, _totals, options);
         _points = new PointSink(sink, tree, creator, _totals, _collisions);
         _reader = new RequestReader(_points, Sink, options);
-        _deferred = new DeferredPoints(sink, _totals);
+        _deferred = new DeferredPoints(_totals);
     }
 
     /// <summary>Receives the decoded samples.</summary>

@@ -128,7 +128,6 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             writer.Write(setting);
         }
 
-        writer.Write(true); // asks release 0.4.0 to send a lone series unaggregated
         return bytes.ToArray();
 
         void WriteTime(QueryTime time)

@@ -51,6 +51,28 @@ public sealed class PeerReleaseTests
     }
 
     [Test]
+    public async Task Copy_ForAStandbyWhoseProbeNamesAnOldRelease_IsRejectedUntilItIsUpgraded()
+    {
+        using var directory = new TemporaryDirectory();
+        await using TestServer primary = await TestServer.StartAsync(directory["primary"], Log);
+        CallInvoker calls = primary.Node.Channels.To(primary.Address);
+
+        await Assert.ThatAsync(() => ProbeAsync("0.4.0"), Throws.TypeOf<RpcException>());
+        await Assert.ThatAsync(CopyAsync, Throws.TypeOf<RpcException>().With.Message.Contains("runs release 0.4.0"));
+        await ProbeAsync("1.2.3");
+        Assert.That(await CopyAsync());
+
+        Task ProbeAsync(string version) =>
+            new Protocol.Nodes.NodesClient(calls).GreetAsync(new Node { Id = $"{primary.Node.Identity.Id}", Version = version }).ResponseAsync;
+
+        async Task<bool> CopyAsync()
+        {
+            using AsyncServerStreamingCall<CopyPart> copy = new Protocol.Following.FollowingClient(calls).Copy(new CopyRequest { LogsState = true });
+            return await copy.ResponseStream.MoveNext();
+        }
+    }
+
+    [Test]
     public async Task Calls_OfAnOldStandby_AreRejected()
     {
         using var directory = new TemporaryDirectory();
