@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Joining;
 internal sealed class PendingJoin(IFileSystem files, string dataDirectory)
 {
     private const string FileName = "joining";
-    private const string Version = "1";
+    private const int Version = 1;
     private const int NonceDigits = 32;
 
     private readonly ClusterDirectory _folder = new(files, dataDirectory);
@@ -19,9 +19,10 @@ internal sealed class PendingJoin(IFileSystem files, string dataDirectory)
     public bool Exists => files.FileExists(_folder.PathOf(FileName));
 
     /// <summary>The node that the join began with, if there is one.</summary>
-    public Uri[] Seeds => Fields is [Version, _, var url] && Uri.TryCreate(url, UriKind.Absolute, out Uri? seed) ? [seed] : [];
+    public Uri[] Seeds => Fields is [_, var url] && Uri.TryCreate(url, UriKind.Absolute, out Uri? seed) ? [seed] : [];
 
-    private string[]? Fields => _folder.TryRead(FileName)?.TrimEnd().Split(' ');
+    // The fields after the version; none if the file has another version.
+    private string[] Fields => _folder.TryRead(FileName)?.TrimEnd().Split(' ') is [var version, .. var fields] && version == $"{Version}" ? fields : [];
 
     /// <summary>Records the join, and runs its request. A first attempt that fails leaves no files.</summary>
     /// <param name="seed">The node to ask.</param>
@@ -30,7 +31,7 @@ internal sealed class PendingJoin(IFileSystem files, string dataDirectory)
     {
         bool isFirst = !Exists;
         string[] created = [.. new[] { _folder.Path, dataDirectory }.Where(path => !files.DirectoryExists(path))];
-        string nonce = Fields is [Version, var stored, _] ? stored : RandomNumberGenerator.GetHexString(NonceDigits, lowercase: true);
+        string nonce = Fields is [var stored, _] ? stored : RandomNumberGenerator.GetHexString(NonceDigits, lowercase: true);
         _folder.Write(FileName, $"{Version} {nonce} {seed}\n");
         try
         {

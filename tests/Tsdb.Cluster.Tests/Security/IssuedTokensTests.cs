@@ -53,6 +53,22 @@ public sealed class IssuedTokensTests
     }
 
     [Test]
+    public void Redeem_GoldenFile_AcceptsAUsedTokenOnlyWithItsNonce()
+    {
+        const string nonce = "000102030405060708090a0b0c0d0e0f";
+        string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Security", "tokens-1"));
+        _directory.Write("tokens", golden);
+        var tokens = new IssuedTokens(_directory, _time);
+
+        Assert.That(tokens.Redeem([.. "used"u8], nonce), Does.Contain("was already used"));
+        Assert.That(tokens.Redeem([.. "repeatable"u8], "another"), Does.Contain("was already used"));
+        Assert.That(tokens.Redeem([.. "repeatable"u8]), Does.Contain("was already used"));
+        Assert.That(tokens.Redeem([.. "repeatable"u8], nonce), Is.Null);
+        Assert.That(_directory.TryRead("tokens"), Is.EqualTo(golden), "written again");
+        Assert.That(tokens.Redeem([.. "open"u8]), Is.Null);
+    }
+
+    [Test]
     public void Issue_TokenFile_ContainsNoSecret()
     {
         byte[] secret = new IssuedTokens(_directory, _time).Issue();

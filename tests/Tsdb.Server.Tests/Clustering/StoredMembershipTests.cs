@@ -38,6 +38,18 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [Test]
+    public void StartupFile_WithOptionalFields_MatchesItsGoldenFile()
+    {
+        string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Clustering", "startup-1-optional.json"));
+        var settings = new StartupFile(Stored, "rack-1", IsWitness: false, MinCopies: 3, new DnsEndPoint("first.example.org", 7000), InitialNodes: 2);
+
+        settings.Write(PhysicalFileSystem.Instance, _data.Path);
+
+        Assert.That(File.ReadAllText(StartupFile.PathIn(_data.Path)), Is.EqualTo(golden));
+        Assert.That(StartupFile.TryRead(PhysicalFileSystem.Instance, _data.Path), Is.EqualTo(settings));
+    }
+
+    [Test]
     public void Standby_AnyBitFlippedInItsRoleOrSettings_DoesNotStart([Values("role.json", "startup.json")] string name)
     {
         new StartupFile(Stored, "rack-1", IsWitness: false, MinCopies: 3).Write(PhysicalFileSystem.Instance, _data.Path);

@@ -1,6 +1,7 @@
 using Tsdb.Model.Elections;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Elections;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.RemoteWrite;
 using V1 = Tsdb.Testing.RemoteWrite.V1;
 using V2 = Tsdb.Testing.RemoteWrite.V2;
@@ -197,5 +198,19 @@ public sealed class HaPairTests
         Assert.That(decoded.ElectedAtMs, Is.EqualTo(1000));
         Assert.That(decoded.Terms, Is.EqualTo(terms));
         Assert.Throws<InvalidDataException>(() => ElectionFormat.Decode([2, .. golden[1..]]));
+    }
+
+    [Test]
+    public void Election_WithARevokedTerm_MatchesItsGoldenFile()
+    {
+        string directory = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Endpoints", "RemoteWrite");
+        byte[] golden = File.ReadAllBytes(Path.Combine(directory, "election-1-revoked.bin"));
+        var first = new Election(1000, [new ReplicaTerm("a", long.MinValue, 2000)]);
+
+        Election replaced = first.Replace(new ReplicaClaim("c", "b", 1500, 1500), new ElectionRules(30_000, MaxClusters: 1, TimeProvider.System), nowMs: 1500);
+
+        Assert.That(ElectionFormat.Encode(replaced), Is.EqualTo(golden));
+        Assert.That(ElectionFormat.Decode(golden).Terms, Is.EqualTo(replaced.Terms));
+        Assert.That(ElectionFormat.Decode(golden).RevokedUntilMs, Is.EqualTo(2000));
     }
 }
