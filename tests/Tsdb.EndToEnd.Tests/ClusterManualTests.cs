@@ -15,6 +15,7 @@ public sealed class ClusterManualTests
     private static readonly string[] Names = ["first", "second", "third"];
 
     private readonly Dictionary<string, Queue<string>> _commands = []; // not yet run, by heading
+    private readonly Dictionary<string, List<string>> _outputs = []; // the lines of output that the manual shows, by heading
     private readonly long _firstSecond = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() - 3600; // within the retention, and old enough for verify
     private ManualMachine[] _machines = [];
     private string _joinToken = "";
@@ -53,6 +54,7 @@ public sealed class ClusterManualTests
         await LeaveAsync();
         await PromoteAsync();
         Assert.That(_commands.Values.SelectMany(lines => lines), Is.Empty, "commands that were not run");
+        Assert.That(_outputs.Values.SelectMany(lines => lines), Is.Empty, "output that no command printed");
     }
 
     private async Task CreateAsync()
@@ -170,6 +172,11 @@ public sealed class ClusterManualTests
             {
                 isConsole = line == "```console";
             }
+            else if (isConsole && !Names.Any(name => line.StartsWith($"{name}$ ", StringComparison.Ordinal)))
+            {
+                _outputs.TryAdd(heading, []);
+                _outputs[heading].Add(line);
+            }
             else if (isConsole)
             {
                 _commands.TryAdd(heading, []);
@@ -193,6 +200,7 @@ public sealed class ClusterManualTests
             output = await _machines.Single(machine => machine.Name == parts[0]).TypeAsync(parts[1].Replace("TOKEN", _joinToken, StringComparison.Ordinal));
             _joinToken = parts[1] == "tsdb cluster token" ? output.Trim() : _joinToken;
             TestContext.Out.Write(output);
+            _outputs.GetValueOrDefault(heading)?.RemoveAll(shown => shown == "…" || output.Contains(shown, StringComparison.Ordinal));
         }
 
         return output;

@@ -36,7 +36,7 @@ internal sealed class ManualMachine : IAsyncDisposable
     /// <summary>The output of the machine's servers so far.</summary>
     public string Log => $"{Name.ToUpperInvariant()}\n{_earlierOutput}{_server?.Output}";
 
-    /// <summary>Runs a command line. A server is left running once it is ready; any other command must exit with 0.</summary>
+    /// <summary>Runs a command line. A server is left running once it is ready, or waits for a second node; any other command must exit with 0.</summary>
     /// <returns>The command's output; empty for a server.</returns>
     public async Task<string> TypeAsync(string line)
     {
@@ -49,7 +49,7 @@ internal sealed class ManualMachine : IAsyncDisposable
 
         Assert.That(_server, Is.Null, $"A server is still running at: {Name}$ {line}");
         _server = Launch(_serverLine = line);
-        await WaitUntilReadyAsync();
+        await (line.Contains("--cluster-initial-nodes", StringComparison.Ordinal) ? WaitUntilFormingAsync() : WaitUntilReadyAsync());
         return "";
     }
 
@@ -116,4 +116,9 @@ internal sealed class ManualMachine : IAsyncDisposable
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await KillAsync();
+
+    private Task WaitUntilFormingAsync() => Eventually.HoldsAsync(
+        async () => (await RequestAsync("/-/ready")).Body.Contains("waits until 2 nodes", StringComparison.Ordinal),
+        TimeSpan.FromMinutes(2),
+        () => $"The first node does not wait for a second one.\n{Log}");
 }

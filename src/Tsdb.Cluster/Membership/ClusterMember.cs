@@ -64,7 +64,7 @@ public sealed partial class ClusterMember : IClusterRole
         _data = new DataRole(_member, _replica, _repair, _reserve, Wake);
         _registration = new Registration(_member, Commands, maps, files, logging);
         _readiness = new Readiness(_member, _registration, _replica, _data);
-        Recovery = new ForcedRecovery(this, _member, _replica, _data, _registration.Voter);
+        Recovery = new ForcedRecovery(this, _member, _replica, _data, _registration.Voter, _registration.Removal);
         Router = new ShardRouter(new GroupContext(node, latest, _replica, () => StaleReason, time, logging.CreateLogger<ShardRouter>())
         {
             Files = files,
@@ -73,10 +73,10 @@ public sealed partial class ClusterMember : IClusterRole
             RunRead = options.RunRead,
             ReportMoveAsync = (report, ended) => Commands.ProposeAsync((leader, call) => leader.ReportMoveAsync(report, call), ended),
         });
-        _status = new StatusReader(_member);
+        _status = new StatusReader(_member, _readiness);
         _metrics = new ClusterMetrics(node.Local, latest, () => Voter is { LeadershipToken.IsCancellationRequested: false }, time);
         _metrics.ObserveRisks(() => SinglePoint.In(Map, _member.MinInSync), () => _data.IsFull);
-        node.Identity.IsRemoved = id => Map.Removed.Contains(id.Value);
+        node.Identity.IsRemoved = id => (Map.Members.IsEmpty ? maps.Last : Map).Removed.Contains(id.Value); // the port opens before the map is loaded
         string? registered = _member.SelfIn(maps.Last)?.Address ?? folder.TryRead("votes/address");
         node.Local.RegisteredHost = Uri.TryCreate($"https://{registered}", UriKind.Absolute, out Uri? url) ? url.Host : null;
         node.Local.ContactAges = _status.ListContactAges;
@@ -140,6 +140,9 @@ public sealed partial class ClusterMember : IClusterRole
 
     internal ForcedRecovery Recovery { get; }
 
+    /// <inheritdoc cref="Readiness.ExclusionReason"/>
+    internal string? ExclusionReason => _readiness.ExclusionReason;
+
     /// <summary>True once the database is attached.</summary>
     internal bool HasStarted => _hasStarted;
 
@@ -190,9 +193,17 @@ public sealed partial class ClusterMember : IClusterRole
 
     /// <summary>Removes this node from the cluster. It keeps its data, and is a single server from its next start on.</summary>
     /// <exception cref="ClusterException">It may lack acknowledged writes, or the other nodes need it.</exception>
-    public Task LeaveAsync(CancellationToken cancellationToken) => _registration.RejectionReason is null && StaleReason is { } reason
-        ? throw new ClusterException($"This node cannot leave until it is known to be in sync. {reason}")
-        : Commands.LeaveAsync(cancellationToken);
+    public Task LeaveAsync(CancellationToken cancellationToken)
+    {
+        if (_registration.Removal is { IsKnown: true, IsInMap: false })
+        {
+            throw new ClusterException($"This node cannot leave, because it may lack acknowledged writes. {Removal.Reason}");
+        }
+
+        return _registration.RejectionReason is null && StaleReason is { } reason
+            ? throw new ClusterException($"This node cannot leave until it is known to be in sync. {reason}")
+            : Commands.LeaveAsync(cancellationToken);
+    }
 
     /// <summary>Forced recovery: continues without the lost members, although they may hold acknowledged writes.</summary>
     /// <param name="acceptsLoss">False only describes what would happen.</param>
@@ -231,6 +242,7 @@ public sealed partial class ClusterMember : IClusterRole
     {
         Protocol.MemberState state = _data.Describe();
         (state.LacksQuorum, state.MinInSync) = (_readiness.LacksQuorum, (uint)_member.MinInSync(Group));
+        state.PendingSettings.AddRange(ListPendingSettings());
         Router.Describe(state);
         if (_hasStarted && _replica.Wal is not null)
         {
@@ -240,6 +252,11 @@ public sealed partial class ClusterMember : IClusterRole
 
         return state;
     }
+
+    // A node that has started without a quorum knows no committed settings yet.
+    private IEnumerable<string> ListPendingSettings() => _member.Node.Settings.Map is { Settings.IsEmpty: false } committed
+        ? Settings.Where(used => _member.Options.StartupSettings.Contains(used.Name) && !committed.HasValues(used)).Select(used => used.Name)
+        : [];
 
     // A member without data forwards to the data nodes that are up.
     private IEnumerable<Uri> ListWatched() => Map is not { IsSharded: true } map ? []
@@ -308,15 +325,15 @@ public sealed partial class ClusterMember : IClusterRole
     private async Task StepAsync(ShardMap map, CancellationToken stopping)
     {
         _readiness.Poll();
-        if (!_registration.IsRegistered)
+        if (_registration.RejectionReason is not null)
         {
+            await (_hasStarted && _registration.IsRegistered ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
+            await _registration.YieldAsync().ConfigureAwait(false);
             return;
         }
 
-        if (_registration.RejectionReason is not null)
+        if (!_registration.IsRegistered)
         {
-            await (_hasStarted ? _data.SuspendAsync() : Task.CompletedTask).ConfigureAwait(false);
-            await _registration.YieldIfContestedAsync().ConfigureAwait(false);
             return;
         }
 

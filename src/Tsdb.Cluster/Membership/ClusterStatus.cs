@@ -17,6 +17,9 @@ public sealed record ClusterStatus(long MapVersion, bool HasMajority, IReadOnlyL
     /// <summary>The single points of failure.</summary>
     internal IReadOnlyList<SinglePoint> Risks { get; init; } = [];
 
+    /// <summary>The restarts that changed settings need, as sentences. Not in <see cref="Missing"/>, which must be empty before each restart.</summary>
+    internal IReadOnlyList<string> PendingRestarts { get; init; } = [];
+
     /// <summary>The progress of the moves that their destinations reported, by move id.</summary>
     internal IReadOnlyDictionary<uint, MoveProgress> Progress { get; init; } = new Dictionary<uint, MoveProgress>();
 }
@@ -44,4 +47,7 @@ public sealed record MemberStatus(
 
     /// <summary>True if it is reachable and holds every write that its shard group has acknowledged.</summary>
     internal bool IsInSync { get; init; }
+
+    /// <summary>The cluster-wide settings that take effect at its next start.</summary>
+    internal IReadOnlyList<string> PendingSettings { get; init; } = [];
 }

@@ -46,7 +46,7 @@ internal sealed class ClusterSurvey
         string? obstacle = _outdated is not null ? PeerRelease.Describe(_outdated)
             : _replies.Find(one => one.Reply.IsOpening).Node is { } opening ? $"The member at {opening.Address} is still opening its data. Retry later."
             : !_replies.Exists(one => one.Node.Id == founder.Id) ? "This node cannot reach its own cluster address."
-            : _newest.Find(founder.Id) is null ? MemberChanges.RemovedMessage
+            : _newest.Find(founder.Id) is null ? Removal.Reason
             : null;
         if (obstacle is not null)
         {
@@ -109,6 +109,7 @@ internal sealed class ClusterSurvey
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            member.Node.Channels.NoteFailure(failure);
             if (failure.StatusCode == StatusCode.Unimplemented)
             {
                 _outdated = address;

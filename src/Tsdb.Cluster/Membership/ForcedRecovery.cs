@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Ends an outage on an operator's command, when the nodes that could end it are lost or have moved. Safe for concurrent use.</summary>
 /// <remarks>With a quorum this is an unclean election of this node. Without one, this node starts a new Raft log, which the other survivors join.</remarks>
-internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContext member, Replica replica, DataRole data, LocalVoter voter)
+internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContext member, Replica replica, DataRole data, LocalVoter voter, Removal removal)
 {
     private static readonly TimeSpan ElectionWait = TimeSpan.FromSeconds(10);
 
@@ -22,8 +22,10 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
     public void NoteCaller(Member caller) => _callers[caller.Id] = caller.Address;
 
     /// <summary>Describes this member to the one that runs a recovery.</summary>
+    /// <exception cref="ClusterException">This node was removed, and so is no survivor.</exception>
     public Surveyed Describe()
     {
+        removal.ThrowIfRemoved();
         (ShardMap map, ShardMap known) = (member.Map, voter.Known);
         Member? self = member.SelfIn(map) is { Role: MemberRole.Data } node ? node : null;
         return new Surveyed
@@ -40,9 +42,10 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
     }
 
     /// <summary>Plans the recovery, and runs it if the loss is accepted.</summary>
-    /// <exception cref="ClusterException">The cluster does not need it, or this node has no data.</exception>
+    /// <exception cref="ClusterException">The cluster does not need it, or this node has no data or is no member.</exception>
     public async Task<RecoveryPlan> RunAsync(bool acceptsLoss, CancellationToken cancellationToken)
     {
+        ThrowIfExcluded();
         if (member.SelfIn(member.Map) is not { Role: MemberRole.Data } self || replica.Roles.Current is null or { Source: null, Follows: not null })
         {
             throw new ClusterException("This node holds no data, or is still starting: run the command on a surviving data node.");
@@ -63,6 +66,7 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
                 survey = await ClusterSurvey.TakeAsync(member, _callers.Values, cancellationToken).ConfigureAwait(false);
             }
 
+            ThrowIfExcluded(); // a member that rejects the survey is not lost
             return await (survey.HasLeader
                 ? ElectAsync(self, acceptsLoss, cancellationToken)
                 : RefoundAsync(survey, self, acceptsLoss)).ConfigureAwait(false);
@@ -70,6 +74,14 @@ internal sealed partial class ForcedRecovery(ClusterMember cluster, MemberContex
         finally
         {
             Volatile.Write(ref _isRunning, 0);
+        }
+    }
+
+    private void ThrowIfExcluded()
+    {
+        if (cluster.ExclusionReason is { } reason)
+        {
+            throw new ClusterException($"This node cannot recover the cluster. {reason}");
         }
     }
 

@@ -28,9 +28,9 @@ internal sealed class MemberLink(LatestMap latest, Func<MemberNumber> self, Clus
         {
             await new Members.MembersClient(channels.To(address)).TellAsync(message).ConfigureAwait(false);
         }
-        catch (Grpc.Core.RpcException)
+        catch (Grpc.Core.RpcException failure)
         {
-            // Gossip tolerates lost messages.
+            channels.NoteFailure(failure); // otherwise ignored: gossip tolerates lost messages
         }
     }
 }

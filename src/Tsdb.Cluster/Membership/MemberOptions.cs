@@ -39,6 +39,9 @@ public sealed record MemberOptions
     /// <summary>The program version.</summary>
     public required string Version { get; init; }
 
+    /// <summary>The names of the cluster-wide settings that this node applies only at its start.</summary>
+    internal IReadOnlySet<string> StartupSettings { get; init; } = new HashSet<string>();
+
     /// <summary>Starts the Raft voter.</summary>
     internal Func<VoterOptions, LatestMap, IFileSystem, CancellationToken, Task<IVoter>> StartVoter { get; init; } = RestartingVoter.StartAsync;
 

@@ -31,10 +31,16 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
     public string? NotReadyReason => FindDisconnection(member.Map) ?? StaleReason ?? data.Outage
         ?? (member.SelfIn(member.Map) is { IsDrained: true } ? "This node is drained, and about to be stopped." : null);
 
+    /// <summary>Why this node serves no cluster, for a reason that no forced recovery ends; null otherwise.</summary>
+    public string? ExclusionReason => registration.RejectionReason ?? (registration.IsRegistered && member.IsForming ? FormingReason : null);
+
     /// <summary>Why this node's data may lack acknowledged writes; null if it does not, or if the node holds none.</summary>
     public string? StaleReason => member.Map is var map && member.SelfIn(map) is var self && self is { Role: not MemberRole.Data }
         ? null
         : FindDisconnection(map) ?? FindStaleData(member.GroupIn(map), self!);
+
+    private string FormingReason => $"The new cluster waits until {member.Options.InitialNodes} nodes have joined (--cluster-initial-nodes). "
+        + "If this node has lost the disk of an existing cluster, join no node to it: start it with an empty data directory and --cluster-join.";
 
     /// <summary>Renews the lease from a response of the primary.</summary>
     public void Renew(Node primary, long sentAt)
@@ -71,8 +77,7 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
 
         return _lacksQuorum ? NoQuorum
             : !registration.IsRegistered || member.SelfIn(map) is null ? $"This node is joining its cluster. {member.Leader.LastFailure}".TrimEnd()
-            : member.IsForming ? $"The new cluster waits until {member.Options.InitialNodes} nodes have joined (--cluster-initial-nodes). "
-                + "To join another cluster instead, start this node with an empty data directory."
+            : member.IsForming ? FormingReason
             : member.SelfIn(map)!.Role != MemberRole.Data && !map.IsSharded && !HasLease() ? "This node cannot reach the primary."
             : null;
     }

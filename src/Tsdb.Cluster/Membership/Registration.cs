@@ -39,14 +39,17 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     /// <summary>Runs the Raft voter.</summary>
     public LocalVoter Voter => LazyInitializer.EnsureInitialized(ref field, () => new LocalVoter(member, maps, _fence, files, logging));
 
+    /// <summary>Knows whether this node was removed.</summary>
+    public Removal Removal { get; } = new(member, files);
+
     /// <summary>True once the Raft leader has accepted this process. Until then the node neither accepts nor acknowledges writes.</summary>
     public bool IsRegistered => _isRegistered;
 
     /// <summary>Why this process is not, or no longer, a member; null if it is one or may become one.</summary>
     public string? RejectionReason => member.Map switch
     {
+        _ when Removal.IsKnown => Removal.Reason,
         _ when _rejectionReason is { } refusal => refusal,
-        var map when map.Removed.Contains(member.Node.Identity.Id.Value) => MemberChanges.RemovedMessage,
         var map when _isRegistered && member.SelfIn(map) is { } self && self.Address != _address =>
             $"A copy of this data directory was started at {self.Address} while this node was unreachable, and has replaced it.",
         _ => _fence.Reason,
@@ -56,7 +59,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     /// <param name="stopping">Cancels the background work.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The map to start with, including the settings.</returns>
-    /// <exception cref="ClusterException">The Raft leader rejects this node, or the node to join runs too old a release.</exception>
+    /// <exception cref="ClusterException">This node was removed, the Raft leader rejects it, or the node to join runs too old a release.</exception>
     public async Task<ShardMap> StartAsync(CancellationToken stopping, CancellationToken cancellationToken)
     {
         string? stored = _folder.TryRead(NumberFile);
@@ -64,6 +67,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         _fence.Open(isFounder);
         await member.Peers.ThrowIfAnyIsTooOldAsync(stored is null && member.Options.Join is { } seed ? [seed] : []).ConfigureAwait(false);
         member.Latest.TryUpdate(maps.Last);
+        Removal.ThrowIfRemoved();
         await Voter.OpenAsync(isFounder, cancellationToken).ConfigureAwait(false);
         Task<ShardMap> registering = RegisterAsync(uint.TryParse(stored, out uint number) ? number : 0, stopping);
         _registering = registering;
@@ -71,6 +75,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         {
             await ((Task)registering).WaitAsync(wait, member.Time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
+            Removal.ThrowIfRemoved();
             if (registering.IsCompleted)
             {
                 return await registering.ConfigureAwait(false);
@@ -90,8 +95,12 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
     public Task FollowMapAsync(CancellationToken stopping) =>
         _following.IsCompleted ? Interlocked.Exchange(ref _following, Task.Run(() => VoteAsync(stopping), CancellationToken.None)) : Task.CompletedTask;
 
-    /// <summary>Stops voting if another cluster claims this node, so that its own admits no node and elects no other primary.</summary>
-    public ValueTask YieldIfContestedAsync() => _fence.IsContested ? Voter.DisposeAsync() : ValueTask.CompletedTask;
+    /// <summary>Stops voting if this node was removed, or another cluster claims it, so that it helps no second cluster to a quorum.</summary>
+    public ValueTask YieldAsync()
+    {
+        Removal.RecordIfKnown();
+        return Removal.IsKnown || _fence.IsContested ? Voter.DisposeAsync() : ValueTask.CompletedTask;
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -116,6 +125,9 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         };
         try
         {
+            // Members that a forced recovery has removed together may still have a quorum of their own, whose leader would accept this node.
+            await Removal.AskMembersAsync().WaitAsync(stopping).ConfigureAwait(false);
+            Removal.ThrowIfRemoved();
             JoinGroupMember? grouped = number == 0 ? FindGroupRequest(joining) : null;
             ShardMap map = await commands.ProposeAsync(
                 (leader, options) => grouped is null ? leader.JoinAsync(joining, options) : leader.JoinGroupAsync(grouped, options), stopping)
@@ -139,6 +151,12 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
         catch (Exception refusal) when (refusal is TsdbException or IOException)
         {
             _rejectionReason = refusal.Message;
+            if (refusal.Message == MemberChanges.RemovedMessage)
+            {
+                // A Raft leader whose log was reverted to before this node's join says the same, so only the members' rejections are stored.
+                await Removal.AskMembersAsync().ConfigureAwait(false);
+            }
+
             throw;
         }
     }

@@ -8,7 +8,8 @@ namespace Tsdb.Cluster.Membership;
 
 /// <summary>Builds the status of the cluster from a probe of each member. Safe for concurrent use.</summary>
 /// <param name="context">This member.</param>
-internal sealed class StatusReader(MemberContext context)
+/// <param name="readiness">Its readiness.</param>
+internal sealed class StatusReader(MemberContext context, Readiness readiness)
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(2);
@@ -43,11 +44,19 @@ internal sealed class StatusReader(MemberContext context)
             .Concat(FindConfigDifferences(members));
         Dictionary<uint, MoveProgress> progress =
             probed.Select(member => member.State?.Move).OfType<MoveProgress>().DistinctBy(move => move.Move).ToDictionary(move => move.Move);
+
+        // The other findings would advise a recovery, from a map that describes no working cluster.
+        if (readiness.ExclusionReason is { } exclusion)
+        {
+            return new ClusterStatus(map.Version, hasMajority, members, [exclusion]) { Map = map, Progress = progress };
+        }
+
         return new ClusterStatus(map.Version, hasMajority, members, [.. missing, .. FindShardProblems(map, progress)])
         {
             Map = map,
             Progress = progress,
             Risks = [.. SinglePoint.In(map, context.MinInSync)],
+            PendingRestarts = [.. FindPendingRestarts(members)],
         };
     }
 
@@ -91,6 +100,7 @@ internal sealed class StatusReader(MemberContext context)
             Group = member.Role == MemberRole.Data ? group.Name : null,
             IsPrimary = group.Primary == member,
             IsInSync = isInSync,
+            PendingSettings = [.. reply?.Member?.PendingSettings ?? []],
         };
         return (status, reply?.Member);
     }
@@ -115,7 +125,8 @@ internal sealed class StatusReader(MemberContext context)
         if (2 * reachable <= voters)
         {
             yield return $"No quorum: {reachable} of {voters} voting members are reachable, and writes need {(voters / 2) + 1}. "
-                + "If the others are lost or have new addresses, run tsdb cluster recover.";
+                + "If the others are lost or have new addresses, run tsdb cluster recover. "
+                + "Do not run it if they, or nodes that have replaced them, still serve: that would create a second cluster.";
         }
         else if (voters < 3)
         {
@@ -142,6 +153,12 @@ internal sealed class StatusReader(MemberContext context)
         ];
         return variants.Length > 1 ? [$"The data nodes run different Prometheus configurations or rule files: {string.Join("; ", variants)}."] : [];
     }
+
+    private static IEnumerable<string> FindPendingRestarts(MemberStatus[] members) =>
+        from member in members.OrderBy(member => member.Number)
+        where member.PendingSettings.Count > 0
+        group member.Number by string.Join(", ", member.PendingSettings) into same
+        select $"A restart is pending on member {string.Join(", ", same)}, to apply {same.Key}. Drain and restart one node at a time.";
 
     // What can block writes although a majority responds to probes.
     private IEnumerable<string> FindWriteObstacles(ShardMap map, (MemberStatus Status, MemberState? State)[] probed)
@@ -224,6 +241,11 @@ internal sealed class StatusReader(MemberContext context)
         else if (state is { FaultReason.Length: > 0 })
         {
             yield return $"{name} has corruption that no other node can repair: {state.FaultReason.TrimEnd('.')}.";
+        }
+
+        if (member is { IsDrained: true, Node.Trouble: null })
+        {
+            yield return $"{name} is drained, and fails /-/ready. Restart it to end the drain.";
         }
 
         if (member.Node.TierError is { } error)

@@ -164,8 +164,19 @@ internal sealed class PeerMonitor(ClusterChannels channels, LocalNode local, Kno
     /// <inheritdoc/>
     public void Dispose() => _timer?.Dispose();
 
-    private Task<Node> GreetAsync(Uri node, Node request, TimeSpan timeout) =>
-        new Protocol.Nodes.NodesClient(channels.To(node)).GreetAsync(request, deadline: (time.GetUtcNow() + timeout).UtcDateTime).ResponseAsync;
+    private async Task<Node> GreetAsync(Uri node, Node request, TimeSpan timeout)
+    {
+        try
+        {
+            var client = new Protocol.Nodes.NodesClient(channels.To(node));
+            return await client.GreetAsync(request, deadline: (time.GetUtcNow() + timeout).UtcDateTime).ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            channels.NoteFailure(failure);
+            throw;
+        }
+    }
 
     private void ProbeAll()
     {

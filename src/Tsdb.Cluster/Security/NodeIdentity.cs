@@ -136,7 +136,7 @@ public sealed partial class NodeIdentity : IDisposable
             throw new DataFolderException(
                 folder.Path,
                 $"{folder.PathOf(name)} is corrupt: {corruption.Message} Restore the file, or delete the directory {folder.Path} and rejoin this node " +
-                "with a new join token.",
+                "with --cluster-join and a new join token.",
                 corruption);
         }
     }

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
+using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Transport;
@@ -20,6 +21,7 @@ public sealed class ClusterChannels : IDisposable
     private readonly Dictionary<Uri, GrpcChannel> _channels = [];
     private readonly Meter _meter = new(CallCountInterceptor.MeterName);
     private readonly Counter<long> _calls;
+    private volatile bool _isRevoked;
 
     /// <summary>Creates an empty cache.</summary>
     /// <param name="identity">This node's identity. Peers must have a certificate of the same cluster.</param>
@@ -39,6 +41,9 @@ public sealed class ClusterChannels : IDisposable
         _calls = _meter.CreateCounter<long>("cluster_calls", "{call}", "Calls to other nodes, by node and method.");
     }
 
+    /// <summary>True once a node of this cluster has rejected this one as removed.</summary>
+    internal bool IsRevoked => _isRevoked;
+
     /// <summary>Returns the call invoker for a node. Unary calls have a default deadline of 10 s; streaming calls have none.</summary>
     /// <param name="node">The node's address: <c>https://HOST:PORT</c>.</param>
     public CallInvoker To(Uri node) => (_network?.Connect(_identity, node) ?? ChannelTo(node).CreateCallInvoker())
@@ -53,6 +58,15 @@ public sealed class ClusterChannels : IDisposable
         }
 
         _meter.Dispose();
+    }
+
+    /// <summary>Notes the failure of a call whose handler calls no other node. Other handlers may pass on a rejection of their own node.</summary>
+    internal void NoteFailure(RpcException failure)
+    {
+        if (failure.Status is { StatusCode: StatusCode.FailedPrecondition, Detail: MemberChanges.RemovedMessage })
+        {
+            _isRevoked = true;
+        }
     }
 
     /// <summary>Opens a channel.</summary>

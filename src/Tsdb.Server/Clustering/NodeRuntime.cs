@@ -200,6 +200,7 @@ internal sealed partial class NodeRuntime(
                 MinCopies = options.Cluster.MinCopies,
                 InitialNodes = options.Cluster.InitialNodes,
                 Settings = SettingPairs.ToSettings(SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
+                StartupSettings = SharedSettings.All.Select(setting => setting.Key).ToHashSet(),
                 Version = ProductVersion.Text,
             },
             files,

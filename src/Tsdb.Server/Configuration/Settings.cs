@@ -44,7 +44,8 @@ internal static class Settings
         "Nodes that must have joined a new cluster before it serves. With 2 or more, a first node that has lost its disk accepts no writes alone.");
 
     public static Setting<bool> ClusterInit { get; } = SettingTypes.Flag(
-        "Cluster:Init", false, "Create a cluster with replication and automatic failover.");
+        "Cluster:Init", false,
+        "Create a cluster with replication and automatic failover. Also set `Cluster:InitialNodes` to 2, or a lost disk can start a second cluster.");
 
     public static Setting<Uri?> ClusterJoin { get; } = new(
         "Cluster:Join", "HOST:PORT", "the cluster address of a member, such as first:9202, or none", "none",

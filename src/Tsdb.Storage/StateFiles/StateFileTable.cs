@@ -127,6 +127,7 @@ internal static class StateFileTable
         Left,
         new("cluster/joining", LossPolicy.Ignore),
         new("cluster/contested", LossPolicy.Ignore),
+        new("cluster/removed", LossPolicy.Ignore),
         new("cluster/deletions", LossPolicy.Ignore, (bytes, path) => ClusterFormats.UnwrapSha256(bytes, path)),
         new("cluster/peers", LossPolicy.Ignore, CheckTrailingCrc),
         new("cluster/recovery", LossPolicy.Ignore, CheckTrailingCrc),

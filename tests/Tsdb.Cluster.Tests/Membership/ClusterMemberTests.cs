@@ -177,11 +177,28 @@ public sealed class ClusterMemberTests
             Describe);
 
         Assert.That(founder.AcceptsWrites || second.AcceptsWrites, Is.False);
+        Assert.That((await founder.Member.ReadStatusAsync(default)).Missing, Is.EqualTo([founder.Member.NotReadyReason]));
+        await Assert.ThatAsync(() => founder.Member.RecoverAsync(acceptsLoss: true, default), Throws.TypeOf<ClusterException>());
         int port = await StopAsync("a");
         Assert.That(() => StartAsync("a", port, join: null), Throws.TypeOf<ClusterException>().With.Message.Contains("contested"));
         File.Delete(Path.Combine(_directory["a"], "cluster", "contested"));
         await StartAsync("a", port, join: null);
         await PrimaryAsync();
+    }
+
+    [Test]
+    public async Task RunningMember_IsRemoved_LearnsItAndDoesNotStartAlone()
+    {
+        TestMember first = await StartAsync("a", FreePort(), join: null);
+        TestMember second = await StartAsync("b", FreePort(), first.Node.Listener.Address, first.Node.CreateToken());
+
+        await first.Member.Commands.ChangeAsync(second.Node.Listener.Address.Authority, leaves: true, default);
+
+        await Eventually.HoldsAsync(() => Task.FromResult(second.Member.Voter is null), TimeSpan.FromSeconds(30), Describe);
+        Assert.That((await second.Member.ReadStatusAsync(default)).Missing, Is.EqualTo([Removal.Reason]));
+        await StopAsync("a");
+        int port = await StopAsync("b");
+        await Assert.ThatAsync(() => StartAsync("b", port, join: null), Throws.TypeOf<ClusterException>().With.Message.EqualTo(Removal.Reason));
     }
 
     [Test]

@@ -73,6 +73,9 @@ internal sealed class SimulatedServer
 
     public int InitialNodes { get; set; } = 1;
 
+    /// <summary>True if its last start ended because it was removed from the cluster.</summary>
+    public bool HasExitedAsRemoved { get; private set; }
+
     /// <summary>True unless it is starting or running.</summary>
     public bool IsOff => _isOff;
 
@@ -95,7 +98,7 @@ internal sealed class SimulatedServer
     {
         if (_isOff)
         {
-            _isOff = false;
+            (_isOff, HasExitedAsRemoved) = (false, false);
             Port port = _port = _cluster.Network.Open(Address);
             port.Time = Time;
             InMemoryFileSystem disk = Disk;
@@ -138,6 +141,10 @@ internal sealed class SimulatedServer
         {
             _cluster.Log.Add($"{Address} is rejected");
         }
+        catch (ClusterException rejection) when (rejection.Message == Removal.Reason)
+        {
+            HasExitedAsRemoved = true;
+        }
         catch (Exception failure)
         {
             // Ignore failures in the remaining tasks of a killed process.
@@ -164,6 +171,7 @@ internal sealed class SimulatedServer
                 Zone = Zone,
                 InitialNodes = InitialNodes,
                 Settings = [new("Simulated", ["true"])],
+                StartupSettings = new HashSet<string> { "Simulated" },
                 Version = "1.2.3",
                 Random = new Random(_cluster.Seed + _number),
                 StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Raft.Start(options, latest, files)),

@@ -1,3 +1,4 @@
+using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Embedded;
@@ -117,6 +118,11 @@ public sealed class StartOrderTests
 
         Assert.That(founder.Running!.TakesWrites, Is.False);
         Assert.That(founder.Running.Member.NotReadyReason, Does.Contain("waits until 2 nodes"));
+        Assert.That(
+            cluster.RunUntil(founder.Running.Member.ReadStatusAsync(default), "the status hangs").Missing, Is.EqualTo([founder.Running.Member.NotReadyReason]));
+        Assert.That(
+            () => cluster.RunUntil(founder.Running.Member.RecoverAsync(acceptsLoss: true, default), "the recovery hangs"),
+            Throws.TypeOf<ClusterException>().With.Message.Contains("waits until 2 nodes"));
         cluster.Heal();
         Assert.That(founder.Running.TakesWrites);
     }

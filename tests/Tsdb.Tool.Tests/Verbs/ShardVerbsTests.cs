@@ -34,7 +34,10 @@ public sealed class ShardVerbsTests
         await MoveAsync();
         await BackUpAsync(directory);
         await CancelAsync();
+        await SetAsync();
         await RemoveAsync();
+        Assert.That(await CallAsync("cluster drain"), Does.Contain("This node is drained").And.Contain("ends the drain"));
+        Assert.That(await CallAsync("cluster status"), Does.Contain($"Member 1 at {_first} is drained"));
     }
 
     private async Task MoveAsync()
@@ -76,10 +79,19 @@ public sealed class ShardVerbsTests
         Assert.That(await CallAsync("cluster move 0-15 --to b --wait"), Does.Contain("No virtual shards need to move."));
     }
 
+    private async Task SetAsync()
+    {
+        const string pending = "A restart is pending on member 1, 2, to apply Write:MaxLabels.";
+        Assert.That(await CallAsync("cluster set"), Does.Not.Contain("start"));
+        Assert.That(await CallAsync("cluster set max-labels=50"), Does.Contain("has stored these settings").And.Contain(pending));
+        Assert.That(await CallAsync("cluster status"), Does.Contain(pending));
+        Assert.That(await CallAsync("cluster status --json"), Does.Contain("\"pendingSettings\":[\"Write:MaxLabels\"]"));
+    }
+
     private async Task RemoveAsync()
     {
         await Assert.ThatAsync(() => CallAsync($"cluster remove {_second}"), Throws.TypeOf<HttpRequestException>().With.Message.Contains("--accept-loss"));
-        await CallAsync($"cluster remove {_second} --accept-loss");
+        Assert.That(await CallAsync($"cluster remove {_second} --accept-loss"), Does.Contain($"{_second} is removed. Stop it"));
         Assert.That(await CallAsync("query count(m) --at 1700000199 --partial --json"), Does.Contain("\"warnings\""));
         await Assert.ThatAsync(() => CallAsync("cluster rebalance"), Throws.TypeOf<HttpRequestException>().With.Message.Contains("--accept-loss"));
         Assert.That(await CallAsync("cluster rebalance --accept-loss --dry-run"), Does.Contain("No virtual shards need to move."));

@@ -37,7 +37,7 @@ internal static class ClusterVerb
 
     private static void ShowStatus(JsonElement status, IAnsiConsole console)
     {
-        if (!status.TryGetProperty("missing", out JsonElement missing))
+        if (!status.TryGetProperty("missing", out _))
         {
             console.Write(ClusterTable.Of(status.GetProperty("nodes")));
             return;
@@ -55,10 +55,22 @@ internal static class ClusterVerb
             console.Write(ShardTable.OfMoves(moves));
         }
 
-        JsonElement[] risks = status.TryGetProperty("risks", out JsonElement listed) ? [.. listed.EnumerateArray()] : [];
-        foreach (JsonElement problem in missing.EnumerateArray().Concat(risks))
+        ShowSentences(status, "missing", console);
+        ShowSentences(status, "pendingRestarts", console);
+        ShowSentences(status, "risks", console);
+    }
+
+    // An older server omits some lists.
+    private static void ShowSentences(JsonElement response, string list, IAnsiConsole console)
+    {
+        if (!response.TryGetProperty(list, out JsonElement sentences))
         {
-            console.WriteLine(problem.GetString()!);
+            return;
+        }
+
+        foreach (JsonElement sentence in sentences.EnumerateArray())
+        {
+            console.WriteLine(sentence.GetString()!);
         }
     }
 
@@ -77,7 +89,14 @@ internal static class ClusterVerb
             IEnumerable<string> parameters = parsed.GetValue(settings)!.Select(setting => $"setting={Uri.EscapeDataString(setting)}");
             string path = $"api/v1/admin/cluster/set?{string.Join('&', parameters)}";
             JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
-            ResultConsole.Create().Write(ClusterTable.OfSettings(data.GetProperty("settings")));
+            IAnsiConsole console = ResultConsole.Create();
+            console.Write(ClusterTable.OfSettings(data.GetProperty("settings")));
+            if (parameters.Any())
+            {
+                console.WriteLine("The cluster has stored these settings. Each node applies a change at its next start.");
+            }
+
+            ShowSentences(data, "pendingRestarts", console);
         });
         return command;
     }
@@ -99,12 +118,18 @@ internal static class ClusterVerb
     {
         Option<Uri?> server = ServerOption.CreateForCluster();
         var ifSafe = new Option<bool>("--if-safe") { Description = "Fail while the quorum or the minimum of in-sync nodes needs this node" };
-        var command = new Command("drain", "Move the primary role off a node before stopping it.\nThe node can become the primary again after a restart.")
+        var command = new Command("drain", "Move the primary role off a node before stopping it.\nThe node is not ready until a restart ends the drain.")
         {
             ifSafe, server,
         };
-        command.SetAction((parsed, cancellationToken) => ServerConnection.SendAsync(
-            parsed.GetValue(server)!, HttpMethod.Post, $"api/v1/admin/cluster/drain{(parsed.GetValue(ifSafe) ? "?if_safe=true" : "")}", cancellationToken));
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            string path = $"api/v1/admin/cluster/drain{(parsed.GetValue(ifSafe) ? "?if_safe=true" : "")}";
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            IAnsiConsole console = ResultConsole.Create();
+            console.WriteLine("This node is drained: it fails /-/ready, and leaves the primary role to an in-sync replica, if there is one.");
+            console.WriteLine("Stop it when load balancers have noticed. Its next start ends the drain.");
+        });
         return command;
     }
 
@@ -114,11 +139,13 @@ internal static class ClusterVerb
         var member = new Argument<string>("member") { Description = "HOST:PORT of the node, as shown by tsdb cluster status" };
         var acceptLoss = new Option<bool>("--accept-loss") { Description = "Remove even the last node of a shard group, and lose its virtual shards" };
         var command = new Command("remove", "Remove a node permanently, for example after a disk failure.") { member, acceptLoss, server };
-        command.SetAction((parsed, cancellationToken) =>
+        command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = $"api/v1/admin/cluster/remove?member={Uri.EscapeDataString(parsed.GetValue(member)!)}"
                 + (parsed.GetValue(acceptLoss) ? "&accept_loss=true" : "");
-            return ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Post, path, cancellationToken);
+            ResultConsole.Create().WriteLine(
+                $"{parsed.GetValue(member)} is removed. Stop it if it still runs: it can join again only with an empty data directory.");
         });
         return command;
     }
@@ -155,6 +182,7 @@ internal static class ClusterVerb
             if (string.Join(", ", data.GetProperty("removed").EnumerateArray()) is { Length: > 0 } removed)
             {
                 console.WriteLine($"There is no quorum, so the recovery removes {removed}. Never start them again with their old data directories.");
+                console.WriteLine("If they, or nodes that have replaced them, still serve, the recovery creates a second cluster.");
             }
 
             console.WriteLine(runs ? "The recovery has started." : "Nothing was changed. To recover, repeat the command with --accept-loss.");

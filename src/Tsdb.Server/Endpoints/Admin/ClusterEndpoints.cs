@@ -32,7 +32,7 @@ internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) 
         routes.MapCommand("/api/v1/admin/cluster/drain", context => ChangeAsync(context, leaves: false)).Documented(
             "Administration",
             "Drains a member",
-            "Use it before a planned stop: the member (default: this node) is not the primary until it restarts.",
+            "Use it before a planned stop: the member (default: this node) is not the primary, and not ready, until it restarts.",
             member,
             new DocumentedParameter(IfSafe, "true responds with 409 while the quorum or the minimum of in-sync nodes needs the member."));
         routes.MapCommand("/api/v1/admin/cluster/remove", context => ChangeAsync(context, leaves: true)).Documented(
@@ -99,7 +99,9 @@ internal sealed class ClusterEndpoints(IClusterHost cluster, DatabaseHost host) 
     {
         IReadOnlyList<string> texts = (await RequestParameters.ReadAsync(context)).All("setting");
         IReadOnlyList<(string Key, IReadOnlyList<string> Values)> settings = await cluster.ChangeSettingsAsync(Read(texts), [], context.RequestAborted);
-        var response = new SharedSettingsResponse(settings.Where(setting => SharedSettings.All.Any(known => known.Key == setting.Key)).ToDictionary());
+        ClusterStatus? status = await cluster.Admin.ReadStatusAsync(context.RequestAborted);
+        var response = new SharedSettingsResponse(
+            settings.Where(setting => SharedSettings.All.Any(known => known.Key == setting.Key)).ToDictionary(), status?.PendingRestarts ?? []);
         await Envelope.WriteAsync(context, response, AdminJson.Default.SharedSettings);
     }
 
@@ -141,4 +143,6 @@ internal sealed record RecoveryResponse(
     [property: Description("The members that are removed because there is no quorum.")] IReadOnlyList<string> Removed);
 
 [Description("The cluster-wide settings.")]
-internal sealed record SharedSettingsResponse(Dictionary<string, IReadOnlyList<string>> Settings);
+internal sealed record SharedSettingsResponse(
+    Dictionary<string, IReadOnlyList<string>> Settings,
+    [property: Description("The members that must restart to apply them, as sentences.")] IReadOnlyList<string> PendingRestarts);

@@ -37,6 +37,7 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
             : new(status.MapVersion, status.HasMajority, status.Missing, [.. status.Members.Select(member => Describe(member.Node, member))])
             {
                 Risks = [.. status.Risks.Select(point => point.ToString())],
+                PendingRestarts = status.PendingRestarts,
                 Voters = [.. status.Map.Voters.Select(voter => voter.Address)],
                 Groups = [.. status.Map.Views.Select(Describe)],
                 Moves = [.. ListMoves(status)],
@@ -76,7 +77,8 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
         NullIfEmpty(node.Task), NullIfEmpty(node.Follows), NullIfEmpty(node.Trouble), node.TierError,
         node.Heard is { } heard ? new UnixTime(heard) : null,
         node is { Heard: not null, CompleteThrough: { } through } ? new UnixTime(through) : null,
-        node.Heard is null ? null : (long)node.ClockAhead.TotalMilliseconds);
+        node.Heard is null ? null : (long)node.ClockAhead.TotalMilliseconds,
+        member is { PendingSettings.Count: > 0 } ? member.PendingSettings : null);
 
     private static string? NullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }
@@ -90,6 +92,9 @@ internal sealed record ClusterStatusResponse(
 {
     [Description("The zones and shard groups whose loss would cost the quorum or a shard, as sentences.")]
     public string[]? Risks { get; init; }
+
+    [Description("The members that must restart to apply changed cluster-wide settings, as sentences.")]
+    public IReadOnlyList<string>? PendingRestarts { get; init; }
 
     [Description("The cluster addresses of the Raft voters.")]
     public string[]? Voters { get; init; }
@@ -134,4 +139,5 @@ internal sealed record ClusterNodeStatus(
     [property: Description("The node that it replicates from.")] string? Follows,
     [property: Description("Why it is unreachable.")] string? Trouble,
     [property: Description("Why it cannot read some of its tiered samples.")] string? TierError,
-    UnixTime? LastHeard, UnixTime? CompleteThrough, long? ClockAheadMs);
+    UnixTime? LastHeard, UnixTime? CompleteThrough, long? ClockAheadMs,
+    [property: Description("The changed cluster-wide settings that it applies at its next start.")] IReadOnlyList<string>? PendingSettings);

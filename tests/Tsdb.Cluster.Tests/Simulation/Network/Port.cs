@@ -36,12 +36,16 @@ internal sealed class Port(SimulatedNetwork network, string address) : INodeNetw
     /// <summary>The gRPC services; null until the process listens.</summary>
     public ServiceTable? Services { get; private set; }
 
+    /// <summary>The identity with which the process listens.</summary>
+    public NodeIdentity? Identity { get; private set; }
+
     /// <inheritdoc/>
     public CallInvoker Connect(NodeIdentity caller, Uri node) => new SimulatedCallInvoker(this, caller, node.Authority);
 
     /// <inheritdoc/>
     public Uri Listen(NodeIdentity node, IPEndPoint endpoint, IReadOnlyList<object> services)
     {
+        Identity = node;
         Services = new ServiceTable(services);
         return new Uri($"https://{address}");
     }

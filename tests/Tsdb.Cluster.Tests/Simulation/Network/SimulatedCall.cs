@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Grpc.Core;
+using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Security;
 
 namespace Tsdb.Cluster.Tests.Simulation.Network;
@@ -70,7 +71,7 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         if (callee is { IsDead: false, Services: { } services })
         {
             _connection.Attach(callee);
-            _ = Task.Run(() => HandleAsync(services));
+            _ = Task.Run(() => HandleAsync(callee.Identity!, services));
         }
         else if (callee is not { IsDead: true, IsPoweredOff: true })
         {
@@ -82,11 +83,16 @@ internal sealed class SimulatedCall<TRequest, TResponse> : IDisposable
         }
     }
 
-    private async Task HandleAsync(ServiceTable services)
+    private async Task HandleAsync(NodeIdentity callee, ServiceTable services)
     {
         RpcException? failure = null;
         try
         {
+            if (callee.IsRemoved(_identity.Id))
+            {
+                throw new RpcException(new Status(StatusCode.FailedPrecondition, MemberChanges.RemovedMessage)); // as ClusterListener does
+            }
+
             DuplexStreamingServerMethod<TRequest, TResponse> handler = services.Find(_method)
                 ?? throw new RpcException(new Status(StatusCode.Unimplemented, "Service is unimplemented."));
             await handler(Requests, Responses, new SimulatedContext(_identity, _ended.Token));

@@ -12,6 +12,7 @@ interface Status {
   nodes: Node[];
   hasMajority?: boolean;
   missing?: string[];
+  pendingRestarts?: string[];
   groups?: Group[];
   moves?: Move[];
 }
@@ -36,7 +37,7 @@ export function Cluster() {
           Too few nodes are reachable to commit cluster changes.
         </Notice>
       )}
-      {data.missing?.map((text) => (
+      {[...(data.missing ?? []), ...(data.pendingRestarts ?? [])].map((text) => (
         <Notice key={text} kind="warning">
           {text}
         </Notice>
@@ -71,7 +72,10 @@ export function Cluster() {
 
 const Standalone = () => (
   <Card title="Standalone server" description="A 3-node cluster stays available if one node fails. This server keeps its data when it becomes the first node.">
-    <Snippet title="1. Restart this server as the first node, keeping its other flags" text="Tsdb.Server --cluster-init" />
+    <Snippet
+      title="1. Restart this server as the first node, keeping its other flags. It accepts writes again when a second node has joined"
+      text="Tsdb.Server --cluster-init --cluster-initial-nodes 2"
+    />
     <Snippet title="2. Create a join token for each additional node" text="tsdb cluster token" />
     <Snippet title="3. Start each additional node" text="Tsdb.Server --cluster-join FIRST:9202 --cluster-token TOKEN" />
   </Card>
