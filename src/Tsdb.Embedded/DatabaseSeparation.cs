@@ -43,7 +43,7 @@ internal static partial class DatabaseSeparation
         ITenantData data = open.Data;
         DatabaseSchema shared = data.Schema.Read("");
         DatabaseSchema own = data.Schema.Read(database);
-        bool hasLostMarker = data.Schema.LossWarning is not null && data.Databases.Contains(database);
+        bool hasLostMarker = data.Schema.MayLackMarkers && data.Databases.Contains(database);
         if (own.Measurements.IsEmpty && !hasLostMarker && HasSeries(data, SchemaNames.DatabaseLabel, database))
         {
             throw Rejection(database, $"series of the default database have the label db=\"{database}\". Choose another name");

@@ -202,7 +202,11 @@ internal sealed class OpenDatabase : IAsyncDisposable
             await Data.Databases.AddAsync(database).ConfigureAwait(false);
         }
 
-        request = IsLabel(request.DatabaseLabel ?? "") ? request : request with { DatabaseLabel = null };
+        if (!IsLabel(request.DatabaseLabel ?? ""))
+        {
+            request = request with { DatabaseLabel = null, Writer = request.DatabaseLabel is "" ? null : request.DatabaseLabel };
+        }
+
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
@@ -255,7 +259,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Options.LineProtocol.MaxReportedErrors,
         request.ReserveMemory);
 
-    private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
+    private LineProtocolTarget LinesTo(ITenantData data) =>
+        new(data.FieldAppender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
 
     private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections, data.Series, Options.Ha);
 

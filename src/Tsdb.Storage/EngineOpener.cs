@@ -54,6 +54,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     private readonly ChangeJournal _changes = new();
     private readonly StateLog _state = new();
 
+    private bool IsNode => services.Files.DirectoryExists(directory.Cluster);
+
     /// <summary>Opens the directory and starts the engine.</summary>
     public async Task<StorageEngine> OpenAsync(CancellationToken cancellationToken)
     {
@@ -126,8 +128,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
+        (SchemaStore schema, SoleWriters writers) = OpenSchema(files, policies, losses);
         stateFiles.TryWrite();
-        SchemaStore schema = OpenSchema(policies, losses);
         clock.Initialize(NewestSampleNs(published.Samples, shards));
         StartRetention(history, published, shards);
         logged.Start();
@@ -194,7 +196,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new StorageEngine(
             new StoredData(
                 appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies,
-                losses, new RetentionChanger(retention, compaction, _changes)),
+                losses, new RetentionChanger(retention, compaction, _changes), writers),
             shards,
             flushing,
             compaction,
@@ -234,13 +236,22 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return DatabaseFile.AreLabelsIn(files, directory.Path);
     }
 
-    // The lost edits may have extended a retention policy, so none is enforced until an operator has checked them.
-    private SchemaStore OpenSchema(PolicyRetention policies, LossTracker losses) => new(
-        _state, new FieldRegistrar(options.MaxFields, services.Time, _log),
-        state => policies.Set(losses.IsSchemaLost ? SchemaState.Empty : state, isLocal: true))
+    private (SchemaStore, SoleWriters) OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses)
     {
-        LossWarning = losses.CatalogWarning,
-    };
+        if (!IsNode) // a node's state must equal its primary's, from which it also restores a lost file
+        {
+            SeparationMarkers.Complete(_state, directory);
+        }
+
+        // The lost edits may have extended a retention policy, so none is enforced until an operator has checked them.
+        var registrar = new FieldRegistrar(options.MaxFields, services.Time, _log);
+        var schema = new SchemaStore(_state, registrar, state => policies.Set(losses.IsSchemaLost ? SchemaState.Empty : state, isLocal: true))
+        {
+            LossWarning = losses.CatalogWarning,
+            MayLackMarkers = losses.CatalogWarning is not null || SeparationMarkers.WasSchemaLost(files, directory),
+        };
+        return (schema, new SoleWriters(_state, schema, Lineage.TryRead(files, directory.Path)?.Continuity));
+    }
 
     private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks, SampleMasks removableRollups)
     {
@@ -293,7 +304,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         long started,
         CancellationToken cancellationToken)
     {
-        StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount, isNode: services.Files.DirectoryExists(directory.Cluster));
+        StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount, IsNode);
         var walOptions = new WalOptions
         {
             SegmentBytes = effective.WalSegmentBytes,
@@ -309,7 +320,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             StateFiles = stateFiles,
         };
         Shard[] shards = recovery.Recover(cancellationToken);
-        Lineage.TryAddRun(published.Files.Files, directory, Math.Max(recovery.LastWrite.Value, tombstones.Last.Value), services.Time.GetUtcNow());
+
+        // The primary of a node may run a release that records no writers, and a loss may have taken a revocation.
+        ulong lastWrite = Math.Max(recovery.LastWrite.Value, tombstones.Last.Value);
+        Lineage.TryAddRun(published.Files.Files, directory, lastWrite, services.Time.GetUtcNow(), recordsWriters: !IsNode && losses.Count == 0);
         published.Samples.LossWarning = losses.SampleWarning;
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);

@@ -31,10 +31,10 @@ public sealed class TenantStore : ITenantData
         _statistics = statistics;
         _labels = SeriesNamespace.Of(id);
         TypedLabels = SeriesNamespace.Of(id, isTyped: true);
-        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct);
+        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
-        Schema = new TenantSchema(stored, _appender, Series);
+        Schema = new TenantSchema(stored, _appender, Series, TypedSeries);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(stored.Databases, _labels);
@@ -97,6 +97,8 @@ public sealed class TenantStore : ITenantData
 
     /// <inheritdoc cref="ITenantData.Schema"/>
     internal ISchemaCatalog Schema { get; }
+
+    IAppender ITenantData.FieldAppender => _appender.Fields;
 
     IAppender ITenantData.TypedAppender => TypedAppender;
 

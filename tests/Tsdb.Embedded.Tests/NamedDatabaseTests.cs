@@ -107,8 +107,6 @@ public sealed class NamedDatabaseTests
         File.Delete(_directory["SCHEMA"]);
         _db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
 
-        await Assert.ThatAsync(() => _db.DeleteRecordsAsync<Level>(new()), Throws.InstanceOf<TsdbException>().With.Message.Contains("database home"));
-        _db.WriteRecord(Home, "home");
         await _db.DeleteRecordsAsync<Level>(new());
 
         Assert.That(await ExecuteAsync("SELECT * FROM level"), Is.Empty);

@@ -26,6 +26,9 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     public override string? LossWarning => tenant.Schema.LossWarning;
 
     /// <inheritdoc/>
+    public override bool MayLackMarkers => tenant.Schema.MayLackMarkers;
+
+    /// <inheritdoc/>
     public bool AreLabels => latest.Value.LabelsDatabases;
 
     /// <inheritdoc/>

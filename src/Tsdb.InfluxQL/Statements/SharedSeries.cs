@@ -1,3 +1,4 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -8,12 +9,14 @@ using Tsdb.Tables.Values;
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Keeps a statement from deleting the rows of another database where databases are not labels. Elsewhere it has no effect.</summary>
-/// <remarks>The series of a policy with an owner are that database's. All others are shared, and do not record which database wrote them.</remarks>
+/// <remarks>The series of a policy with an owner are that database's. All others are shared, unless only one database wrote their measurement.</remarks>
 /// <param name="scope">The statement's scope.</param>
 /// <param name="database">The database that the request names, if any.</param>
 /// <param name="context">The statement's context.</param>
 internal sealed class SharedSeries(Scope scope, string? database, StatementContext context)
 {
+    private const int MetricsPerSelector = 10_000; // a deletion stores each selector in one record
+
     private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
 
     private bool IsDefault => scope.Owner.Length == 0;
@@ -26,8 +29,8 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
 
     private string[] Labels => field ??= scope.Database is not null ? [] : [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([""])];
 
-    /// <summary>Returns true if the database may delete the series with a value of the policy label.</summary>
-    public bool Owns(string label) => scope.Database is not null || (OwnerOf(label) is { Length: > 0 } owner ? owner == scope.Owner : OwnsShared);
+    /// <summary>Returns true if the database may delete a measurement's series with a value of the policy label.</summary>
+    public bool Owns(string label, string measurement) => Owns(label) || (OwnerOf(label) is "" && IsSoleWriter(measurement));
 
     /// <summary>Restricts selectors to the database's own series.</summary>
     /// <exception cref="StatementException">They match shared rows, which may be the database's or not.</exception>
@@ -35,19 +38,19 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
     {
         LabelMatcher[][] all = [.. selectors];
         RejectFormerlySeparate(all, range);
-        if (In(all, label => OwnerOf(label) is "" && !OwnsShared).Any(selector => _schema.HasSample(selector, range))
-            || In(all, label => label is "" && !IsDefault).Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
+        if (In(all, label => label is "" && !IsDefault).Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
         {
-            throw new StatementException($"all databases share their series in this data directory, so the rows may not be those of {database}: "
-                + "to delete the shared rows, send an InfluxQL statement without a database");
+            throw Rejection();
         }
 
-        return Labels.All(Owns) ? all : [.. In(all, Owns)];
+        return Labels.All(Owns)
+            ? all
+            : [.. In(all, Owns), .. In(all, label => OwnerOf(label) is "" && !OwnsShared).SelectMany(selector => WrittenAlone(selector, range))];
     }
 
     /// <summary>Returns true if a measurement has rows that the database cannot delete.</summary>
     public bool IsUsedByOthers(Measurement measurement) =>
-        In(measurement.DeletionSelectors(), label => !Owns(label)).Any(selector => _schema.HasSample(selector, TimeRange.All));
+        In(measurement.DeletionSelectors(), label => !Owns(label, measurement.Name)).Any(selector => _schema.HasSample(selector, TimeRange.All));
 
     /// <summary>Fails for a labeled policy that the database can read, but must not drop or shorten.</summary>
     public void RequireOwn(PolicyEntry policy)
@@ -60,15 +63,42 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
         }
     }
 
-    // The catalog says which databases are separate. Once it has lost entries, their series may look like shared ones.
+    private bool Owns(string label) => scope.Database is not null || (OwnerOf(label) is { Length: > 0 } owner ? owner == scope.Owner : OwnsShared);
+
+    private bool IsSoleWriter(string measurement) => context.Store.Schema.SoleWriterOf(measurement) is { } writer && writer == database;
+
+    // Restricts a selector of shared series to the metrics that only this database has written. Fails if it matches other rows too.
+    private IEnumerable<LabelMatcher[]> WrittenAlone(LabelMatcher[] selector, TimeRange range)
+    {
+        string[][] own = [.. _schema.ValuesOf(scope, LabelNames.MetricName, selector).Distinct().Where(IsOwn).Chunk(MetricsPerSelector)];
+        if (_schema.HasSample([.. selector, .. own.Select(metrics => LabelMatcher.NoneOf(LabelNames.MetricName, metrics))], range))
+        {
+            throw Rejection();
+        }
+
+        return own.Select(metrics => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(LabelNames.MetricName, metrics)]);
+
+        bool IsOwn(string metric) => scope.Schema.MeasurementsWith(metric).ToArray() is [_, ..] measurements && measurements.All(IsSoleWriter);
+    }
+
+    private StatementException Rejection() => new(
+        $"all databases share their series in this data directory, and {database} is not known to be the only one that wrote these measurements: "
+        + "to delete the rows of all, send an InfluxQL statement without a database");
+
+    // Release 0.5.0 kept the markers of separate databases only in the catalog. If that has lost entries, their series look like shared ones.
     private void RejectFormerlySeparate(LabelMatcher[][] selectors, TimeRange range)
     {
-        foreach (string name in scope.Database is null && context.Store.Schema.LossWarning is not null ? context.Store.Databases : [])
+        if (scope.Database is not null || !context.Store.Schema.MayLackMarkers)
+        {
+            return;
+        }
+
+        foreach (string name in context.Store.Databases)
         {
             if (selectors.Any(selector => _schema.HasSample([.. selector, LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])], range)))
             {
                 throw new StatementException($"nothing was deleted: the schema has lost entries, and some of the rows may be those of the database {name}. "
-                    + "Restore a backup, or write a record to that database, which separates it again");
+                    + "Write a record to that database, which separates it again, or delete the series by their labels");
             }
         }
     }

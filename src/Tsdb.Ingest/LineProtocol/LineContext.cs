@@ -67,9 +67,10 @@ internal sealed class LineContext
         string? policy = _request?.PolicyLabel ?? (_catalog is null ? "" : FindPolicy(_catalog)?.Label);
         (string database, string label, LacksPolicy) = (_place.Database, policy ?? "", policy is null);
         RequestLabels tags = _request?.ExtraTags ?? RequestLabels.None;
-        return (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags) == (database, label, generation, _isDerived, tags)
-            ? _scope
-            : _scope = new(database, label, generation, _isDerived, tags);
+        string? writer = database.Length == 0 ? _request?.Writer : null;
+        bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.Writer)
+            == (database, label, generation, _isDerived, tags, writer);
+        return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, writer);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>

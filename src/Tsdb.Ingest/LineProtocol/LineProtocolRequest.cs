@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.LineProtocol;
@@ -55,6 +56,13 @@ public sealed record LineProtocolRequest
 
     /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
     internal string? UnlabeledDatabase { get; init; }
+
+    /// <summary>The database that is recorded as the writer of shared series: by default <see cref="UnlabeledDatabase"/>. Null if it is unknown.</summary>
+    internal string? Writer
+    {
+        get => field ?? (UnlabeledDatabase is "" ? SchemaNames.DefaultDatabase : UnlabeledDatabase);
+        init;
+    }
 
     /// <summary>Called with the bytes that held samples or text take; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }

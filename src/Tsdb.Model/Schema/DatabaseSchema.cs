@@ -51,6 +51,12 @@ internal sealed record DatabaseSchema
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
 
+    /// <summary>Returns the measurements that have a field with a metric name, whether or not it owns that name.</summary>
+    public IEnumerable<string> MeasurementsWith(string metricName) =>
+        from split in SchemaNames.Splits(metricName).Append((Measurement: metricName, Field: SchemaNames.ValueField))
+        where FieldsOf(split.Measurement).ContainsKey(split.Field)
+        select split.Measurement;
+
     public bool DeclaresPolicies(string owner) => DeclaredPolicies.Values.Any(policy => policy.Owner == owner);
 
     /// <summary>Returns an owner's policies, and then those without an owner. A request that names no database reaches those of every owner.</summary>

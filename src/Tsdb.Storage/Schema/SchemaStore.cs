@@ -23,6 +23,9 @@ internal sealed class SchemaStore
     /// <summary>The warning for queries while entries may be missing; null otherwise.</summary>
     public string? LossWarning { get; init; }
 
+    /// <inheritdoc cref="Model.Schema.ISchemaCatalog.MayLackMarkers"/>
+    public bool MayLackMarkers { get; init; }
+
     /// <summary>Returns the records that <see cref="FieldRegistrar.Register"/> leads to. The state log enumerates them under its lock.</summary>
     public IEnumerable<StateRecord> Registrations(params IEnumerable<SchemaEdit> wanted)
     {

@@ -15,6 +15,9 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     public abstract string? LossWarning { get; }
 
     /// <inheritdoc/>
+    public abstract bool MayLackMarkers { get; }
+
+    /// <inheritdoc/>
     public long Generation => Cached.Of(tenant).Generation;
 
     /// <inheritdoc/>
@@ -56,6 +59,13 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     }
 
     /// <inheritdoc/>
+    public virtual FieldEntry? RegisterFor(string? writer, string database, string measurement, string field, TypePeriod period) =>
+        Register(database, measurement, field, period.Type, period);
+
+    /// <inheritdoc/>
+    public virtual string? SoleWriterOf(string measurement) => null;
+
+    /// <inheritdoc/>
     public void RegisterPolicy(string database, PolicyEntry policy) => Register(new SchemaEdit(tenant, new SchemaChange(database, policy)));
 
     /// <inheritdoc/>
@@ -78,9 +88,13 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     public virtual ValueTask SaveAsync(long generation, CancellationToken cancellationToken) => SaveAsync(cancellationToken);
 
     /// <summary>Returns true if a source has samples of a database.</summary>
-    protected static bool HasSeries(ISeriesSource source, string database)
+    protected static bool HasSeries(ISeriesSource source, string database) =>
+        HasSeries(source, [new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, database)]);
+
+    /// <summary>Returns true if a source has samples that match, or if an unreadable block may.</summary>
+    protected static bool HasSeries(ISeriesSource source, LabelMatcher[] matchers)
     {
-        var selection = new SeriesSelection([new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, database)], TimeRange.All)
+        var selection = new SeriesSelection(matchers, TimeRange.All)
         {
             Limit = 1,
             IncludesRetained = true,

@@ -39,4 +39,10 @@ internal enum StateKind : byte
 
     /// <summary>The terms of the replicas of an HA cluster.</summary>
     Election = 14,
+
+    /// <summary>The copy of the marker that gives a database its own series.</summary>
+    SeparateDatabase = 20,
+
+    /// <summary>The only database that has written a measurement of the shared series.</summary>
+    SoleWriter = 21,
 }

@@ -6,6 +6,7 @@ using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
+using Tsdb.Storage.Schema;
 
 namespace Tsdb.Storage.Tenants;
 
@@ -14,7 +15,8 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="tenant">The tenant. This appender resolves series in its main namespace.</param>
 /// <param name="retention">The per-tenant retention limits.</param>
 /// <param name="direct">Closed once writes must be routed.</param>
-internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct) : IAppender
+/// <param name="writers">Learns of the series that are not resolved through <see cref="Fields"/> or <see cref="Typed"/>.</param>
+internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, SoleWriters writers) : IAppender
 {
     /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
     public const string Reserved = "a label name starts with U+10FFFE, which is reserved";
@@ -56,7 +58,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
     public long RefusedSeries => Interlocked.Read(ref _rejectedSeries);
 
     /// <summary>Resolves series in the typed namespace. Everything else, including handles and batches, is shared with this appender.</summary>
-    public IAppender Typed => field ??= new TypedAppender(this);
+    public IAppender Typed => field ??= new FieldAppender(this, _namespaces[1]);
+
+    /// <inheritdoc cref="ITenantData.FieldAppender"/>
+    public IAppender Fields => field ??= new FieldAppender(this, _namespaces[0]);
 
     /// <inheritdoc/>
     public TenantId Tenant => tenant;
@@ -77,11 +82,18 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => stored.AreKnown(handles);
 
     /// <inheritdoc/>
-    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => Resolve(_namespaces[0], canonicalLabels);
+    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
+    {
+        writers.RevokeFor(tenant, canonicalLabels);
+        return Resolve(_namespaces[0], canonicalLabels);
+    }
 
     /// <inheritdoc/>
-    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection) =>
-        TryResolve(_namespaces[0], canonicalLabels, out series, out rejection);
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
+    {
+        writers.RevokeFor(tenant, canonicalLabels);
+        return TryResolve(_namespaces[0], canonicalLabels, out series, out rejection);
+    }
 
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
@@ -180,7 +192,7 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
 
     private sealed record SeriesLimit(long Max, string Refusal);
 
-    private sealed class TypedAppender(TenantAppender main) : IAppender
+    private sealed class FieldAppender(TenantAppender main, SeriesNamespace space) : IAppender
     {
         public TenantId Tenant => main.Tenant;
 
@@ -194,10 +206,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
 
         public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => main.AreKnown(handles);
 
-        public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => main.Resolve(main._namespaces[1], canonicalLabels);
+        public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => main.Resolve(space, canonicalLabels);
 
         public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal) =>
-            main.TryResolve(main._namespaces[1], canonicalLabels, out series, out refusal);
+            main.TryResolve(space, canonicalLabels, out series, out refusal);
 
         public void Append(WriteBatch batch) => main.Append(batch);
 

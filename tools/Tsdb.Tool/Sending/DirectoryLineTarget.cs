@@ -50,6 +50,7 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             ReceivedNs = _receivedNs,
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
             DatabaseLabel = database.Databases.AreLabels || database.Tenant.Schema.ReadCached(databaseName ?? "").IsSeparate ? databaseName : null,
+            Writer = database.Databases.AreLabels || databaseName is "" ? null : databaseName,
             TakesDatabasesFromComments = database.Databases.AreLabels,
             RetentionPolicy = origin?.Policy,
             TakesPoliciesFromComments = true,
