@@ -154,7 +154,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
     private static async Task<Stream> CopyAsync(Stream pipe, CancellationToken cancellationToken)
     {
-        var copy = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
+        Stream copy = CreateScratch();
         try
         {
             await pipe.CopyToAsync(copy, cancellationToken);
@@ -165,6 +165,19 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         {
             await copy.DisposeAsync();
             throw;
+        }
+    }
+
+    // A container may have no writable directory.
+    private static Stream CreateScratch()
+    {
+        try
+        {
+            return new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return new MemoryStream();
         }
     }
 

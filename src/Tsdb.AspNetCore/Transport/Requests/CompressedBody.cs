@@ -26,6 +26,7 @@ internal sealed class CompressedBody : IAsyncDisposable
     private readonly long _maxKeptBytes;
     private readonly FileBufferingReadStream _encoded;
     private PipeReader _decoded;
+    private bool _isUnlinked;
 
     /// <exception cref="RequestException">The encoding is unsupported.</exception>
     public CompressedBody(HttpContext context, string encoding, long limitBytes)
@@ -41,7 +42,8 @@ internal sealed class CompressedBody : IAsyncDisposable
         _maxKeptBytes = Math.Min(MaxKeptBytes, _memory.MaxBytes / BudgetShare);
         long? declaredBytes = context.Request.ContentLength;
         int inMemoryBytes = (int)Math.Min(declaredBytes ?? long.MaxValue, _maxKeptBytes / 2);
-        _encoded = new FileBufferingReadStream(context.Request.Body, inMemoryBytes, limitBytes + MaxFramingBytes, Path.GetTempPath);
+        _encoded = new FileBufferingReadStream(
+            context.Request.Body, inMemoryBytes, limitBytes + MaxFramingBytes, () => _memory.DirectoryFor(declaredBytes ?? limitBytes));
         _decoded = Decode(declaredBytes > SmallSegmentBytes && _maxKeptBytes == MaxKeptBytes ? LargeSegmentBytes : SmallSegmentBytes);
     }
 
@@ -64,7 +66,12 @@ internal sealed class CompressedBody : IAsyncDisposable
             {
                 return null;
             }
+            catch (IOException failure) when (_encoded.TempFileName is { } path && failure.Message.Contains(path, StringComparison.Ordinal))
+            {
+                throw SpillDirectory.Unavailable("that file could not be written");
+            }
 
+            Unlink();
             long decodedBytes = droppedBytes + read.Buffer.Length;
             if (decodedBytes > _limitBytes)
             {
@@ -93,6 +100,16 @@ internal sealed class CompressedBody : IAsyncDisposable
         _memory.Release(ReservedBytes);
         await _decoded.CompleteAsync();
         await _encoded.DisposeAsync();
+    }
+
+    // A killed process must leave no file behind. Windows deletes it when its handle closes.
+    private void Unlink()
+    {
+        if (!_isUnlinked && _encoded.TempFileName is { } path && !OperatingSystem.IsWindows())
+        {
+            _isUnlinked = true;
+            File.Delete(path);
+        }
     }
 
     private void Reserve(long decodedBytes)

@@ -15,6 +15,7 @@ internal sealed class RequestBudget : IDisposable
     public RequestBudget(EndpointOptions options)
     {
         LimitBytes = options.Http.MaxTotalRequestBytes;
+        DataDirectory = options.DataDirectory;
         _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory in use by request bodies.");
         _meter.CreateObservableCounter(
             "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests rejected with 503 at the request body memory limit.");
@@ -22,6 +23,12 @@ internal sealed class RequestBudget : IDisposable
 
     /// <summary>The size of the budget.</summary>
     public long LimitBytes { get; }
+
+    /// <summary>The first choice for a body that does not fit in memory.</summary>
+    public string TemporaryDirectory { get; set; } = Path.GetTempPath();
+
+    /// <summary>The second choice.</summary>
+    public string DataDirectory { get; }
 
     /// <summary>The bytes currently in use.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);

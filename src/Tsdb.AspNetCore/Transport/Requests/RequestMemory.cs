@@ -87,6 +87,9 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="SpillDirectory.For"/>
+    public string DirectoryFor(long lengthBytes) => SpillDirectory.For(lengthBytes, Budget.TemporaryDirectory, Budget.DataDirectory);
+
     /// <inheritdoc/>
     public void Dispose() => Release(_heldBytes);
 
