@@ -195,6 +195,7 @@ public sealed class QueryEngine
             Source = _source,
             Tenant = parameters.Tenant,
             QueryText = query,
+            Scope = parameters.Scope,
             QueryGrid = grid,
             QueryEnd = end,
             IsRangeQuery = isRangeQuery,
@@ -224,6 +225,12 @@ public sealed class QueryEngine
         Expression expression = parameters.IsRecurring
             ? _recurring.GetOrAdd(query, static (text, state) => state._parsed.Get(text, state.Tenant), (_parsed, parameters.Tenant))
             : _parsed.Get(query, parameters.Tenant);
+        if (parameters.Scope is { } scope)
+        {
+            query = ScopedQuery.TextOf(query, expression, scope);
+            expression = _parsed.Get(query, parameters.Tenant);
+        }
+
         _options.Reads?.Record(parameters.Tenant, expression);
         TimeSpan timeout = parameters.Timeout is { } requested && requested < _options.Timeout ? requested : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);

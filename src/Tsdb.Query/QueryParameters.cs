@@ -1,4 +1,5 @@
 using Tsdb.Model.Placement;
+using Tsdb.Query.Evaluation;
 
 namespace Tsdb.Query;
 
@@ -48,6 +49,9 @@ public sealed record QueryParameters
 
     /// <summary>True to omit the samples of an unavailable storage tier with a warning.</summary>
     internal bool AllowsPartial { get; init; }
+
+    /// <summary>The only series to read; null for all of the tenant.</summary>
+    internal ISeriesScope? Scope { get; init; }
 
     /// <summary>True to keep the syntax tree for as long as the query's string object lives. Thousands of rules would overflow the parser's cache.</summary>
     internal bool IsRecurring { get; init; }

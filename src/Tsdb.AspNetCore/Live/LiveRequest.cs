@@ -7,5 +7,5 @@ namespace Tsdb.AspNetCore.Live;
 /// <param name="Database">The database of the watcher's tenant.</param>
 /// <param name="Expression">The PromQL text.</param>
 /// <param name="StepMs">The time between evaluations.</param>
-/// <param name="Parameters">Limit, timeout and lookback.</param>
+/// <param name="Parameters">Limit, timeout, lookback and scope.</param>
 internal sealed record LiveRequest(TimeSeriesDatabase Database, string Expression, long StepMs, QueryParameters Parameters);

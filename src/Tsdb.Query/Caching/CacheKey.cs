@@ -17,6 +17,9 @@ internal readonly record struct CacheKey(TenantId Tenant, string Text, long Step
     /// <summary>The position of the subquery's expression in the text; null for the whole query.</summary>
     public TextSpan? Subquery { get; private init; }
 
+    /// <summary>The scope, which the text does not show for the series that <c>info</c> reads.</summary>
+    public ISeriesScope? Scope { get; private init; }
+
     /// <summary>The key of a subquery. It has no size class, so that a refresh finds the steps of the query's first evaluation.</summary>
     public static CacheKey Of(QueryContext subquery, TextSpan position) => Of(subquery) with { SizeClass = 0, Subquery = position };
 
@@ -26,6 +29,9 @@ internal readonly record struct CacheKey(TenantId Tenant, string Text, long Step
         StepGrid grid = query.QueryGrid;
         long phaseMs = grid.Start.Ms % grid.Step.Ms;
         phaseMs += phaseMs < 0 ? grid.Step.Ms : 0;
-        return new CacheKey(query.Tenant, query.QueryText, grid.Step.Ms, phaseMs, query.LookbackMs, BitOperations.Log2((uint)grid.Count));
+        return new CacheKey(query.Tenant, query.QueryText, grid.Step.Ms, phaseMs, query.LookbackMs, BitOperations.Log2((uint)grid.Count))
+        {
+            Scope = query.Scope,
+        };
     }
 }

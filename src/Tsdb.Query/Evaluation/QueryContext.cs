@@ -90,6 +90,9 @@ internal sealed record QueryContext
     /// <summary>The original query text, for reporting positions.</summary>
     public required string QueryText { get; init; }
 
+    /// <summary>The only series to read; null for all. The selectors in <see cref="QueryText"/> are already restricted to it.</summary>
+    public ISeriesScope? Scope { get; init; }
+
     /// <summary><c>step()</c>: the distance between steps in seconds; 0 in an instant query.</summary>
     public double StepSeconds => IsRangeQuery ? QueryGrid.Step.Ms / 1000.0 : 0;
 

@@ -93,7 +93,7 @@ internal sealed class SelectorPlanner
         }
 
         var windows = new WindowGrid(grid, fixedTime, offsetMs, Timestamps.FromMilliseconds(_context.LookbackMs));
-        return new InstantSelectorOperator(_context, matchers, windows, SelectorYield.InfoTimestamps);
+        return new InstantSelectorOperator(_context, [.. _context.Scope?.Restrict(matchers) ?? matchers], windows, SelectorYield.InfoTimestamps);
     }
 
     private static Expression? FirstWithSelector(Expression node) => TreeWalk.Children(node)

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Routing;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Tests.Endpoints;
 
@@ -15,9 +16,9 @@ public sealed class DataParameterTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task EveryRoute_ParameterThatItDoesNotDeclare_IsRejectedByName()
+    public async Task EveryRoute_ParameterThatItDoesNotDeclare_IsRejectedOrGetsAHint()
     {
-        (string Method, string Path, string Name)[] requests =
+        (string Method, string Path, string Name, bool IsAdmin)[] requests =
         [
             .. from route in _server.Endpoints
                let path = route.RoutePattern.RawText!
@@ -26,21 +27,41 @@ public sealed class DataParameterTests
                from method in route.Metadata.GetMetadata<HttpMethodMetadata>()!.HttpMethods.Except(["CONNECT"])
                from name in DataParameters.Names.Except(route.Metadata.GetOrderedMetadata<AcceptedParameters>().SelectMany(accepted => accepted.Names))
                where name != "tenant" || !isOfTenant
-               select (method, path, name),
+               let isAdmin = route.Metadata.GetMetadata<RoutePolicy>()!.Permission == AccessRights.Admin
+               where name != "precision" || !isAdmin // that would run the command
+               select (method, path, name, isAdmin),
         ];
 
         Assert.That(requests, Has.Length.GreaterThan(1000));
-        foreach ((string method, string path, string name) in requests)
+        foreach ((string method, string path, string name, bool isAdmin) in requests)
         {
             using var request = new HttpRequestMessage(new HttpMethod(method), $"{path}?{name}=1");
-            Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
-            Assert.That($"{response.Status} {response.Text}", Does.StartWith("400").And.Contain(name).And.Contain("does not support it"), $"{method} {path}");
+            using HttpResponseMessage response = await _server.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            if (isAdmin)
+            {
+                string outcome = $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+                Assert.That(outcome, Does.StartWith("400").And.Contain(name).And.Contain("does not support it"), $"{method} {path}");
+            }
+            else if (response.IsSuccessStatusCode)
+            {
+                Assert.That($"{response.Headers}", Does.Contain($"Tsdb-Hint: \"hint: the parameter {name} has no effect"), $"{method} {path}");
+            }
         }
     }
 
     [TestCase("/api/v1/query?query=1", "extra_label", "a=b", 400)]
     [TestCase("/api/v1/query?query=1", "tenant", "a", 400)]
-    [TestCase("/api/v1/query?query=1", "end", "1", 400)]
+    [TestCase("/api/v1/query?query=1", "extra_filters[]", "{a='b'}", 400)]
+    [TestCase("/api/v1/export?match[]=m", "stop", "1", 400)]
+    [TestCase("/api/v1/export?format=lp", "rp", "year", 400)]
+    [TestCase("/api/v1/query?query=1", "end", "1", 200)]
+    [TestCase("/api/v1/query?query=1", "match[]", "m", 200)]
+    [TestCase("/api/v1/labels", "time", "1", 200)]
+    [TestCase("/api/v1/metadata", "db", "a", 200)]
+    [TestCase("/api/v1/format_query?query=1", "extra_label", "a=b", 200)]
+    [TestCase("/api/v1/admin/tsdb/snapshot", "db", "a", 200)]
+    [TestCase("/query?q=SHOW DATABASES&db=a", "bucket", "a", 200)]
+    [TestCase("/query?q=SHOW DATABASES&db=a", "bucket", "b", 400)]
     [TestCase("/api/v1/query?query=1&time=1", "end", "1", 200)]
     [TestCase("/api/v1/query?query=1", "db", "", 200)]
     [TestCase("/query?q=SHOW DATABASES", "precision", "s", 200)]
@@ -50,6 +71,7 @@ public sealed class DataParameterTests
     [TestCase("db=a&db=b", 400)]
     [TestCase("db=a&bucket=b", 400)]
     [TestCase("db=a&bucket=a", 204)]
+    [TestCase("db=a&start=1&time=2", 204)]
     [TestCase("tenant=a", 404)]
     [TestCase("tenant=default", 204)]
     public async Task Write_Destination_MustBeUnambiguous(string parameters, int status) =>

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
@@ -13,12 +14,16 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
 {
     private static readonly string[] PostAndPut = [HttpMethods.Post, HttpMethods.Put];
 
+    // These routes lose nothing by covering all databases, and a script sends the parameters of its other requests.
+    private static readonly AcceptedParameters AnyDatabase = DatabaseScope.Accepted;
+
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapCommand("/api/v1/admin/tsdb/compact", context => host.Database.CompactAsync(context.RequestAborted)).Documented(
-            "Administration", "Flushes and compacts everything now", "Returns 204 when the head is flushed and no compaction is pending.");
-        routes.MapAdmin("/api/v1/admin/tsdb/snapshot", SnapshotAsync, PostAndPut).Documented(
+            "Administration", "Flushes and compacts everything now", "Returns 204 when the head is flushed and no compaction is pending.")
+            .WithMetadata(AnyDatabase);
+        routes.MapAdmin("/api/v1/admin/tsdb/snapshot", SnapshotAsync, PostAndPut).WithMetadata(AnyDatabase).Documented(
             "Administration",
             "Creates a snapshot",
             "The snapshot contains every write acknowledged before the request, can be opened as a data directory, and shares its files with the original.",
@@ -33,7 +38,8 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
             DocumentedParameters.Start,
             DocumentedParameters.End);
         routes.MapCommand("/api/v1/admin/tsdb/clean_tombstones", context => host.Database.ReclaimAsync(context.RequestAborted), PostAndPut).Documented(
-            "Administration", "Reclaims the disk space of deleted samples", "Returns 204 when no block contains deleted samples.");
+            "Administration", "Reclaims the disk space of deleted samples", "Returns 204 when no block contains deleted samples.")
+            .WithMetadata(AnyDatabase);
     }
 
     private async Task SnapshotAsync(HttpContext context)

@@ -46,9 +46,9 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             "/api/v1/export",
             "Exports series as JSON lines or line protocol",
             "Returns all samples of the matching series in VictoriaMetrics' JSON line format, which /api/v1/import accepts. Timestamps are in milliseconds.",
-            (output, parameters, query) => parameters.Find("format") == LineProtocol
-                ? WriteLines(output, parameters, query)
-                : WriteSamples(output, parameters, query, (_, _) => JsonWriterFor(parameters)),
+            (output, parameters, scope, query) => parameters.Find("format") == LineProtocol
+                ? WriteLines(output, parameters, scope, query)
+                : WriteSamples(output, parameters, scope, query, (_, _) => JsonWriterFor(parameters)),
             DocumentedParameters.Match with { Description = $"{DocumentedParameters.Match.Description} Required, unless format={LineProtocol}." },
             new DocumentedParameter("format", $"{LineProtocol} for line protocol, with strings, field types, nanoseconds, databases and retention policies."),
             new DocumentedParameter(LosslessName, "true to include native histograms, nanoseconds, staleness markers and NaN payloads."),
@@ -60,7 +60,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             "/api/v1/export/csv",
             "Exports series as CSV",
             "Returns all samples of the matching series, one per row, in a format that /api/v1/import/csv accepts.",
-            (output, parameters, query) => WriteSamples(output, parameters, query, CsvWriterFor),
+            (output, parameters, scope, query) => WriteSamples(output, parameters, scope, query, CsvWriterFor),
             DocumentedParameters.Match with { IsRequired = true },
             new DocumentedParameter(
                 "format",
@@ -73,7 +73,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     private delegate ISampleWriter WriterFactory(RequestParameters parameters, Func<IReadOnlyList<string>> labelNames);
 
     // Writes a little at each step, and yields the output's pending bytes.
-    private delegate IEnumerable<int> Exporter(JsonOutput output, RequestParameters parameters, RunningQuery query);
+    private delegate IEnumerable<int> Exporter(JsonOutput output, RequestParameters parameters, DatabaseScope? scope, RunningQuery query);
 
     private void Map(
         IEndpointRouteBuilder routes,
@@ -83,14 +83,14 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         Exporter export,
         params DocumentedParameter[] parameters) => routes
         .MapMethods(path, ReadMethods.GetAndPost, context => HandleAsync(context, export))
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Query",
             summary,
             $"{description} The Warning and {ExportLosses.HeaderName} headers report data that the format omits. The response is streamed, with no size limit.",
             [
                 .. parameters, DocumentedParameters.Start, DocumentedParameters.End,
-                new DocumentedParameter("db", "The only database to export. Default: all databases."),
+                DatabaseScope.Documented,
                 new DocumentedParameter(TypedName, "true to add strings and exact integers of 2^53 or more to JSON lines or CSV; only for nothing else."),
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
@@ -103,6 +103,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
         using IDisposable slot = await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(context.RequestAborted);
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
+        DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
         long started = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
         using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
@@ -110,7 +111,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         {
             query.Stop = context.RequestAborted;
             var output = new JsonOutput(context.Response);
-            using IEnumerator<int> pieces = export(output, parameters, query).Where(pendingBytes => pendingBytes >= PieceBytes).GetEnumerator();
+            using IEnumerator<int> pieces = export(output, parameters, scope, query).Where(pendingBytes => pendingBytes >= PieceBytes).GetEnumerator();
             while (await gate.ContinueAsync(query, _ => pieces.MoveNext()))
             {
                 await output.FlushIfLargeAsync(query.Stop);
@@ -125,16 +126,21 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         }
     }
 
-    private IEnumerable<int> WriteLines(JsonOutput output, RequestParameters parameters, RunningQuery query)
+    private IEnumerable<int> WriteLines(JsonOutput output, RequestParameters parameters, DatabaseScope? scope, RunningQuery query)
     {
         if (parameters.All(SelectorParameter.Name).Any(selector => selector.Length > 0))
         {
             throw RequestException.InvalidParameter(SelectorParameter.Name, $"format={LineProtocol} exports whole databases; select one with db");
         }
 
+        if (scope?.Policy is not null)
+        {
+            throw RequestException.InvalidParameter("rp", $"format={LineProtocol} exports whole databases, with all their retention policies");
+        }
+
         TimeRange range = MetadataRange.Read(parameters);
         (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
-        (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, parameters.Find("db"));
+        (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, scope?.Database);
         SeriesSelection[] selections = [SelectionOf([new DatabaseScope(database, open).Matcher], range, query)];
         var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
         var comments = new SampleComments(open, selections[0], stop);
@@ -156,7 +162,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Concat(losses.Warnings().Select(warning => $"# {warning.ReplaceLineEndings(" ")}\n"))));
     }
 
-    private IEnumerable<int> WriteSamples(JsonOutput output, RequestParameters parameters, RunningQuery query, WriterFactory writerFor)
+    private IEnumerable<int> WriteSamples(JsonOutput output, RequestParameters parameters, DatabaseScope? scope, RunningQuery query, WriterFactory writerFor)
     {
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
         TimeRange range = MetadataRange.Read(parameters);
@@ -164,8 +170,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         ISeriesSource source = host.For(context).RecordedSource;
         OpenDatabase open = host.For(context).Open;
-        LabelMatcher[] scope = parameters.Find("db") is { } database ? [new DatabaseScope(database, open).Matcher] : [];
-        SeriesSelection[] selections = [.. selectors.Select(matchers => SelectionOf([.. matchers, .. scope], range, query))];
+        SeriesSelection[] selections = [.. selectors.Within(scope).Select(matchers => SelectionOf([.. matchers], range, query))];
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
         TypedValues? typed = HasTyped(parameters) ? new TypedValues(open) : null;
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));

@@ -24,7 +24,7 @@ internal sealed class InfluxQueryEndpoint(
     public void Map(IEndpointRouteBuilder routes)
     {
         routes.MapMethods("/query", ReadMethods.GetAndPost, HandleAsync)
-            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query, new AcceptedParameters("precision")) // clients send that of writes
+            .WithMetadata(RoutePolicy.TenantStatements, InfluxErrorForm.Query)
             .Documented(
                 "Influx",
                 "Runs InfluxQL statements",

@@ -24,12 +24,13 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost hos
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_exemplars", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Lists the exemplars of the series that a query reads",
             "Only the most recent exemplars are kept, up to Storage:MaxExemplars.",
             new("query", "The PromQL expression. Exemplars are returned for the series that its selectors match.") { IsRequired = true },
+            DatabaseScope.Documented,
             DocumentedParameters.Start,
             DocumentedParameters.End);
 
@@ -37,7 +38,8 @@ internal sealed class ExemplarsEndpoint(ParsedQueries queries, IDatabaseHost hos
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         TimeRange range = MetadataRange.Read(parameters);
-        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "", context.Tenant());
+        DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorsOf(parameters.Find("query") ?? "", context.Tenant()).Within(scope);
         StaleData.MarkLoss(context, host.For(context), StateKind.Exemplar);
         await gate.RunAsync(
             QueryDescription.Of(context),

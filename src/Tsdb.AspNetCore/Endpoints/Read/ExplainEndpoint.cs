@@ -18,7 +18,7 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/explain", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Returns the query plan of a PromQL expression",
@@ -30,6 +30,7 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
             new("start", "The start time of a range query."),
             new("end", "The end time of a range query, inclusive."),
             new("step", "The query resolution: a duration such as 30s, or fractional seconds."),
+            DatabaseScope.Documented,
             DocumentedParameters.Timeout,
             DocumentedParameters.Lookback);
 
@@ -40,6 +41,7 @@ internal sealed class ExplainEndpoint(IDatabaseHost host, QueryGate gate, IClust
         {
             Explain = parameters.Flag("analyze") ? ExplainMode.Measure : ExplainMode.Plan,
             AllowsPartial = host.AllowsPartial(context),
+            Scope = await DatabaseScope.ReadAsync(context, host),
         };
         bool isInstant = parameters.Find("start") is null;
         long timestampMs = isInstant ? QueryRequest.InstantMs(parameters, time) : 0;

@@ -29,7 +29,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/federate", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Returns the latest samples for federation",
@@ -38,6 +38,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
             "UTF-8 names are quoted if the Accept header has escaping=allow-utf-8; otherwise invalid characters are replaced with " +
             "underscores. Warning headers report samples omitted because of corruption.",
             DocumentedParameters.Match,
+            DatabaseScope.Documented,
             DocumentedParameters.Partial);
 
     private async Task HandleAsync(HttpContext context)
@@ -46,9 +47,10 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
         var range = new TimeRange(Timestamps.AddSaturating(nowNs, -options.Query.Engine.Lookback.Ticks * 100), nowNs);
         var notes = new ReadingNotes();
+        DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
         SeriesSelection[] selections =
         [
-            .. SelectorParameter.Read(parameters, mayMatchAll: true).Select(matchers => new SeriesSelection(matchers, range) { Notes = notes }),
+            .. SelectorParameter.Read(parameters, mayMatchAll: true).Within(scope).Select(matchers => new SeriesSelection(matchers, range) { Notes = notes }),
         ];
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
         var external = ExternalLabels.Of(context);

@@ -15,13 +15,14 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, new AcceptedParameters("start", "end"))
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Evaluates an instant query",
             "Returns the Prometheus API response format: values are strings, and timestamps are Unix seconds.",
             new("query", "The PromQL expression.") { IsRequired = true },
             new("time", "The evaluation time: fractional Unix seconds or RFC 3339. Default: now."),
+            DatabaseScope.Documented,
             DocumentedParameters.Timeout,
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
@@ -36,6 +37,7 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
         {
             BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
             AllowsPartial = host.AllowsPartial(context),
+            Scope = await DatabaseScope.ReadAsync(context, host),
         };
         long timestampMs = QueryRequest.InstantMs(parameters, time);
         string query = parameters.Find("query") ?? "";

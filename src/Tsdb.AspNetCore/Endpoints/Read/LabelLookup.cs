@@ -15,9 +15,11 @@ internal sealed class LabelLookup
     private readonly HttpContext _context;
     private readonly RequestParameters _parameters;
     private readonly TimeRange _range;
+    private readonly DatabaseScope? _scope;
 
-    private LabelLookup(HttpContext context, RequestParameters parameters)
+    private LabelLookup(HttpContext context, RequestParameters parameters, DatabaseScope? scope)
     {
+        _scope = scope;
         _context = context;
         _parameters = parameters;
         Limit = parameters.Limit();
@@ -37,7 +39,7 @@ internal sealed class LabelLookup
         {
             bool isOpen = _range.MinTimeNs == long.MinValue || _range.MaxTimeNs == long.MaxValue;
             var shape = new HashCode();
-            shape.Add((_context.Request.Path.Value, Limit, isOpen ? -1 : unchecked(_range.MaxTimeNs - _range.MinTimeNs)));
+            shape.Add((_context.Request.Path.Value, _scope, Limit, isOpen ? -1 : unchecked(_range.MaxTimeNs - _range.MinTimeNs)));
             foreach (string selector in _parameters.All(SelectorParameter.Name))
             {
                 shape.Add(selector);
@@ -49,7 +51,8 @@ internal sealed class LabelLookup
 
     /// <summary>Reads the parameters, except the selectors.</summary>
     /// <exception cref="RequestException">A parameter is invalid.</exception>
-    public static async ValueTask<LabelLookup> ReadAsync(HttpContext context) => new(context, await RequestParameters.ReadAsync(context));
+    public static async ValueTask<LabelLookup> ReadAsync(HttpContext context, IDatabaseHost host) =>
+        new(context, await RequestParameters.ReadAsync(context), await DatabaseScope.ReadAsync(context, host));
 
     /// <summary>Returns one selection per selector. Call during the evaluation, so that the time of parsing is part of the query's.</summary>
     /// <exception cref="RequestException">A selector is invalid, or a required one is missing.</exception>
@@ -64,7 +67,8 @@ internal sealed class LabelLookup
         return
         [
             .. MetadataRange.Selections(selectors, _range, Notes)
-                .Select(selection => selection with { Memory = running.Memory, Limit = limit, GiveWay = giveWay }),
+                .Select(selection => selection with { Memory = running.Memory, Limit = limit, GiveWay = giveWay })
+                .Select(selection => _scope is null ? selection : selection with { Matchers = [.. _scope.Restrict(selection.Matchers)] }),
         ];
     }
 

@@ -13,12 +13,13 @@ internal sealed class LabelNamesEndpoint(IDatabaseHost host, QueryGate gate) : I
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/labels", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Series and labels",
             "Lists label names",
             "Returns the label names of the matching series in the time range. As in Prometheus, series with samples only near it may be included.",
             DocumentedParameters.Match,
+            DatabaseScope.Documented,
             DocumentedParameters.Start,
             DocumentedParameters.End,
             DocumentedParameters.Limit,
@@ -26,7 +27,7 @@ internal sealed class LabelNamesEndpoint(IDatabaseHost host, QueryGate gate) : I
 
     private async Task HandleAsync(HttpContext context)
     {
-        LabelLookup lookup = await LabelLookup.ReadAsync(context);
+        LabelLookup lookup = await LabelLookup.ReadAsync(context, host);
         await lookup.ListAsync(host, gate, static (source, selection, stop) => source.LabelNames(selection, stop));
     }
 }

@@ -12,13 +12,14 @@ internal sealed class LabelValuesEndpoint(IDatabaseHost host, QueryGate gate) : 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapGet("/api/v1/label/{name}/values", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Series and labels",
             "Lists a label's values",
             "Returns the label's values in the matching series in the time range. As in Prometheus, series with samples only near it may be included. " +
             "A name that starts with U__ is unescaped first.",
             DocumentedParameters.Match,
+            DatabaseScope.Documented,
             DocumentedParameters.Start,
             DocumentedParameters.End,
             DocumentedParameters.Limit,
@@ -26,7 +27,7 @@ internal sealed class LabelValuesEndpoint(IDatabaseHost host, QueryGate gate) : 
 
     private async Task HandleAsync(HttpContext context)
     {
-        LabelLookup lookup = await LabelLookup.ReadAsync(context);
+        LabelLookup lookup = await LabelLookup.ReadAsync(context, host);
 
         // Routing decodes everything except %2F.
         string segment = ((string)context.Request.RouteValues["name"]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);

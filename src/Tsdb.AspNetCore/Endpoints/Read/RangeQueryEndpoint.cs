@@ -18,7 +18,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/query_range", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, new AcceptedParameters("time")) // some clients send the times of both kinds of query
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Evaluates a range query",
@@ -27,6 +27,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
             new("start", "The start time: fractional Unix seconds or RFC 3339.") { IsRequired = true },
             new("end", "The end time, inclusive.") { IsRequired = true },
             new("step", "The query resolution: a duration such as 30s, or fractional seconds.") { IsRequired = true },
+            DatabaseScope.Documented,
             DocumentedParameters.Timeout,
             DocumentedParameters.Limit,
             DocumentedParameters.Lookback,
@@ -41,6 +42,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
         {
             BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
             AllowsPartial = host.AllowsPartial(context),
+            Scope = await DatabaseScope.ReadAsync(context, host),
         };
         var grid = QueryRequest.Grid(parameters, options.Query.MaxIntervals);
         string query = parameters.Find("query") ?? "";

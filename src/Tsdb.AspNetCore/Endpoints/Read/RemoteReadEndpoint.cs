@@ -24,7 +24,7 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapPost("/api/v1/read", HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Plain, DatabaseScope.Accepted)
         .Documented(
             "Query",
             "Reads samples with Prometheus remote read",
@@ -44,7 +44,7 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
 
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
         var external = ExternalLabels.Of(context);
-        var scope = new DatabaseScope(RequestParameters.Of(context).Find("db"), host.ReadableFor(context).Open);
+        DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
         await gate.RunAsync(
             QueryDescription.Of(context),
             running => Read(source, request, external, scope, running),
@@ -58,15 +58,17 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
     }
 
     private (List<IReadOnlyList<RemoteReadSeries>> Results, ReadingNotes Notes) Read(
-        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope scope, RunningQuery running)
+        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope? scope, RunningQuery running)
     {
         var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory })
         {
-            Relabel = series => external.AddTo(scope.ToSent(series)),
+            Relabel = series => external.AddTo(scope?.ToSent(series) ?? series),
             GiveWay = running.CreateGiveWay(),
         };
         IEnumerable<RemoteReadQuery> queries =
-            request.Queries.Select(query => query with { Matchers = [.. scope.ToStored(query.Matchers.Select(external.ToStored))] });
+            from query in request.Queries
+            let matchers = query.Matchers.Select(external.ToStored)
+            select query with { Matchers = [.. scope?.ToStored(matchers) ?? matchers] };
         return ([.. queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
     }
 

@@ -18,12 +18,13 @@ internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndp
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
         .MapMethods("/api/v1/series", ReadMethods.GetAndPost, HandleAsync)
-        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+        .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
         .Documented(
             "Series and labels",
             "Lists series",
             "Returns the label sets of the series that match any of the selectors and have samples in the time range.",
             DocumentedParameters.Match with { IsRequired = true },
+            DatabaseScope.Documented,
             DocumentedParameters.Start,
             DocumentedParameters.End,
             DocumentedParameters.Limit,
@@ -31,7 +32,7 @@ internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndp
 
     private async Task HandleAsync(HttpContext context)
     {
-        LabelLookup lookup = await LabelLookup.ReadAsync(context);
+        LabelLookup lookup = await LabelLookup.ReadAsync(context, host);
         ISeriesSource source = host.ReadableFor(context).SeriesSource;
         await gate.RunAsync(
             lookup.Description,

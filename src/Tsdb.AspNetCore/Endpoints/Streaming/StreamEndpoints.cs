@@ -2,6 +2,7 @@ using System.Globalization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Live;
@@ -31,6 +32,7 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
         new("query", "The PromQL expression.") { IsRequired = true },
         new("step", "The evaluation interval: a duration such as 5s, or seconds, between Stream:MinStep and 1d. Default: 1s."),
         new(LastId, $"The last message ID received. Up to {Watcher.MaxReplayedSteps} missed steps are replayed. The Last-Event-ID header overrides it."),
+        DatabaseScope.Documented,
         DocumentedParameters.Timeout,
         DocumentedParameters.Limit,
         DocumentedParameters.Lookback,
@@ -43,15 +45,16 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
         IApplicationBuilder pipeline = routes.CreateApplicationBuilder().UseWebSockets(new WebSocketOptions { KeepAliveInterval = options.Stream.Heartbeat });
         pipeline.Run(StreamAsync);
         RequestDelegate stream = pipeline.Build();
-        routes.MapMethods(Path, [HttpMethods.Connect], stream).WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus); // how HTTP/2 opens a WebSocket
-        routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, new EventErrorForm(host)).Documented(
+        routes.MapMethods(Path, [HttpMethods.Connect], stream) // how HTTP/2 opens a WebSocket
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted);
+        routes.MapGet(Path, stream).WithMetadata(RoutePolicy.TenantRead, new EventErrorForm(host), DatabaseScope.Accepted).Documented(
             "Query",
             "Streams the result of a live query at each step",
             "Sends server-sent events, or text messages if the request opens a WebSocket. A slow client skips to the latest result. While the server " +
             "is starting, an event stream returns 200 with a retry field and one error message, so that EventSource reconnects.",
             Parameters);
         routes.MapMethods(Path + "/poll", ReadMethods.GetAndPost, context => WatchAsync(context, new PollDelivery(context)))
-            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
+            .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus, DatabaseScope.Accepted)
             .Documented(
                 "Query",
                 "Long-polls for the next results of a live query",
@@ -85,7 +88,7 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
 
         // Parameters are checked before readiness: a client must not keep retrying a request that can never succeed.
         (string expression, long stepMs, long? lastId) = (ExpressionOf(parameters), StepMsOf(parameters), LastIdOf(context.Request, parameters));
-        QueryParameters limits = QueryRequest.Parameters(parameters);
+        QueryParameters limits = QueryRequest.Parameters(parameters) with { Scope = await DatabaseScope.ReadAsync(context, host) };
         using Watcher watcher = live.Watch(
             new LiveRequest(host.For(context), expression, stepMs, limits),
             QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0),

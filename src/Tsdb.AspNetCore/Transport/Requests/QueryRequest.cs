@@ -67,11 +67,8 @@ internal static class QueryRequest
     /// <summary>Whether the response should include query statistics.</summary>
     public static bool WantsStatistics(RequestParameters parameters) => parameters.Find("stats") is not null;
 
-    /// <summary>Returns the time of an instant query. Some clients send a range with it, but a range cannot replace it.</summary>
-    public static long InstantMs(RequestParameters parameters, TimeProvider clock) =>
-        parameters.Find("time") is null && Array.Find(["start", "end"], name => parameters.Find(name) is not null) is { } bound
-            ? throw RequestException.InvalidParameter(bound, "an instant query takes time; a range needs /api/v1/query_range")
-            : parameters.Time("time", clock.GetUtcNow().ToUnixTimeMilliseconds());
+    /// <summary>Returns the time of an instant query.</summary>
+    public static long InstantMs(RequestParameters parameters, TimeProvider clock) => parameters.Time("time", clock.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Whether every step must be evaluated. Statistics describe a full evaluation, so they bypass the result cache too.</summary>
     public static bool BypassesCache(RequestParameters parameters, HttpRequest request) =>
