@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.IO.Compression;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -108,11 +110,43 @@ public sealed class RoundTripTests
         Assert.That(await StoredAsync(_target, database), Has.Length.EqualTo(1));
     }
 
-    [TestCase("?tenant=a")]
-    [TestCase(" --end 5")]
-    [TestCase(" --start 1 --end 9 --at 5")]
-    public async Task Query_OptionWithoutEffect_Fails(string suffix) =>
-        Assert.That(await QueryVerb.Create().Parse($"1 --server {_source.Client.BaseAddress}{suffix}").InvokeAsync(), Is.Not.Zero);
+    [TestCase("", false)]
+    [TestCase("--typed", true)]
+    public async Task Json_WithMatch_HasTypedLinesOnRequest(string option, bool hasTyped)
+    {
+        await PostAsync("/write?db=matched&precision=s", "door state=\"open\",n=9007199254740993i 300\n");
+
+        Assert.That(await ExportAsync("matched", ["--match", "{db='matched'}", .. option.Split(' ', StringSplitOptions.RemoveEmptyEntries)]), Is.Zero);
+
+        string[] lines = await File.ReadAllLinesAsync(_directory["matched"]);
+        Assert.That(lines, Has.Length.EqualTo(hasTyped ? 3 : 1).And.Exactly(hasTyped ? 2 : 0).Contain("\"values\":[]"));
+    }
+
+    [TestCase("query 1 --server URL?db=a", "The parameters in the URL of --server are ignored")]
+    [TestCase("query 1 --server URL --end 5", "--end is ignored")]
+    [TestCase("query 1 --server URL --start 1 --end 9 --at 5", "--at is ignored")]
+    [TestCase("generate --hosts 1 --points 1 --out DIR/unused.lp --tenant a", "--tenant is ignored")]
+    [TestCase("backup DIR/target DIR/unused --server URL --sse AES256", "--sse is ignored")]
+    public async Task Verb_OptionWithoutEffect_SucceedsWithANotice(string command, string notice)
+    {
+        IEnumerable<string> arguments = command.Split(' ').Select(argument => argument
+            .Replace("URL", $"{_target.Client.BaseAddress}", StringComparison.Ordinal).Replace("DIR", _directory.Path, StringComparison.Ordinal));
+
+        Assert.That(await RunToolAsync(arguments, input: []), Does.StartWith("0 ").And.Contain(notice));
+    }
+
+    [Test]
+    public async Task Import_CompressedInputWithoutTemporaryDirectory_IsStored()
+    {
+        using var input = new MemoryStream();
+        await using (var gzip = new GZipStream(input, CompressionLevel.Fastest))
+        {
+            gzip.Write("m,db=piped value=1 1700000000\n"u8);
+        }
+
+        Assert.That(await RunToolAsync(["import", "-", "--to", $"{_target.Client.BaseAddress}"], input.ToArray()), Does.StartWith("0 "));
+        Assert.That(await StoredAsync(_target, "piped"), Has.Length.EqualTo(1));
+    }
 
     [Test]
     public async Task Lines_SharedMetricNameLongStringsAndEarlyTimes_AreRestored()
@@ -223,6 +257,23 @@ public sealed class RoundTripTests
         using var body = new StringContent(text);
         using HttpResponseMessage response = await _source.Client.PostAsync(path, body);
         Assert.That(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    // Runs the tool without a temporary directory, and returns its exit code and standard error.
+    private async Task<string> RunToolAsync(IEnumerable<string> arguments, byte[] input)
+    {
+        using Process tool = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "tsdb.dll"), .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["TMPDIR"] = _directory["missing"], ["XDG_DATA_HOME"] = _directory["state"] },
+        })!;
+        await tool.StandardInput.BaseStream.WriteAsync(input);
+        tool.StandardInput.Close();
+        string[] output = await Task.WhenAll(tool.StandardError.ReadToEndAsync(), tool.StandardOutput.ReadToEndAsync());
+        await tool.WaitForExitAsync();
+        return $"{tool.ExitCode} {output[0]}";
     }
 
     private async Task ImportAsync(string file, params string[] arguments) =>

@@ -12,18 +12,6 @@ public sealed class CommandTreeTests
 
     private static IEnumerable<string> Verbs => CommandTree.Create().Subcommands.SelectMany(PathsOf);
 
-    [TestCase("backup missing bucket/prefix", "--endpoint", Address)]
-    [TestCase("backup missing bucket/prefix", "--sse", "AES256")]
-    [TestCase("backups bucket/prefix --delete a", "--endpoint", Address)]
-    [TestCase("restore missing new", "--endpoint", Address)]
-    [TestCase("restore missing new", "--tier-after", "7d")]
-    [TestCase("restore missing new", "--tier-region", "a")]
-    [TestCase("restore missing new --tier bucket/prefix", "--tier-endpoint", Address)]
-    [TestCase("generate --hosts 1 --points 1 --out -", "--tenant", "a")]
-    public void Invoke_OptionWithoutEffect_IsRejected(string command, string option, string value) => Assert.That(
-        () => CommandTree.Create().Parse($"{command} {option} {value}").InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false }),
-        Throws.TypeOf<FormatException>().With.Message.StartsWith($"{option} requires"));
-
     [TestCase("-")]
     [TestCase("all.jsonl.zst")]
     public void Export_UnsupportedFileName_IsRejected(string name) =>

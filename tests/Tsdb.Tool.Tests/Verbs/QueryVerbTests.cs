@@ -19,6 +19,9 @@ public sealed class QueryVerbTests
         Assert.That(form["end"], Is.EqualTo("1700043200"));
     }
 
+    [Test]
+    public async Task Invoke_PromQLWithDatabase_SendsIt() => Assert.That((await QueryAsync(["m", "--db", "home"]))["db"], Is.EqualTo("home"));
+
     // Runs the verb against a stub server that returns an empty result, and returns the form fields of the request.
     private static async Task<Dictionary<string, string>> QueryAsync(string[] arguments)
     {

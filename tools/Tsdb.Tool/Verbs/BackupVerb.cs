@@ -51,7 +51,7 @@ internal static class BackupVerb
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);
-            stores.RejectUnused(parsed, parsed.GetValue(to));
+            stores.ReportUnused(parsed, parsed.GetValue(to));
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(to)!);
             using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, SnapshotTimeout);
             using BackupSource source = await BackupSource.OpenAsync(PhysicalFileSystem.Instance, path, client, parsed.GetValue(unlocked), cancellationToken);

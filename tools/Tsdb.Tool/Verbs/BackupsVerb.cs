@@ -34,7 +34,7 @@ internal static class BackupsVerb
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            stores.RejectUnused(parsed, parsed.GetValue(at));
+            stores.ReportUnused(parsed, parsed.GetValue(at));
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(at)!);
             if (parsed.GetValue(delete) is [_, ..] names)
             {

@@ -41,7 +41,7 @@ internal static class GenerateVerb
         });
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            UnusedOptions.Reject(parsed, "--to: a file has no tenant", parsed.GetValue(output) is null ? [] : [ServerOption.Tenant]);
+            UnusedOptions.Report(parsed, "--to, since a file has no tenant", parsed.GetValue(output) is null ? [] : [ServerOption.Tenant]);
             DateTimeOffset first = TimeText.ParseTime(parsed.GetValue(start)!, TimeProvider.System.GetUtcNow());
             var options = new DataSetOptions(
                 parsed.GetValue(hosts),

@@ -33,7 +33,7 @@ internal static partial class QueryVerb
         var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
         var json = new Option<bool>("--json") { Description = "Print the JSON response instead of a table" };
         var partial = new Option<bool>("--partial") { Description = "Accept a result without the unreachable shard groups, with a warning" };
-        var database = new Option<string?>("--db") { Description = $"Database of an InfluxQL or SQL query [default: {SchemaNames.DefaultDatabase}]" };
+        var database = new Option<string?>("--db") { Description = $"Database to query [default: {SchemaNames.DefaultDatabase}; for PromQL, all]" };
         var sql = new Option<bool>("--sql") { Description = "Read the query as SQL. Without it, SELECT is InfluxQL" };
         var command = new Command("query", "Run a PromQL, InfluxQL or SQL query and show the result as a table.")
         {
@@ -45,21 +45,17 @@ internal static partial class QueryVerb
             string query = parsed.GetValue(expression)!;
             bool isSql = parsed.GetValue(sql);
             bool isInfluxQL = !isSql && QueryLanguage.IsInfluxQL(query);
-            Option[] foreign = isSql || isInfluxQL ? [at, start, end, step] : [database];
+            Option[] foreign = isSql || isInfluxQL ? [at, start, end, step] : [];
             if (foreign.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unusable)
             {
                 string advice = isSql ? "In SQL, use a condition such as WHERE time > now() - interval '1 hour'."
                     : "In InfluxQL, use a condition such as WHERE time > now() - 1h.";
-                throw new FormatException(isSql || isInfluxQL
-                    ? $"{unusable.Name} applies only to PromQL. {advice}"
-                    : $"{unusable.Name} applies only to InfluxQL, such as SELECT or SHOW, and --sql. In PromQL, use a matcher such as {{db=\"telegraf\"}}.");
+                throw new FormatException($"{unusable.Name} applies only to PromQL. {advice}");
             }
 
-            if (parsed.GetValue(parsed.GetValue(start) is null ? end : at) != "now")
-            {
-                throw new FormatException("Specify either --at, for an instant query, or --start with an optional --end, for a range query.");
-            }
-
+            bool isRange = parsed.GetValue(start) is not null;
+            UnusedOptions.Report(parsed, "--start. An instant query takes its time from --at", isRange ? [] : [end, step]);
+            UnusedOptions.Report(parsed, "an instant query, without --start", isRange ? [at] : []);
             using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
             if (isSql)
             {
@@ -67,11 +63,16 @@ internal static partial class QueryVerb
             }
 
             var parameters = new Dictionary<string, string> { [isInfluxQL ? "q" : "query"] = query };
+            if (parsed.GetValue(database) is { } name)
+            {
+                parameters["db"] = name;
+            }
+
             string path = "api/v1/query";
             if (isInfluxQL)
             {
                 path = "query";
-                parameters["db"] = parsed.GetValue(database) ?? SchemaNames.DefaultDatabase;
+                parameters.TryAdd("db", SchemaNames.DefaultDatabase);
             }
             else if (parsed.GetValue(start) is string from)
             {

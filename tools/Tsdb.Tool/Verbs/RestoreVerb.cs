@@ -31,9 +31,9 @@ internal static class RestoreVerb
         var stores = new StoreOptions(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            stores.RejectUnused(parsed, parsed.GetValue(from), parsed.GetValue(tier));
-            UnusedOptions.Reject(parsed, "--tier", parsed.GetValue(tier) is null ? [after] : []);
-            UnusedOptions.Reject(parsed, "--tier with a bucket", StoreOptions.IsBucket(parsed.GetValue(tier)) ? [] : [endpoint, region, .. tierBucket.All()]);
+            stores.ReportUnused(parsed, parsed.GetValue(from), parsed.GetValue(tier));
+            UnusedOptions.Report(parsed, "--tier", parsed.GetValue(tier) is null ? [after] : []);
+            UnusedOptions.Report(parsed, "--tier with a bucket", StoreOptions.IsBucket(parsed.GetValue(tier)) ? [] : [endpoint, region, .. tierBucket.All()]);
             using IObjectStore store = stores.Open(parsed, parsed.GetValue(from)!);
             BackupCatalog catalog = await ChooseAsync(store, parsed.GetValue(backup), parsed.GetValue(source), cancellationToken);
             string path = LocalDirectory.Parse(parsed.GetValue(directory)!);

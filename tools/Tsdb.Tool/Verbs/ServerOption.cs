@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Spectre.Console;
 using Tsdb.Model.Placement;
+using Tsdb.Tool.Display;
 using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Verbs;
@@ -15,7 +17,7 @@ internal static class ServerOption
     /// <param name="name">The option's name.</param>
     /// <param name="description">What the server is for.</param>
     /// <param name="defaultValue">The address when none is given; null for none.</param>
-    /// <param name="takesParameters">True if the verb sends the parameters of the address. Otherwise they are rejected.</param>
+    /// <param name="takesParameters">True if the verb sends the parameters of the address. Otherwise they are ignored with a notice.</param>
     public static Option<Uri?> Create(string name, string description, Uri? defaultValue = null, bool takesParameters = false)
     {
         var option = new Option<Uri?>(name)
@@ -29,7 +31,8 @@ internal static class ServerOption
                 {
                     if (uri.Query.Length > 1 && !takesParameters)
                     {
-                        result.AddError($"The URL of {name} cannot have parameters: remove {uri.Query.Split('=')[0]}.");
+                        LoadProgress.Console.WriteLine($"The parameters in the URL of {name} are ignored. Use the command's options instead.");
+                        return new UriBuilder(uri) { Query = "" }.Uri;
                     }
 
                     return uri;

@@ -61,13 +61,13 @@ internal sealed class StoreOptions
             region ?? parsed.GetValue(_region),
             bucket with { Addressing = bucket.Addressing ?? (endpoint is null ? _bucket.Read(parsed).Addressing : null) });
 
-    /// <summary>Rejects the options of a bucket if all locations are directories, as when <c>s3://</c> was forgotten.</summary>
+    /// <summary>Reports the options of a bucket if all locations are directories, as when <c>s3://</c> was forgotten.</summary>
     /// <remarks>The profile and the region also apply to the storage tier of a data directory.</remarks>
-    public void RejectUnused(ParseResult parsed, params string?[] locations)
+    public void ReportUnused(ParseResult parsed, params string?[] locations)
     {
         if (!locations.Any(IsBucket))
         {
-            UnusedOptions.Reject(parsed, $"a location s3://bucket/prefix, but {locations[0]} is a directory", [_endpoint, .. _bucket.All()]);
+            UnusedOptions.Report(parsed, $"a location s3://bucket/prefix, but {locations[0]} is a directory", [_endpoint, .. _bucket.All()]);
         }
     }
 

@@ -1,17 +1,18 @@
 using System.CommandLine;
+using Spectre.Console;
+using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Verbs;
 
-/// <summary>Keeps a verb from ignoring an option that selects data or its destination.</summary>
+/// <summary>Keeps a verb from silently ignoring an option. That is no error, because scripts pass the same options in every case.</summary>
 internal static class UnusedOptions
 {
-    /// <summary>Throws if one of the options was typed.</summary>
-    /// <exception cref="FormatException">It names the option and its requirement.</exception>
-    public static void Reject(ParseResult parsed, string requirement, params Option[] options)
+    /// <summary>Prints a notice for each of the options that was typed.</summary>
+    public static void Report(ParseResult parsed, string requirement, params Option[] options)
     {
-        if (Array.Find(options, option => parsed.GetResult(option) is { Implicit: false }) is { } unused)
+        foreach (Option unused in options.Where(option => parsed.GetResult(option) is { Implicit: false }))
         {
-            throw new FormatException($"{unused.Name} requires {requirement}.");
+            LoadProgress.Console.WriteLine($"{unused.Name} is ignored: it requires {requirement}.");
         }
     }
 }
