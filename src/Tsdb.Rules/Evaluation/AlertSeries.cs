@@ -24,11 +24,12 @@ internal static class AlertSeries
 
     /// <summary>Returns the series that lasts from an alert's firing to the delivery of its resolution. Format: docs/formats.md#rule-state.</summary>
     /// <remarks>The hash proves that it is this rule's, and not a copy with the external labels of another server.</remarks>
-    public static LabelSet OpenOf(LabelSet alert, Rule rule, EvaluationRun run)
-    {
-        ulong owner = XxHash64.HashToUInt64([.. System.Text.Encoding.UTF8.GetBytes($"{run.Group.Key}\n{rule.Query}\n"), .. alert.Canonical]);
-        return new LabelOverrides((LabelNames.MetricName, Open), (OwnerLabel, $"{owner:x16}")).Apply(alert, run.Scratch);
-    }
+    public static LabelSet OpenOf(LabelSet alert, Rule rule, EvaluationRun run) =>
+        new LabelOverrides((LabelNames.MetricName, Open), (OwnerLabel, OwnerOf(alert, rule, run.Group))).Apply(alert, run.Scratch);
+
+    /// <summary>Returns the value of <see cref="OwnerLabel"/>, in version 1. It makes the formatter's output a stored format.</summary>
+    public static string OwnerOf(LabelSet alert, Rule rule, RuleGroup group) =>
+        $"{XxHash64.HashToUInt64([.. System.Text.Encoding.UTF8.GetBytes($"{group.Key}\n{rule.Query}\n"), .. alert.Canonical]):x16}";
 
     /// <summary>The inverse of <see cref="ForStateOf"/>.</summary>
     public static LabelSet AlertOf(LabelSet forState, Rule rule, LabelSetBuilder scratch) => new LabelOverrides(

@@ -11,12 +11,14 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>
 /// A JSON line with a value that no float can hold: <c>{"metric":{…},"values":[],"timestamps":[],"typed":{"time":1,"string":"a"}}</c>.
-/// Readers that do not know the member see a series without samples.
+/// Readers that do not know the member see a series without samples. Specification: docs/formats.md#typed-lines.
 /// </summary>
 internal static class TypedLine
 {
     /// <summary>The column of CSV and Parquet whose cells are such lines.</summary>
     public const string Column = "__typed__";
+
+    private const int Version = 1; // which is not written: a later one adds the member "version"
 
     /// <summary>Returns true if the values of a typed series can be imported, which takes line protocol.</summary>
     public static bool CanHold(LabelSet series) => LineSyntax.IsKey(series[SchemaNames.FieldLabel]) && LineSyntax.IsMeasurement(MeasurementOf(series))
@@ -30,6 +32,11 @@ internal static class TypedLine
         try
         {
             var root = JsonElement.Parse(line);
+            if (root.GetProperty("typed").TryGetProperty("version", out JsonElement version) && version.GetInt32() != Version)
+            {
+                return $"the typed value has format version {version}, but this release reads version {Version}";
+            }
+
             SeriesFault fault = ReadLabels(root.GetProperty("metric"), series, out ReadOnlySpan<byte> canonical);
             if (fault != SeriesFault.None)
             {
@@ -70,7 +77,7 @@ internal static class TypedLine
 
     private static string PointOf(LabelSet labels, JsonElement typed, bool isDatabaseLabel)
     {
-        string value = typed.EnumerateObject().Single(member => member.Name != "time") switch
+        string value = typed.EnumerateObject().Single(member => member.Name is not ("time" or "version")) switch
         {
             { Name: "string" } text => LineSyntax.Quote(TextOf(text.Value)),
             { Name: "integer" } signed => string.Create(CultureInfo.InvariantCulture, $"{signed.Value.GetInt64()}i"),

@@ -1,0 +1,32 @@
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Endpoints.Export;
+
+/// <summary>The additions to exports, against files that release 0.5.0 wrote: docs/formats.md#typed-lines.</summary>
+public sealed class ExportGoldenTests
+{
+    [TestCase("typed-1.jsonl", "/api/v1/import", "/api/v1/export?match[]={db='d'}&lossless=true&typed=true")]
+    [TestCase("typed-1.csv", "/api/v1/import/csv", "/api/v1/export/csv?match[]={db='d'}&typed=true")]
+    [TestCase("samples-1.lp", "/write?precision=ns", "/api/v1/export?format=lp&db=d")]
+    public async Task GoldenFile_ImportedAndExported_IsUnchanged(string name, string import, string export)
+    {
+        string golden = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Endpoints", "Export", "Golden", name));
+        await using RunningServer server = await RunningServer.StartAsync();
+
+        Response response = await server.WriteAsync(import, golden);
+
+        Assert.That((response.Status, response.Text), Is.EqualTo((204, "")));
+        Assert.That((await server.GetAsync(export)).Text.Split('\n'), Is.EquivalentTo(golden.Split('\n')));
+    }
+
+    [TestCase("/api/v1/import", """{"metric":{"__name__":"m","__field__":"value"},"values":[],"timestamps":[],"typed":{"version":2,"time":1}}""", "version 2")]
+    [TestCase("/write", """# TSDB-SAMPLES:2 {"metric":{"__name__":"m"},"values":[1],"timestamps":[1700000000000]}""", "\"line\":1")]
+    public async Task Import_NewerVersion_IsRejected(string path, string line, string reason)
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+
+        Response response = await server.WriteAsync(path, line + "\n");
+
+        Assert.That($"{response.Status} {response.Text}", Does.StartWith("400").And.Contain(reason));
+    }
+}
