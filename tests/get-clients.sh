@@ -17,11 +17,11 @@ for entry in "${entries[@]}"; do
     fi
 done
 
-# A Python with only the parts of pyarrow that the tests use.
-if ! command -v pyarrow-python > /dev/null && [ ! -x "$target/usr/bin/pyarrow-python" ] && command -v micromamba > /dev/null; then
+# A Python with only the parts of pyarrow that the tests use. One that lacks Parquet is replaced.
+if ! command -v pyarrow-python > /dev/null && ! "$target/usr/bin/pyarrow-python" -c 'import pyarrow.parquet' 2> /dev/null && command -v micromamba > /dev/null; then
     mkdir -p "$target/usr/bin"
-    micromamba create --yes --quiet --no-pyc --prefix "$target/pyarrow" --channel conda-forge pyarrow-core libarrow-flight pandas python-duckdb \
-        && ln -s "$target/pyarrow/bin/python" "$target/usr/bin/pyarrow-python" || { echo "pyarrow could not be installed."; status=1; }
+    micromamba create --yes --quiet --no-pyc --prefix "$target/pyarrow" --channel conda-forge pyarrow-core libarrow-flight libparquet pandas python-duckdb \
+        && ln -sf "$target/pyarrow/bin/python" "$target/usr/bin/pyarrow-python" || { echo "pyarrow could not be installed."; status=1; }
 fi
 
 packages=()

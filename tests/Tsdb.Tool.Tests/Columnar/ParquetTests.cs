@@ -76,6 +76,35 @@ public sealed class ParquetTests
     }
 
     [Test]
+    public async Task Export_ReadByPyArrow_HasEverySampleExactly()
+    {
+        string rows = await PyArrow.RunAsync(_directory.Path, """
+            table = pq.ParquetFile("all.parquet").read()
+            bits = table["value"].combine_chunks().view(pa.uint64())
+            print(table["time"].type)
+            for row in zip(table["time"].cast(pa.int64()), table["metric"], table["labels"], bits, table["histogram"]):
+                time, metric, labels, value, histogram = (cell.as_py() for cell in row)
+                print(time, ascii(metric), ascii(labels), "-" if value is None else f"{value:016x}", histogram)
+            """);
+
+        const string Series = """'all.\xe9' [('Time', 'b'), ('time', 'a"\n\U0001f600')]""";
+        Assert.That(rows.ReplaceLineEndings("\n"), Is.EqualTo($$"""
+            timestamp[ns]
+            -1 {{Series}} 8000000000000000 None
+            1 {{Series}} 0000000000000001 None
+            2 {{Series}} 4022000000000000 None
+            3 {{Series}} fff8000000000000 None
+            4 {{Series}} 7ff8000000000005 None
+            5 {{Series}} 7ff0000000000002 None
+            6 {{Series}} 7ff0000000000000 None
+            7 {{Series}} fff0000000000000 None
+            1700000000123456789 {{Series}} 3fb999999999999a None
+            1700000000000000000 'all_bare' [] 3ff8000000000000 None
+            1700000001000000000 'all_bare' [] - {"schema":0,"sum":9,"count":3,"zeroCount":3}
+            """));
+    }
+
+    [Test]
     public async Task ImportAndExport_SeveralRowGroups_KeepEveryRow()
     {
         int rows = TestSize.IsLong ? 5_000_000 : 140_000;
@@ -87,6 +116,12 @@ public sealed class ParquetTests
         const string Joined = "FROM 'big.parquet' a JOIN 'back.parquet' b ON a.time = b.time AND host = labels['host'] AND big = value";
         Assert.That(await DuckDbAsync($"SELECT count(*) {Joined}"), Is.EqualTo($"{rows}"));
         Assert.That(await DuckDbAsync("SELECT num_row_groups > 1 FROM parquet_file_metadata('back.parquet')"), Is.EqualTo("true"));
+        Assert.That(await PyArrow.RunAsync(_directory.Path, """
+            def rows(name, value):
+                table = pq.ParquetFile(name).read(["time", value]).sort_by("time")
+                return table["time"].cast(pa.timestamp("ns")), table[value]
+            print(rows("big.parquet", "big") == rows("back.parquet", "value"))
+            """), Is.EqualTo("True"));
     }
 
     [TestCase("snappy", Noon, "")]

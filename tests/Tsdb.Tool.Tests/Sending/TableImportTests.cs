@@ -41,6 +41,17 @@ public sealed class TableImportTests
     }
 
     [Test]
+    public async Task Import_UnsignedRole_StoresOneTypeAndRejectsOtherNumbers()
+    {
+        await File.WriteAllTextAsync(_directory["u.csv"], "ts,v\n1713009600,7\n1713009601,9007199254740993\n1713009602,-1\n1713009603,0.5\n");
+
+        Assert.That(await ImportAsync("u.csv", "--columns", "v:unsigned"), Is.EqualTo(1));
+
+        Assert.That((await StoredAsync("u.csv")).Split(' ').Where(word => word.StartsWith("v=", StringComparison.Ordinal)),
+            Is.EqualTo(["v=7u", "v=9007199254740993u"]));
+    }
+
+    [Test]
     public async Task Import_EvidenceAfterTheSample_AppliesToTheFirstRows()
     {
         string filler = string.Concat(Enumerable.Repeat($"02.01.1970;;1;{new string('x', 1000)}\n", 1100));

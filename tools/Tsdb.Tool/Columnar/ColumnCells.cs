@@ -1,5 +1,5 @@
 using System.Globalization;
-using Parquet.Schema;
+using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Model.Time;
 
@@ -8,40 +8,58 @@ namespace Tsdb.Tool.Columnar;
 /// <summary>Reads a Parquet column as the cells of a table.</summary>
 internal static class ColumnCells
 {
-    /// <summary>Returns a function from the index of a row to its cell. The cells of lists, maps and other such columns are empty.</summary>
-    public static async Task<Func<int, TableCell>> ReadAsync(ColumnReader reader, Field field)
+    /// <summary>Returns the role that stores every value of a column exactly, and with one type; null if the inferred role does.</summary>
+    public static ColumnRole? RoleOf(ParquetColumn column) => column.Type switch
     {
-        switch (ColumnKinds.Of(field))
+        { Form: ValueForm.Unsigned, Bits: 64 } => ColumnRole.Unsigned,
+        { Form: ValueForm.Signed or ValueForm.Unsigned } => ColumnRole.Integer,
+        { Form: ValueForm.Decimal, Scale: 0, Precision: > DecimalNumber.SafeDigits } => ColumnRole.Integer,
+        _ when column.Kind == ColumnKind.Real => ColumnRole.Float,
+        _ when column.Kind == ColumnKind.Text => ColumnRole.String,
+        _ => null,
+    };
+
+    /// <summary>Returns a function from the index of a row to its cell. The column must not be a map, or unsupported.</summary>
+    public static Func<int, TableCell> Read(ColumnReader reader, ParquetColumn column)
+    {
+        switch (column.Kind)
         {
             case ColumnKind.Time:
-                Int128?[] times = await reader.ReadOptionalTimesAsync((DataField)field, integerUnitNs: null);
-                return row => Cell(times[row] is { } timeNs ? Format(timeNs, field) : "", CellKind.Text);
+                Int128?[] times = reader.ReadOptionalTimes(column, integerUnitNs: null);
+                return row => Cell(times[row] is { } timeNs ? Format(timeNs, column.Type) : null, CellKind.Text);
+            case ColumnKind.Real when column.Type.Form == ValueForm.Decimal:
+                DecimalNumber?[] decimals = reader.ReadDecimals(column);
+                return row => Cell(decimals[row]?.ToString(), CellKind.Number);
             case ColumnKind.Real:
-                double?[] numbers = await reader.ReadValuesAsync((DataField)field);
+                double?[] numbers = reader.ReadValues(column);
+                if (Array.Exists(numbers, number => number is double.NaN))
+                {
+                    reader.Note(column, "has NaN, which a numeric field stores as null; the role metric keeps it");
+                }
+
                 return row => Cell(numbers[row]?.ToString(CultureInfo.InvariantCulture), CellKind.Number);
-            case ColumnKind.Text or ColumnKind.Integer:
-                ReadOnlyMemory<char>[] texts = await reader.ReadTextsAsync((DataField)field);
-                bool isInteger = ColumnKinds.Of(field) == ColumnKind.Integer && ((DataField)field).ClrType != typeof(bool);
-                return row => Cell(texts[row].ToString(), isInteger ? CellKind.Integer : CellKind.String);
             default:
-                return _ => TableCell.Empty;
+                string?[] texts = reader.ReadTexts(column);
+                CellKind kind = column.Type.Form is ValueForm.Signed or ValueForm.Unsigned ? CellKind.Integer : CellKind.String;
+                return row => Cell(texts[row], kind);
         }
     }
 
-    public static TableCell Cell(string? text, CellKind kind) => new(System.Text.Encoding.UTF8.GetBytes(text ?? ""), kind);
+    public static TableCell Cell(string? text, CellKind kind) => text is null ? TableCell.Empty : new(System.Text.Encoding.UTF8.GetBytes(text), kind);
 
-    // A timestamp that is not adjusted to UTC is a local time, as in CSV.
-    private static string Format(Int128 timeNs, Field field)
+    // A timestamp that is not adjusted to UTC is a local time, as in CSV. One beyond the years 1 to 9999 is a number of nanoseconds.
+    private static string Format(Int128 timeNs, ColumnType type)
     {
-        if (timeNs < long.MinValue || timeNs > long.MaxValue)
+        long fractionNs = (long)(((timeNs % Timestamps.NsPerSecond) + Timestamps.NsPerSecond) % Timestamps.NsPerSecond);
+        Int128 seconds = (timeNs - fractionNs) / Timestamps.NsPerSecond;
+        if (seconds < DateTimeOffset.MinValue.ToUnixTimeSeconds() || seconds > DateTimeOffset.MaxValue.ToUnixTimeSeconds())
         {
             return timeNs.ToString(CultureInfo.InvariantCulture);
         }
 
-        long fractionNs = (long)(((timeNs % Timestamps.NsPerSecond) + Timestamps.NsPerSecond) % Timestamps.NsPerSecond);
-        var time = DateTimeOffset.FromUnixTimeSeconds((long)((timeNs - fractionNs) / Timestamps.NsPerSecond));
-        string zone = field.SchemaElement?.LogicalType?.TIMESTAMP is { IsAdjustedToUTC: false } ? "" : "Z";
-        return field is DateTimeDataField { DateTimeFormat: DateTimeFormat.Date }
+        var time = DateTimeOffset.FromUnixTimeSeconds((long)seconds);
+        string zone = type.IsLocal ? "" : "Z";
+        return type.Form == ValueForm.Date
             ? string.Create(CultureInfo.InvariantCulture, $"{time:yyyy-MM-dd}")
             : string.Create(CultureInfo.InvariantCulture, $"{time:s}.{fractionNs:D9}{zone}");
     }

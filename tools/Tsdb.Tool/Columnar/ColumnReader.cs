@@ -1,125 +1,177 @@
+using System.Buffers.Binary;
 using System.Globalization;
-using Parquet;
-using Parquet.Schema;
+using System.Numerics;
+using System.Text.Unicode;
 using Tsdb.Model.Time;
+using Tsdb.Tool.Columnar.Decoding;
 using StoredType = Parquet.Meta.Type;
 
 namespace Tsdb.Tool.Columnar;
 
 /// <summary>Reads the columns of a row group as arrays with an element per row. Used by one caller.</summary>
+/// <remarks>A value is read exactly, or an <see cref="InvalidDataException"/> names its column.</remarks>
+/// <param name="file">The file.</param>
 /// <param name="group">The row group.</param>
 /// <param name="rowsBefore">The rows before it, for messages.</param>
+/// <param name="note">Receives notices for the user, which repeat in each row group.</param>
 /// <param name="cancellationToken">Cancels the reads.</param>
-internal sealed class ColumnReader(ParquetRowGroupReader group, long rowsBefore, CancellationToken cancellationToken)
+internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsBefore, Action<string> note, CancellationToken cancellationToken)
 {
-    /// <summary>Reads timestamps in nanoseconds.</summary>
-    /// <param name="field">A column of timestamps, dates or integers.</param>
+    private const long MaxValues = 50_000_000; // at about 40 bytes each in memory
+    private const int MaxDecimalBytes = 128; // more is not within the range of a double
+    private const long JulianDayOfEpoch = 2_440_588;
+
+    private long _valueCount;
+
+    public long RowCount => group.RowCount;
+
+    /// <summary>Tells the user something about a column.</summary>
+    public void Note(ParquetColumn column, string predicate) => note($"the column \"{column.Name}\" {predicate}");
+
+    /// <summary>Reads timestamps in nanoseconds, none of which may be missing or out of range.</summary>
+    /// <param name="column">A column of timestamps, dates or integers.</param>
     /// <param name="integerUnitNs">The unit of integers; null if the user has not stated it.</param>
-    /// <exception cref="InvalidDataException">A timestamp is missing or out of range.</exception>
-    public async Task<long[]> ReadTimesAsync(DataField field, long? integerUnitNs)
+    public long[] ReadTimes(ParquetColumn column, long? integerUnitNs)
     {
-        Int128?[] timesNs = await ReadOptionalTimesAsync(field, integerUnitNs);
+        Int128?[] timesNs = ReadOptionalTimes(column, integerUnitNs);
         int invalid = Array.FindIndex(timesNs, time => !(time >= long.MinValue && time <= long.MaxValue));
         return invalid < 0
             ? Array.ConvertAll(timesNs, time => (long)time!.Value)
-            : throw new InvalidDataException($"the time of row {rowsBefore + invalid + 1} is null, or not within the years 1678 to 2261");
+            : throw new InvalidDataException(
+                $"in the column \"{column.Name}\", the time of row {rowsBefore + invalid + 1} is null, or not within the years 1678 to 2261");
     }
 
-    /// <summary>Like <see cref="ReadTimesAsync"/>, but a timestamp may be missing or out of range.</summary>
-    public async Task<Int128?[]> ReadOptionalTimesAsync(DataField field, long? integerUnitNs)
+    /// <summary>Like <see cref="ReadTimes"/>, but a timestamp may be missing or out of range.</summary>
+    public Int128?[] ReadOptionalTimes(ParquetColumn column, long? integerUnitNs)
     {
-        Int128?[] timesNs;
-        if (field.SchemaElement!.Type == StoredType.INT96)
+        if (column.Type.Form == ValueForm.Int96)
         {
-            timesNs = await ReadRowsAsync<DateTime, Int128?>(field, time => (Int128)(time - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+            return ReadRows<Int128?>(column, bytes => FromInt96(bytes));
         }
-        else
+
+        long unitNs = column.Kind == ColumnKind.Time
+            ? column.Type.UnitNs
+            : integerUnitNs ?? throw Invalid(column, "has integers; state their unit with --precision");
+        return ReadRows<Int128?>(column, bytes => ToInteger(column, bytes) * unitNs);
+    }
+
+    /// <summary>Reads numbers; true is 1. A whole number that a double cannot hold is an error, while a fraction becomes the nearest double.</summary>
+    public double?[] ReadValues(ParquetColumn column) => column.Type switch
+    {
+        { Form: ValueForm.Half or ValueForm.Float } => ReadRows<double?>(column, bytes => ToDouble(bytes)),
+        { Form: ValueForm.Decimal, Scale: > 0 } => Array.ConvertAll(ReadDecimals(column), number => number?.Nearest),
+        { Form: ValueForm.Decimal } => ReadRows<double?>(column, bytes => WithoutRounding(column, ToUnscaled(column, bytes))),
+        _ => ReadRows<double?>(column, bytes => WithoutRounding(column, ToInteger(column, bytes))),
+    };
+
+    public DecimalNumber?[] ReadDecimals(ParquetColumn column)
+    {
+        DecimalNumber?[] numbers = ReadRows<DecimalNumber?>(column, bytes => DecimalNumber.Of(ToUnscaled(column, bytes), column.Type.Scale));
+        if (column.Type.Scale > 0 && Array.Exists(numbers, number => number?.ExactText is not null))
         {
-            long unitNs = field switch
+            Note(column, "has decimals with more digits than a 64-bit float; unless it is stored as strings, they are rounded to the nearest float");
+        }
+
+        return numbers;
+    }
+
+    /// <summary>Reads strings, UUIDs, integers or Booleans as text.</summary>
+    public string?[] ReadTexts(ParquetColumn column) => ReadRows(column, bytes => ToText(column, bytes));
+
+    /// <summary>Reads the keys and the values of a map. A map that is null or empty has one entry of nulls.</summary>
+    public (ArraySegment<string?>[] Keys, ArraySegment<string?>[] Values) ReadMap(ParquetColumn column)
+    {
+        ChunkReader<string> keys = Read(column, column.Leaves[0], bytes => ToText(column, bytes));
+        ChunkReader<string> values = Read(column, column.Leaves[1], bytes => ToText(column, bytes));
+        if (keys.RowStarts is not [0, ..] || !keys.RowStarts.SequenceEqual(values.RowStarts) || keys.Values.Length != values.Values.Length)
+        {
+            throw Invalid(column, "is corrupt: its keys and values do not match");
+        }
+
+        Range[] rows = [.. keys.RowStarts.Zip([.. keys.RowStarts.Skip(1), keys.Values.Length], (start, end) => start..end)];
+        return (Slice(keys.Values), Slice(values.Values));
+
+        ArraySegment<string?>[] Slice(ArraySegment<string?> entries) => Array.ConvertAll(OnePerRow(column, rows), row => entries[row]);
+    }
+
+    private static InvalidDataException Invalid(ParquetColumn column, string predicate) => new($"the column \"{column.Name}\" {predicate}");
+
+    private static Int128 FromInt96(ReadOnlySpan<byte> bytes)
+    {
+        Int128 days = BinaryPrimitives.ReadInt32LittleEndian(bytes[sizeof(long)..]) - JulianDayOfEpoch;
+        return (days * TimeSpan.SecondsPerDay * Timestamps.NsPerSecond) + BinaryPrimitives.ReadInt64LittleEndian(bytes);
+    }
+
+    private static Int128 ToInteger(ParquetColumn column, ReadOnlySpan<byte> bytes)
+    {
+        Int128 signed = bytes.Length switch
+        {
+            sizeof(bool) => bytes[0],
+            sizeof(int) => BinaryPrimitives.ReadInt32LittleEndian(bytes),
+            _ => BinaryPrimitives.ReadInt64LittleEndian(bytes),
+        };
+        return column.Type.Form == ValueForm.Unsigned ? signed & ((Int128.One << column.Type.Bits) - 1) : signed;
+    }
+
+    private static double ToDouble(ReadOnlySpan<byte> bytes) => bytes.Length switch
+    {
+        sizeof(double) => BinaryPrimitives.ReadDoubleLittleEndian(bytes),
+        sizeof(float) => BinaryPrimitives.ReadSingleLittleEndian(bytes),
+        _ => (double)BinaryPrimitives.ReadHalfLittleEndian(bytes),
+    };
+
+    private static BigInteger ToUnscaled(ParquetColumn column, ReadOnlySpan<byte> bytes) => bytes.Length is > 0 and <= MaxDecimalBytes
+        ? new BigInteger(bytes, isUnsigned: false, isBigEndian: column.Leaves[0].Type is not (StoredType.INT32 or StoredType.INT64))
+        : throw Invalid(column, $"has a decimal of {bytes.Length} bytes instead of 1 to {MaxDecimalBytes}");
+
+    private static double WithoutRounding<T>(ParquetColumn column, T integer)
+        where T : IBinaryInteger<T>
+    {
+        double value = double.CreateChecked(integer);
+        return T.CreateChecked(value) == integer
+            ? value
+            : throw new InvalidDataException($"the integer {integer} in the column \"{column.Name}\" would be rounded; cast the column to DOUBLE");
+    }
+
+    private static string ToText(ParquetColumn column, ReadOnlySpan<byte> bytes) => column.Type.Form switch
+    {
+        ValueForm.String => Utf8.IsValid(bytes) ? System.Text.Encoding.UTF8.GetString(bytes) : throw Invalid(column, "has a string that is not UTF-8"),
+        ValueForm.Uuid => new Guid(bytes, bigEndian: true).ToString(),
+        ValueForm.Boolean => bytes[0] == 1 ? "true" : "false",
+        _ => ToInteger(column, bytes).ToString(CultureInfo.InvariantCulture),
+    };
+
+    private T?[] ReadRows<T>(ParquetColumn column, Func<ReadOnlySpan<byte>, T> convert) => OnePerRow(column, Read(column, column.Leaves[0], convert).Values);
+
+    private T[] OnePerRow<T>(ParquetColumn column, T[] rows) =>
+        rows.Length == RowCount ? rows : throw Invalid(column, "is corrupt: it does not have a value for each row");
+
+    private ChunkReader<T> Read<T>(ParquetColumn column, LeafColumn leaf, Func<ReadOnlySpan<byte>, T> convert)
+    {
+        try
+        {
+            var chunk = ChunkLocation.Of(group.Chunks.ElementAtOrDefault(leaf.Index) ?? throw new FormatException("a row group lacks it"), leaf);
+            if (chunk.ValueCount > MaxValues - _valueCount)
             {
-                DateTimeDataField { DateTimeFormat: DateTimeFormat.Date } => TimeSpan.SecondsPerDay * Timestamps.NsPerSecond,
-                DateTimeDataField { Unit: DateTimeTimeUnit.Millis } => Timestamps.NsPerMillisecond,
-                DateTimeDataField { Unit: DateTimeTimeUnit.Micros } => 1000,
-                DateTimeDataField => 1,
-                _ => integerUnitNs ?? throw new InvalidDataException($"the column \"{field.Name}\" has integers; state their unit with --precision"),
-            };
-            timesNs = await ReadIntegersAsync<Int128?>(field, time => time * unitNs);
+                throw Invalid(column, $"brings a row group to more than {MaxValues:N0} values; write the file with smaller row groups");
+            }
+
+            _valueCount += chunk.ValueCount;
+            var reader = new ChunkReader<T>(chunk, leaf, convert);
+            reader.Read(file, cancellationToken);
+            return reader;
         }
-
-        return timesNs;
-    }
-
-    /// <summary>Reads values; true is 1.</summary>
-    /// <exception cref="InvalidDataException">An integer would be rounded.</exception>
-    public Task<double?[]> ReadValuesAsync(DataField field) => Type.GetTypeCode(field.ClrType) switch
-    {
-        TypeCode.Double => ReadRowsAsync<double, double?>(field, value => value),
-        TypeCode.Single => ReadRowsAsync<float, double?>(field, value => value),
-        TypeCode.Decimal when field.SchemaElement is { Type: StoredType.INT32 or StoredType.INT64, Scale: var scale } =>
-            ReadIntegersAsync<double?>(field, digits => Nearest($"{digits}e-{scale ?? 0}")),
-        TypeCode.Decimal => ReadRowsAsync<decimal, double?>(field, value => Nearest($"{value}")),
-        _ => ReadIntegersAsync<double?>(field, value => (Int128)(double)value == value
-            ? (double)value
-            : throw new InvalidDataException($"the integer {value} in the column \"{field.Name}\" would be rounded; cast the column to DOUBLE")),
-    };
-
-    /// <summary>Reads strings, UUIDs or integers as text; null is empty.</summary>
-    public Task<ReadOnlyMemory<char>[]> ReadTextsAsync(DataField field) =>
-        ColumnKinds.IsString(field) ? ReadRowsAsync<ReadOnlyMemory<char>, ReadOnlyMemory<char>>(field, text => text)
-        : field.ClrType == typeof(Guid) ? ReadRowsAsync<Guid, ReadOnlyMemory<char>>(field, id => id.ToString().AsMemory())
-        : field.ClrType == typeof(bool) ? ReadRowsAsync<bool, ReadOnlyMemory<char>>(field, flag => (flag ? "true" : "false").AsMemory())
-        : ReadIntegersAsync(field, number => number.ToString(CultureInfo.InvariantCulture).AsMemory());
-
-    /// <summary>Reads the keys or the values of a map; null is empty, and an empty map has one empty entry.</summary>
-    public async Task<ArraySegment<ReadOnlyMemory<char>>[]> ReadEntriesAsync(Field field)
-    {
-        int[] repetitions = new int[CountOf((DataField)field)];
-        ReadOnlyMemory<char>[] texts = await ReadAsync<ReadOnlyMemory<char>, ReadOnlyMemory<char>>((DataField)field, text => text, repetitions);
-        var rows = new List<ArraySegment<ReadOnlyMemory<char>>>();
-        for (int start = 0, end; start < texts.Length; start = end)
+        catch (FormatException failure)
         {
-            end = Array.IndexOf(repetitions, 0, start + 1) is >= 0 and int next ? next : texts.Length;
-            rows.Add(new(texts, start, end - start));
+            throw Invalid(column, $"is corrupt in the row group that starts at row {rowsBefore + 1}: {failure.Message}");
         }
-
-        return OnePerRow(field, rows.ToArray());
-    }
-
-    // Reads the stored integers, because Parquet.Net drops the nanoseconds of timestamps, and decodes the delta encoding only for plain integers.
-    private Task<TResult?[]> ReadIntegersAsync<TResult>(DataField field, Func<Int128, TResult> convert) => field.SchemaElement!.Type switch
-    {
-        StoredType.BOOLEAN => ReadRowsAsync<bool, TResult>(field, value => convert(value ? 1 : 0)),
-        StoredType.INT32 => ReadRowsAsync<int, TResult>(As<int>(field), value => convert(field.ClrType == typeof(uint) ? (uint)value : (Int128)value)),
-        _ => ReadRowsAsync<long, TResult>(As<long>(field), value => convert(field.ClrType == typeof(ulong) ? (ulong)value : (Int128)value)),
-    };
-
-    private async Task<TResult?[]> ReadRowsAsync<T, TResult>(DataField field, Func<T, TResult> convert)
-        where T : struct => OnePerRow(field, await ReadAsync(field, convert, repetitions: null));
-
-    // Parquet stores only the values that are not null; this returns them with their gaps.
-    private async Task<TResult?[]> ReadAsync<T, TResult>(DataField field, Func<T, TResult> convert, int[]? repetitions)
-        where T : struct
-    {
-        var stored = new T[CountOf(field)];
-        int[] definitions = new int[stored.Length];
-        await group.ReadRawAsync<T>(field, stored, definitions, repetitions?.AsMemory(), cancellationToken);
-        var results = new TResult?[stored.Length];
-        for (int i = 0, next = 0; i < results.Length; i++)
+        catch (EndOfStreamException)
         {
-            results[i] = definitions[i] == field.MaxDefinitionLevel ? convert(stored[next++]) : default;
+            throw Invalid(column, $"is corrupt in the row group that starts at row {rowsBefore + 1}: a page is not within the file");
         }
-
-        return results;
+        catch (NotSupportedException feature)
+        {
+            throw Invalid(column, $"has {feature.Message}, which is not supported");
+        }
     }
-
-    private long CountOf(DataField field) => group.GetMetadata(field)?.MetaData?.NumValues ?? throw Corrupt(field);
-
-    private T[] OnePerRow<T>(Field field, T[] rows) => rows.Length == group.RowCount ? rows : throw Corrupt(field);
-
-    private static DataField As<T>(DataField field) => new ParquetSchema(new DataField<T>(field.Name, field.IsNullable)).DataFields[0];
-
-    // Through text, because a division or a cast would round twice.
-    private static double Nearest(FormattableString number) => double.Parse(FormattableString.Invariant(number), CultureInfo.InvariantCulture);
-
-    private static InvalidDataException Corrupt(Field field) => new($"the file is corrupt: the column \"{field.Name}\" does not have a value for each row");
 }

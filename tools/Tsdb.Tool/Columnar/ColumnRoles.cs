@@ -1,4 +1,3 @@
-using Parquet.Schema;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 
@@ -9,35 +8,35 @@ internal sealed class ColumnRoles
 {
     private const string Example = "such as --columns time:time,host:label,temperature:metric";
 
-    private readonly List<DataField> _times = [];
+    private readonly List<ParquetColumn> _times = [];
 
     /// <summary>The column of the timestamps.</summary>
-    public DataField Time => _times[0];
+    public ParquetColumn Time => _times[0];
 
     /// <summary>The columns that are a label each, with its name.</summary>
-    public List<(DataField Field, string Name)> Labels { get; } = [];
+    public List<(ParquetColumn Column, string Name)> Labels { get; } = [];
 
     /// <summary>The columns that are maps of labels.</summary>
-    public List<MapField> Maps { get; } = [];
+    public List<ParquetColumn> Maps { get; } = [];
 
     /// <summary>The labels from the names of directories.</summary>
     public Dictionary<string, string> PathLabels { get; } = [];
 
     /// <summary>The columns of values, with the name of their metric; null if a label has the name.</summary>
-    public List<(DataField Field, string? Name)> Metrics { get; } = [];
+    public List<(ParquetColumn Column, string? Name)> Metrics { get; } = [];
 
     /// <summary>The column of native histograms, if any.</summary>
-    public DataField? Histogram { get; private set; }
+    public ParquetColumn? Histogram { get; private set; }
 
     /// <summary>The column of strings and wide integers, if any.</summary>
-    public DataField? Typed { get; private set; }
+    public ParquetColumn? Typed { get; private set; }
 
     /// <summary>Determines the roles.</summary>
     /// <param name="fields">The file's columns.</param>
     /// <param name="path">Its full path, whose Hive partitions (<c>host=a</c>) are further columns.</param>
     /// <param name="described">The user's description of the columns; null to infer their roles.</param>
     /// <exception cref="InvalidDataException">They are ambiguous, or do not fit the description.</exception>
-    public static ColumnRoles Of(IReadOnlyList<Field> fields, string path, string? described)
+    public static ColumnRoles Of(IReadOnlyList<ParquetColumn> fields, string path, string? described)
     {
         var roles = new ColumnRoles();
         roles.AddPartitions(fields, path);
@@ -55,14 +54,14 @@ internal sealed class ColumnRoles
     }
 
     /// <summary>Returns the Hive partitions in a file's full path that are not among its columns.</summary>
-    public static Dictionary<string, string> PartitionsOf(IReadOnlyList<Field> fields, string path)
+    public static Dictionary<string, string> PartitionsOf(IReadOnlyList<ParquetColumn> fields, string path)
     {
         var roles = new ColumnRoles();
         roles.AddPartitions(fields, path);
         return roles.PathLabels;
     }
 
-    private void AddPartitions(IReadOnlyList<Field> fields, string path)
+    private void AddPartitions(IReadOnlyList<ParquetColumn> fields, string path)
     {
         foreach (string directory in Path.GetDirectoryName(path)!.Split(Path.DirectorySeparatorChar))
         {
@@ -74,7 +73,7 @@ internal sealed class ColumnRoles
         }
     }
 
-    private void Infer(IReadOnlyList<Field> fields)
+    private void Infer(IReadOnlyList<ParquetColumn> fields)
     {
         string[] names = [.. fields.Select(field => field.Name), .. PathLabels.Keys];
         bool isExport = names.Contains(ExportSchema.Metric) && (names.Contains(ExportSchema.Value) || names.Contains(ExportSchema.Histogram));
@@ -83,28 +82,28 @@ internal sealed class ColumnRoles
             PathLabels[LabelNames.MetricName] = metric;
         }
 
-        foreach (Field field in fields)
+        foreach (ParquetColumn field in fields)
         {
-            switch (ColumnKinds.Of(field))
+            switch (field.Kind)
             {
                 case ColumnKind.Time:
-                    _times.Add((DataField)field);
+                    _times.Add(field);
                     break;
                 case ColumnKind.Map:
-                    Maps.Add((MapField)field);
+                    Maps.Add(field);
                     break;
                 case ColumnKind.Text when isExport && field.Name == ExportSchema.Histogram:
-                    Histogram = (DataField)field;
+                    Histogram = field;
                     break;
                 case ColumnKind.Text when isExport && field.Name == TypedLine.Column:
-                    Typed = (DataField)field;
+                    Typed = field;
                     break;
                 case ColumnKind.Text:
-                    Labels.Add(((DataField)field, isExport && field.Name == ExportSchema.Metric ? LabelNames.MetricName : field.Name));
+                    Labels.Add((field, isExport && field.Name == ExportSchema.Metric ? LabelNames.MetricName : field.Name));
                     break;
                 case ColumnKind.Real:
                 case ColumnKind.Integer when field.Name == ExportSchema.Value:
-                    Metrics.Add(((DataField)field, field.Name));
+                    Metrics.Add((field, field.Name));
                     break;
                 case ColumnKind.Integer:
                     throw new InvalidDataException($"the column \"{field.Name}\" could be a label or a metric; describe the columns, {Example}");
@@ -114,7 +113,7 @@ internal sealed class ColumnRoles
         }
     }
 
-    private void Assign(IReadOnlyList<Field> fields, string column)
+    private void Assign(IReadOnlyList<ParquetColumn> fields, string column)
     {
         string[] parts = column.Split(':', 3);
         (string source, string role) = (parts[0], parts.ElementAtOrDefault(1) ?? "");
@@ -128,23 +127,23 @@ internal sealed class ColumnRoles
             return;
         }
 
-        Field field = fields.FirstOrDefault(field => field.Name == source)
+        ParquetColumn field = fields.FirstOrDefault(field => field.Name == source)
             ?? (int.TryParse(source, out int number) ? fields.ElementAtOrDefault(number - 1) : null)
             ?? throw new InvalidDataException($"it has no column \"{source}\", only {string.Join(", ", fields.Select(field => field.Name))}");
         string name = parts.ElementAtOrDefault(2) ?? field.Name;
-        switch (role, ColumnKinds.Of(field))
+        switch (role, field.Kind)
         {
             case ("time", ColumnKind.Time or ColumnKind.Integer) when parts.Length == 2:
-                _times.Add((DataField)field);
+                _times.Add(field);
                 break;
             case ("label", ColumnKind.Map):
-                Maps.Add((MapField)field);
+                Maps.Add(field);
                 break;
             case ("label", ColumnKind.Text or ColumnKind.Integer):
-                Labels.Add(((DataField)field, name));
+                Labels.Add((field, name));
                 break;
             case ("metric", ColumnKind.Real or ColumnKind.Integer):
-                Metrics.Add(((DataField)field, name));
+                Metrics.Add((field, name));
                 break;
             case ("ignore", _):
                 break;
@@ -170,7 +169,7 @@ internal sealed class ColumnRoles
 
         if (hasNames && Metrics.Count == 1)
         {
-            Metrics[0] = (Metrics[0].Field, null);
+            Metrics[0] = (Metrics[0].Column, null);
         }
     }
 }

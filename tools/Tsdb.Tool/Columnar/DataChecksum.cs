@@ -3,13 +3,11 @@ using System.IO.Hashing;
 
 namespace Tsdb.Tool.Columnar;
 
-/// <summary>A checksum of everything before the footer of an export, because Parquet.Net neither writes nor verifies the checksums of pages.</summary>
+/// <summary>A checksum of everything before the footer of an export, because Parquet.Net writes no checksums of pages.</summary>
 internal static class DataChecksum
 {
     /// <summary>The key in the file's metadata. Its value is the length of the data, a colon, and their XxHash3 in hexadecimal.</summary>
     public const string Key = "tsdb.checksum";
-
-    private const int TrailerBytes = 8; // the length of the footer, and the magic number
 
     /// <summary>Computes the value of <see cref="Key"/> for the start of a file, and leaves the stream after it.</summary>
     public static async Task<string> ComputeAsync(Stream file, long lengthBytes, CancellationToken cancellationToken)
@@ -30,10 +28,10 @@ internal static class DataChecksum
     /// <exception cref="InvalidDataException">It does not match.</exception>
     public static async Task VerifyAsync(Stream file, string? stored, CancellationToken cancellationToken)
     {
-        byte[] trailer = new byte[TrailerBytes];
-        file.Seek(-TrailerBytes, SeekOrigin.End);
+        byte[] trailer = new byte[ParquetFooter.TrailerBytes];
+        file.Seek(-ParquetFooter.TrailerBytes, SeekOrigin.End);
         await file.ReadExactlyAsync(trailer, cancellationToken);
-        long lengthBytes = file.Length - TrailerBytes - BinaryPrimitives.ReadInt32LittleEndian(trailer);
+        long lengthBytes = file.Length - ParquetFooter.TrailerBytes - BinaryPrimitives.ReadInt32LittleEndian(trailer);
 
         // Another length means that a program has rewritten the data and copied the metadata.
         if (stored?.StartsWith($"{lengthBytes}:", StringComparison.Ordinal) == true && stored != await ComputeAsync(file, lengthBytes, cancellationToken))

@@ -4,10 +4,9 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Parquet.Schema;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
-using Entries = System.ArraySegment<System.ReadOnlyMemory<char>>;
+using Entries = System.ArraySegment<string?>;
 
 namespace Tsdb.Tool.Columnar;
 
@@ -19,13 +18,13 @@ internal sealed class RowGroupLines
 
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private readonly List<(string Name, ReadOnlyMemory<char>[] Rows)> _labels = [];
+    private readonly List<(string Name, string?[] Rows)> _labels = [];
     private readonly List<(Entries[] Keys, Entries[] Values)> _maps = [];
     private readonly List<(string? Name, double?[] Rows)> _metrics = [];
     private readonly Dictionary<string, string> _pathLabels;
     private readonly long[] _timesNs;
-    private ReadOnlyMemory<char>[] _histograms = [];
-    private ReadOnlyMemory<char>[] _typed = [];
+    private string?[] _histograms = [];
+    private string?[] _typed = [];
 
     private RowGroupLines(long[] timesNs, Dictionary<string, string> pathLabels) => (_timesNs, _pathLabels) = (timesNs, pathLabels);
 
@@ -33,29 +32,14 @@ internal sealed class RowGroupLines
     public int Count => _timesNs.Length;
 
     /// <summary>Reads the columns that have a role.</summary>
-    public static async Task<RowGroupLines> ReadAsync(ColumnReader columns, ColumnRoles roles, long? integerUnitNs)
+    public static RowGroupLines Read(ColumnReader columns, ColumnRoles roles, long? integerUnitNs)
     {
-        var rows = new RowGroupLines(await columns.ReadTimesAsync(roles.Time, integerUnitNs), roles.PathLabels);
-        foreach ((DataField field, string name) in roles.Labels)
-        {
-            rows._labels.Add((name, await columns.ReadTextsAsync(field)));
-        }
-
-        foreach (MapField map in roles.Maps)
-        {
-            (Entries[] keys, Entries[] values) = (await columns.ReadEntriesAsync(map.Key), await columns.ReadEntriesAsync(map.Value));
-            rows._maps.Add(keys.Zip(values).All(row => row.First.Count == row.Second.Count)
-                ? (keys, values)
-                : throw new InvalidDataException($"the file is corrupt: the keys and values of the column \"{map.Name}\" do not match"));
-        }
-
-        foreach ((DataField field, string? name) in roles.Metrics)
-        {
-            rows._metrics.Add((name, await columns.ReadValuesAsync(field)));
-        }
-
-        rows._histograms = roles.Histogram is null ? [] : await columns.ReadTextsAsync(roles.Histogram);
-        rows._typed = roles.Typed is null ? [] : await columns.ReadTextsAsync(roles.Typed);
+        var rows = new RowGroupLines(columns.ReadTimes(roles.Time, integerUnitNs), roles.PathLabels);
+        rows._labels.AddRange(roles.Labels.Select(label => (label.Name, columns.ReadTexts(label.Column))));
+        rows._maps.AddRange(roles.Maps.Select(columns.ReadMap));
+        rows._metrics.AddRange(roles.Metrics.Select(metric => (metric.Name, columns.ReadValues(metric.Column))));
+        rows._histograms = roles.Histogram is null ? [] : columns.ReadTexts(roles.Histogram);
+        rows._typed = roles.Typed is null ? [] : columns.ReadTexts(roles.Typed);
         return rows;
     }
 
@@ -74,7 +58,7 @@ internal sealed class RowGroupLines
                 count += _metrics[column].Rows[row] is null ? 0 : 1;
             }
 
-            if (count == 0 && _histograms.Length > 0 && !_histograms[row].IsEmpty)
+            if (count == 0 && HasHistogram(row))
             {
                 series[count++] = group; // that of the only column of values
             }
@@ -93,8 +77,8 @@ internal sealed class RowGroupLines
         int end = start + 1;
         for (long chars = 0; end < Count && end - start < MaxRowsPerLine && chars < MaxHistogramCharsPerLine && HaveSameLabels(start, end); end++)
         {
-            chars += _histograms.Length == 0 ? 0 : _histograms[end].Length;
-            chars += _typed.Length == 0 ? 0 : _typed[end].Length;
+            chars += _histograms.Length == 0 ? 0 : _histograms[end].AsSpan().Length;
+            chars += _typed.Length == 0 ? 0 : _typed[end].AsSpan().Length;
         }
 
         using var json = new Utf8JsonWriter(output, Options);
@@ -106,15 +90,15 @@ internal sealed class RowGroupLines
 
         if (_histograms.Length > 0)
         {
-            WriteLine(null, "histograms", row => !_histograms[row].IsEmpty, row => json.WriteRawValue(_histograms[row].ToString().ReplaceLineEndings(" ")));
+            WriteLine(null, "histograms", HasHistogram, row => json.WriteRawValue(_histograms[row]!.ReplaceLineEndings(" ")));
         }
 
-        foreach (ReadOnlyMemory<char> typed in _typed.Take(start..end).Where(cell => !cell.IsEmpty))
+        foreach (string? typed in _typed.Take(start..end).Where(cell => !string.IsNullOrEmpty(cell)))
         {
             // Its own labels are replaced by those of the row, which include the partitions.
             json.WriteStartObject();
             WriteLabels(json, null, start);
-            foreach ((string name, JsonElement value) in JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(typed.Span) ?? [])
+            foreach ((string name, JsonElement value) in JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(typed!) ?? [])
             {
                 if (name != "metric")
                 {
@@ -176,7 +160,7 @@ internal sealed class RowGroupLines
         bool areEqual = left.Count == right.Count;
         for (int i = 0; areEqual && i < left.Count; i++)
         {
-            areEqual = left[i].Span.SequenceEqual(right[i].Span);
+            areEqual = left[i].AsSpan().SequenceEqual(right[i]);
         }
 
         return areEqual;
@@ -189,24 +173,26 @@ internal sealed class RowGroupLines
     private ulong HashLabels(int row)
     {
         ulong hash = 0;
-        foreach ((string name, ReadOnlyMemory<char>[] rows) in _labels)
+        foreach ((string name, string?[] rows) in _labels)
         {
-            hash += Hash(name, rows[row].Span);
+            hash += Hash(name, rows[row]);
         }
 
         foreach ((Entries[] keys, Entries[] values) in _maps)
         {
             for (int i = 0; i < keys[row].Count; i++)
             {
-                hash += Hash(keys[row][i].Span, values[row][i].Span);
+                hash += Hash(keys[row][i], values[row][i]);
             }
         }
 
         return hash;
     }
 
+    private bool HasHistogram(int row) => _histograms.Length > 0 && !string.IsNullOrEmpty(_histograms[row]);
+
     private bool HaveSameLabels(int left, int right) =>
-        _labels.TrueForAll(label => label.Rows[left].Span.SequenceEqual(label.Rows[right].Span))
+        _labels.TrueForAll(label => label.Rows[left].AsSpan().SequenceEqual(label.Rows[right]))
         && _maps.TrueForAll(map => AreEqual(map.Values[left], map.Values[right]) && AreEqual(map.Keys[left], map.Keys[right]));
 
     // A label that occurs twice is written twice, and the receiver rejects the line.
@@ -219,16 +205,16 @@ internal sealed class RowGroupLines
             WriteLabel(name, value);
         }
 
-        foreach ((string name, ReadOnlyMemory<char>[] rows) in _labels)
+        foreach ((string name, string?[] rows) in _labels)
         {
-            WriteLabel(name, rows[row].Span);
+            WriteLabel(name, rows[row]);
         }
 
         foreach ((Entries[] keys, Entries[] values) in _maps)
         {
             for (int i = 0; i < keys[row].Count; i++)
             {
-                WriteLabel(keys[row][i].Span, values[row][i].Span);
+                WriteLabel(keys[row][i], values[row][i]);
             }
         }
 

@@ -6,6 +6,7 @@ using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
 
@@ -15,7 +16,7 @@ internal static partial class FileFormat
     private const string Series = """([a-zA-Z_:][a-zA-Z0-9_:]*([ \t]*\{[^\n]*\})?|\{"[^:\n]*"(,[^\n]*)?\})""";
     private const string Sample = Series + @"[ \t]+([-+.0-9][-+.0-9eE]*|NaN|[-+]?Inf)";
 
-    private static ReadOnlySpan<byte> ParquetMagic => "PAR1"u8;
+    private static ReadOnlySpan<byte> ParquetMagic => ParquetFooter.Magic;
 
     /// <summary>The format of a file; null for line protocol.</summary>
     /// <param name="sample">Its start.</param>
@@ -66,6 +67,18 @@ internal static partial class FileFormat
     public static bool IsParquet(Stream file, string name) => name.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase)
         || (file.CanSeek && file.Length > 2 * ParquetMagic.Length && HasParquetMagic(file, file.Length - ParquetMagic.Length) && HasParquetMagic(file, 0));
 
+    /// <summary>Whether a file is one of those without data that Spark, Hadoop or Dask leave beside their output.</summary>
+    public static bool IsJobMarker(FileInfo file)
+    {
+        if (file.Name is not ("_metadata" or "_common_metadata"))
+        {
+            return JobMarkerName().IsMatch(file.Name);
+        }
+
+        using Stream summary = file.OpenRead();
+        return IsParquet(summary, file.Name);
+    }
+
     /// <summary>The unit that the first timestamp of JSON lines or an exposition format shows; null if it shows none.</summary>
     public static LineProtocolPrecision? DetectUnit(TextSample sample, ImportFormat format)
     {
@@ -114,6 +127,9 @@ internal static partial class FileFormat
     // Lines with their own precision are skipped, because it does not apply to the others.
     [GeneratedRegex("""^(?!.*"precision"\s*:).*"timestamps"\s*:\s*\[\s*(?<time>-?[0-9]+)""", RegexOptions.Multiline)]
     private static partial Regex JsonTimestamp();
+
+    [GeneratedRegex(@"\A(_SUCCESS|_(started|committed)_(vacuum)?[0-9]+|\..+\.crc)\z")]
+    private static partial Regex JobMarkerName();
 
     [GeneratedRegex(@"\.[ct]sv(\.[^./\\]*)*\z", RegexOptions.IgnoreCase)]
     private static partial Regex CsvName();

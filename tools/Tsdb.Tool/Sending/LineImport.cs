@@ -8,6 +8,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Time;
+using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
 
@@ -198,6 +199,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         if (plain.Sample.Lines.StartsWith("PAR1\u0015"u8)) // the magic number, and the first byte of a page header
         {
             throw new InvalidDataException(ParquetNeedsFile);
+        }
+
+        if (plain.Sample.Text.StartsWith("ARROW1\0\0"u8))
+        {
+            throw new InvalidDataException(ParquetFooter.IsArrow);
         }
 
         await using Stream text = plain.Reader.AsStream();

@@ -1,10 +1,7 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Parquet;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Tool.Columnar;
@@ -19,9 +16,9 @@ namespace Tsdb.Tool.Sending;
 internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, string> parameters, Action<string> note, RowVisitor visit)
 {
     private const int ChunkBytes = 4 << 20;
-    private const long MaxValuesPerRowGroup = 50_000_000; // at about 40 bytes each in memory
 
     private readonly Dictionary<string, string> _destination = ImportParameters.DestinationOf(parameters);
+    private readonly HashSet<string> _notes = [];
 
     /// <summary>Reads the rows.</summary>
     /// <param name="file">The file.</param>
@@ -31,23 +28,36 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
     /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream file, TableFile table, bool isTable, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using ParquetReader reader = await DecodeAsync(() => ParquetReader.CreateAsync(file, cancellationToken: cancellationToken));
-        ColumnRoles? roles = await DecodeAsync(async () =>
+        var footer = ParquetFooter.Read(file);
+        await DataChecksum.VerifyAsync(file, footer.Checksum, cancellationToken);
+        IEnumerable<ColumnReader> groups = GroupsOf(file, footer, cancellationToken);
+        IAsyncEnumerable<TextChunk> chunks;
+        if (!isTable && FindMetrics(footer) is { } roles)
         {
-            await DataChecksum.VerifyAsync(file, reader.CustomMetadata.GetValueOrDefault(DataChecksum.Key), cancellationToken);
-            return isTable ? null : FindMetrics(reader);
-        });
-        await foreach (TextChunk chunk in roles is null ? ReadTableAsync(reader, table, cancellationToken) : ReadMetricsAsync(reader, roles, cancellationToken))
+            chunks = ReadMetrics(groups, roles).ToAsyncEnumerable();
+        }
+        else if (footer.RowGroups.Count > 0)
+        {
+            Dictionary<string, string> partitions = ColumnRoles.PartitionsOf(footer.Columns, Path.GetFullPath(name));
+            chunks = new ParquetTable(footer.Columns, partitions, groups).ReadAsync(table, cancellationToken);
+        }
+        else
+        {
+            note($"{name}: it has no rows"); // Spark writes such a file for an empty partition
+            yield break;
+        }
+
+        await foreach (TextChunk chunk in chunks)
         {
             yield return chunk;
         }
     }
 
-    private ColumnRoles? FindMetrics(ParquetReader reader)
+    private ColumnRoles? FindMetrics(ParquetFooter footer)
     {
         try
         {
-            return ColumnRoles.Of(reader.Schema.Fields, Path.GetFullPath(name), parameters.GetValueOrDefault(ImportParameters.Columns));
+            return ColumnRoles.Of(footer.Columns, Path.GetFullPath(name), parameters.GetValueOrDefault(ImportParameters.Columns));
         }
         catch (InvalidDataException) when (parameters.ContainsKey(ImportParameters.Database) && !parameters.ContainsKey(ImportParameters.Columns))
         {
@@ -55,51 +65,25 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         }
     }
 
-    private IAsyncEnumerable<TextChunk> ReadTableAsync(ParquetReader reader, TableFile table, CancellationToken cancellationToken)
+    private IEnumerable<ColumnReader> GroupsOf(Stream file, ParquetFooter footer, CancellationToken cancellationToken)
     {
-        TableRequest request = table.CreateRequest();
-        IEnumerable<string> unreadable = reader.Schema.Fields.Where(field => ColumnKinds.Of(field) is ColumnKind.Map or ColumnKind.Unsupported)
-            .Select(field => ColumnNames.Normalize(field.Name))
-            .Except(request.Columns.Where(column => column.Role == ColumnRole.Ignore).Select(column => ColumnNames.Normalize(column.Key)));
-        if (string.Join(',', unreadable.Select(key => $"{key}:ignore")) is { Length: > 0 } ignored)
+        long rowsBefore = 0;
+        foreach (RowGroupChunks group in footer.RowGroups)
         {
-            throw new InvalidDataException($"it has columns of types that a row cannot hold; skip them with --columns {ignored}");
-        }
-
-        Dictionary<string, string> partitions = ColumnRoles.PartitionsOf(reader.Schema.Fields, Path.GetFullPath(name));
-        request = request with { Columns = [.. partitions.Keys.Select(key => new TableColumn(key, ColumnRole.Tag)), .. request.Columns] };
-        IAsyncEnumerable<TableRow> rows = ReadRowsAsync(reader, partitions, cancellationToken);
-        return table.ReadAsync(request, new TableSource(rows), again: rows, cancellationToken);
-    }
-
-    private static async IAsyncEnumerable<TableRow> ReadRowsAsync(
-        ParquetReader reader, Dictionary<string, string> partitions, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        string[] names = [.. reader.Schema.Fields.Select(field => field.Name), .. partitions.Keys];
-        TableCell[] constants = [.. partitions.Values.Select(value => ColumnCells.Cell(value, CellKind.Text))];
-        long number = 0;
-        foreach (ParquetRowGroupReader group in GroupsOf(reader))
-        {
-            var columns = new List<Func<int, TableCell>>();
-            foreach (Parquet.Schema.Field field in reader.Schema.Fields)
-            {
-                columns.Add(await DecodeAsync(() => ColumnCells.ReadAsync(new ColumnReader(group, number, cancellationToken), field)));
-            }
-
-            for (int row = 0; row < group.RowCount; row++)
-            {
-                yield return new TableRow(++number, names, [.. columns.Select(cellAt => cellAt(row)), .. constants]);
-            }
+            yield return new ColumnReader(file, group, rowsBefore, NoteOnce, cancellationToken);
+            rowsBefore += group.RowCount;
         }
     }
 
-    private static IEnumerable<ParquetRowGroupReader> GroupsOf(ParquetReader reader) => reader.RowGroups.Where(group => group.RowCount != 0).Select(group =>
-        group.RowGroup.Columns.Sum(column => Math.Abs((double)(column.MetaData?.NumValues ?? 0))) <= MaxValuesPerRowGroup
-            ? group
-            : throw new InvalidDataException($"a row group has more than {MaxValuesPerRowGroup:N0} values; write the file with smaller row groups"));
+    private void NoteOnce(string message)
+    {
+        if (_notes.Add(message))
+        {
+            note($"{name}: {message}");
+        }
+    }
 
-    private async IAsyncEnumerable<TextChunk> ReadMetricsAsync(
-        ParquetReader reader, ColumnRoles roles, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private IEnumerable<TextChunk> ReadMetrics(IEnumerable<ColumnReader> groups, ColumnRoles roles)
     {
         if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
         {
@@ -117,9 +101,9 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         }
 
         long rowsBefore = 0;
-        foreach (ParquetRowGroupReader group in GroupsOf(reader))
+        foreach (ColumnReader group in groups)
         {
-            RowGroupLines rows = await DecodeAsync(() => RowGroupLines.ReadAsync(new ColumnReader(group, rowsBefore, cancellationToken), roles, UnitNs()));
+            var rows = RowGroupLines.Read(group, roles, UnitNs());
             rows.Visit(visit);
             for (int row = 0; row < rows.Count;)
             {
@@ -130,19 +114,6 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
             }
 
             rowsBefore += rows.Count;
-        }
-    }
-
-    // Parquet.Net reports corrupt input with whichever exception its decoders run into.
-    private static async Task<T> DecodeAsync<T>(Func<Task<T>> decode)
-    {
-        try
-        {
-            return await decode();
-        }
-        catch (Exception failure) when (failure is not (InvalidDataException or OperationCanceledException))
-        {
-            throw new InvalidDataException($"the file is truncated, corrupt, or not in a supported form of Parquet ({failure.Message.TrimEnd('.')})", failure);
         }
     }
 

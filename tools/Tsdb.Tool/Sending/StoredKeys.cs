@@ -7,6 +7,8 @@ namespace Tsdb.Tool.Sending;
 /// <summary>The tags and fields that a measurement has, so that a further file continues its series.</summary>
 internal sealed class StoredKeys(HashSet<string> tags, HashSet<string> fields)
 {
+    private ILookup<string, string>? FieldTypes { get; init; }
+
     /// <summary>Returns null if the server refuses the query, as for a token that may only write.</summary>
     public static async Task<StoredKeys?> ReadAsync(HttpClient client, WriteAddress address, TableRequest table, CancellationToken cancellationToken)
     {
@@ -22,7 +24,15 @@ internal sealed class StoredKeys(HashSet<string> tags, HashSet<string> fields)
         JsonArray results = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellationToken))?["results"]?.AsArray() ?? [];
         bool hasFailed = results.Select(result => (string?)result?["error"]).FirstOrDefault(error => error is not null) is { } first
             && !first.StartsWith("database not found", StringComparison.Ordinal);
-        return hasFailed ? null : new StoredKeys(KeysOf(results.ElementAtOrDefault(0)), KeysOf(results.ElementAtOrDefault(1)));
+        if (hasFailed)
+        {
+            return null;
+        }
+
+        return new StoredKeys(KeysOf(results.ElementAtOrDefault(0)), KeysOf(results.ElementAtOrDefault(1)))
+        {
+            FieldTypes = RowsOf(results.ElementAtOrDefault(1)).ToLookup(row => (string)row![0]!, row => (string)row![1]!),
+        };
     }
 
     /// <summary>Adds the columns of a file, whose rows may still be on their way when the next file is read.</summary>
@@ -44,5 +54,11 @@ internal sealed class StoredKeys(HashSet<string> tags, HashSet<string> fields)
         return tags.Contains(name) ? ColumnRole.Tag : null;
     }
 
-    private static HashSet<string> KeysOf(JsonNode? result) => [.. (result?["series"]?[0]?["values"]?.AsArray() ?? []).Select(row => (string)row![0]!)];
+    /// <summary>Whether the server has a field of this name, but not with the type of a role.</summary>
+    public bool HasOtherType(string name, ColumnRole role) =>
+        FieldTypes?.Contains(name) == true && !FieldTypes[name].Contains(role.ToString(), StringComparer.OrdinalIgnoreCase);
+
+    private static HashSet<string> KeysOf(JsonNode? result) => [.. RowsOf(result).Select(row => (string)row![0]!)];
+
+    private static JsonArray RowsOf(JsonNode? result) => result?["series"]?[0]?["values"]?.AsArray() ?? [];
 }

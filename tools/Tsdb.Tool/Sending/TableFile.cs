@@ -60,7 +60,12 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     {
         await using IAsyncEnumerator<TableRow> first = source.Rows.GetAsyncEnumerator(cancellationToken);
         StoredKeys keys = Keys.GetValueOrDefault(request.Measurement) ?? await ReadKeysAsync(request, cancellationToken);
-        TableMapping mapping = await TableMapping.InferAsync(source, first, request with { StoredRole = keys.RoleOf });
+        TableRequest continued = request with
+        {
+            StoredRole = keys.RoleOf,
+            DeclaredRole = key => request.DeclaredRole(key) is { } role && !keys.HasOtherType(key, role) ? role : null,
+        };
+        TableMapping mapping = await TableMapping.InferAsync(source, first, continued);
         while (again is not null && mapping.Notation.NeedsMoreRows && await first.MoveNextAsync())
         {
             mapping.Notation.Add(first.Current);
@@ -167,7 +172,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         return string.Join('\n', lines);
     }
 
-    [GeneratedRegex(@":(tag|field|float|integer|boolean|string)\b")]
+    [GeneratedRegex(@":(tag|field|float|integer|unsigned|boolean|string)\b")]
     private static partial Regex TableRole();
 
     [GeneratedRegex(@"(\.[A-Za-z]+)?(\.gz|\.zst)?\z")]

@@ -93,7 +93,7 @@ internal static class ImportVerb
                 TargetOptions = [.. Typed(parsed, sendOptions.To, dataDirectory, ServerOption.Tenant)],
             };
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerConnection.Caller}";
-            string[] names = parsed.GetValue(files)!;
+            string[] names = WithoutJobMarkers(parsed.GetValue(files)!);
             List<ImportProgress> trackers = server is not null
                 ? ImportProgress.Of(ImportProgress.DefaultDirectory(), names.TakeWhile(name => name != StandardInput), server, settings, parsed.GetValue(again))
                 : [];
@@ -101,6 +101,17 @@ internal static class ImportVerb
             return stats.PartialRequests == 0 ? 0 : 1;
         });
         return command;
+    }
+
+    private static string[] WithoutJobMarkers(string[] files)
+    {
+        ILookup<bool, string> byIsMarker = files.ToLookup(file => FileFormat.IsJobMarker(new FileInfo(file)));
+        foreach (string marker in byIsMarker[true])
+        {
+            LoadProgress.Console.WriteLine($"{marker}: skipped, because it only describes the job that wrote its directory");
+        }
+
+        return [.. byIsMarker[false]];
     }
 
     // An address with a user or parameters may hold a password, which must not reach a log.

@@ -34,7 +34,8 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
         new(TableRequest.MeasurementParameter, "The measurement of the rows. Required, except for a preview."),
         new(
             TableRequest.ColumnsParameter,
-            "Comma-separated COLUMN:ROLE or COLUMN:ROLE:NAME. ROLE is time, tag, field, float, integer, boolean, string or ignore. Others are inferred."),
+            "Comma-separated COLUMN:ROLE or COLUMN:ROLE:NAME. ROLE is time, tag, field, float, integer, unsigned, boolean, string or ignore. "
+                + "Others are inferred."),
         new(ImportParameters.TimeZone, "The time zone, such as UTC, America/Chicago or +01:00. Required for times of day without an offset."),
         new(ImportParameters.Precision, "The unit of numeric timestamps: s, ms, us or ns. Default: detected."),
         new(ImportParameters.Duplicates, "keep (default) moves rows with the tags and time of an earlier row to later nanoseconds; overwrite does not."),

@@ -80,20 +80,23 @@ internal sealed class FieldWriter(char? decimalSeparator, bool prefersPoint)
                 return "does not fit 64 bits; give its column the role float or string";
             }
 
-            Format(wide, line);
-            line.Write(wide > long.MaxValue ? "u"u8 : "i"u8);
-            return null;
+            return WriteInteger(wide, isUnsigned: role == ColumnRole.Unsigned || wide > long.MaxValue, line);
         }
 
-        if (role != ColumnRole.Integer)
+        if (role is not (ColumnRole.Integer or ColumnRole.Unsigned))
         {
             Format(value, line);
             return double.IsFinite(value) ? null : "is not a finite number";
         }
 
-        Format((long)value, line);
-        line.Write("i"u8);
-        return double.IsInteger(value) && !isWide ? null : "is not an integer";
+        return double.IsInteger(value) && !isWide ? WriteInteger((long)value, isUnsigned: role == ColumnRole.Unsigned, line) : "is not an integer";
+    }
+
+    private static string? WriteInteger(Int128 value, bool isUnsigned, ArrayBufferWriter<byte> line)
+    {
+        Format(value, line);
+        line.Write(isUnsigned ? "u"u8 : "i"u8);
+        return isUnsigned && value < 0 ? "is negative" : null;
     }
 
     private static string? WriteBoolean(TableCell cell, ArrayBufferWriter<byte> line)

@@ -91,7 +91,7 @@ internal sealed class RowConverter
 
     // "none" is also a state, as of an alarm, while Python writes a missing number as "None".
     private static bool HasValue(TableCell cell, ColumnRole role) => role == ColumnRole.String
-        ? cell.Text.Length > 0
+        ? cell.Text.Length > 0 || cell.Kind == CellKind.String
         : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
 
     private string? Write(TableRow row)

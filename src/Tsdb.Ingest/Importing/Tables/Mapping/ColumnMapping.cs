@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;
@@ -27,9 +26,11 @@ internal sealed class ColumnMapping
         _request = request;
         _rowCount = rows.Count;
         Collect(rows);
+        string[] keys = [.. _samples.Keys];
+        string[] headers = [.. Samples.Select(sample => sample.Header)];
         foreach (TableColumn stated in request.Columns)
         {
-            string key = Resolve(stated, mustExist: !isJson || stated.Role == ColumnRole.Time);
+            string key = Resolve(stated, keys, headers, mustExist: !isJson || stated.Role == ColumnRole.Time);
             _columns[key] = stated with { Key = key };
             _timeKeys.Remove(key);
             _timeKeys.AddRange(stated.Role == ColumnRole.Time ? [key] : []);
@@ -40,7 +41,9 @@ internal sealed class ColumnMapping
             InferTime(needsName: isJson && rows.Count == 1);
         }
 
+        List<ColumnSample> undecided = Undecided();
         InferRoles();
+        undecided.ForEach(KeepDeclaredType);
         if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || CountEqualRows() > 0))
         {
             IEnumerable<ColumnSample> likely = Samples.Where(sample => sample.Shape != TimeShape.None).DefaultIfEmpty(Samples.First());
@@ -121,15 +124,16 @@ internal sealed class ColumnMapping
         return _samples.Count <= CsvColumns.MaxColumns ? sample : throw new MalformedMessageException($"The table has over {CsvColumns.MaxColumns} columns.");
     }
 
-    private string Resolve(TableColumn stated, bool mustExist)
+    private static string Resolve(TableColumn stated, string[] keys, string[] headers, bool mustExist)
     {
-        string key = ColumnNames.Normalize(stated.Key);
-        ColumnSample? found = _samples.GetValueOrDefault(stated.Key) ?? Samples.FirstOrDefault(sample => sample.Header == stated.Key)
-            ?? _samples.GetValueOrDefault(key)
-            ?? (int.TryParse(key, CultureInfo.InvariantCulture, out int number) ? Samples.ElementAtOrDefault(number - 1) : null);
-        return found is null && mustExist
-            ? throw new MalformedMessageException($"The table has no column \"{stated.Key}\", only {string.Join(", ", _samples.Keys)}.")
-            : found?.Key ?? key;
+        if (ColumnNames.Find(stated.Key, keys, headers) is { } index)
+        {
+            return keys[index];
+        }
+
+        return mustExist
+            ? throw new MalformedMessageException($"The table has no column \"{stated.Key}\", only {string.Join(", ", keys)}.")
+            : ColumnNames.Normalize(stated.Key);
     }
 
     private void ClaimName(TableColumn column)
@@ -193,6 +197,15 @@ internal sealed class ColumnMapping
             {
                 Assign(tag.Key, ColumnRole.Tag);
             }
+        }
+    }
+
+    // The role field takes the type from each value: it would store the string "1.50" as a number, and an unsigned column as two types.
+    private void KeepDeclaredType(ColumnSample sample)
+    {
+        if (_columns[sample.Key].TakesNumbers && _request.DeclaredRole(sample.Key) is { } declared)
+        {
+            Assign(sample.Key, declared);
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed record TableColumn(string Key, ColumnRole Role, string? Name = n
 
     public bool IsField => Role >= ColumnRole.Field;
 
-    public bool TakesNumbers => Role is ColumnRole.Field or ColumnRole.Float or ColumnRole.Integer;
+    public bool TakesNumbers => Role is ColumnRole.Field or ColumnRole.Float or ColumnRole.Integer or ColumnRole.Unsigned;
 
     /// <summary>Reads a list of <c>COLUMN:ROLE[:NAME]</c>.</summary>
     /// <exception cref="MalformedMessageException">It is invalid.</exception>
@@ -32,8 +32,8 @@ internal sealed record TableColumn(string Key, ColumnRole Role, string? Name = n
         if (!word.All(char.IsAsciiLetter) || !Enum.TryParse(word == "label" ? "tag" : word, ignoreCase: true, out ColumnRole role))
         {
             throw new MalformedMessageException(
-                $"Invalid column definition \"{text}\". Use COLUMN:ROLE or COLUMN:ROLE:NAME, where ROLE is time, tag, field, float, integer, boolean, " +
-                "string or ignore.");
+                $"Invalid column definition \"{text}\". Use COLUMN:ROLE or COLUMN:ROLE:NAME, where ROLE is time, tag, field, float, integer, unsigned, " +
+                "boolean, string or ignore.");
         }
 
         if (role == ColumnRole.Time && name is not null)
@@ -58,6 +58,7 @@ internal enum ColumnRole : byte
     Field,
     Float,
     Integer,
+    Unsigned,
     Boolean,
     String,
 }

@@ -19,6 +19,9 @@ internal sealed record TableRequest(ImportRequest Import, string Measurement, Ta
     /// <summary>Given a name and its inferred role, returns the role that the stored rows require; null if they require none.</summary>
     public Func<string, ColumnRole, ColumnRole?> StoredRole { get; init; } = (_, _) => null;
 
+    /// <summary>Returns the role for the type that a file declares for the column with a key, should it become a field; null if it declares none.</summary>
+    public Func<string, ColumnRole?> DeclaredRole { get; init; } = _ => null;
+
     /// <summary>At least this many rows are remembered to find equal tags and times.</summary>
     public int ComparedRows { get; init; } = 75_000;
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing.Csv;
 
@@ -27,6 +28,15 @@ internal static partial class ColumnNames
         }
 
         return keys;
+    }
+
+    /// <summary>Returns the index of the column that a user means by its key, its header or its position from 1; null if there is none.</summary>
+    public static int? Find(string stated, string[] keys, string[] headers)
+    {
+        string key = Normalize(stated);
+        int position = int.TryParse(key, CultureInfo.InvariantCulture, out int number) && number <= keys.Length ? number : 0;
+        int[] candidates = [Array.IndexOf(keys, stated), Array.IndexOf(headers, stated), Array.IndexOf(keys, key), position - 1];
+        return candidates.Cast<int?>().FirstOrDefault(index => index >= 0);
     }
 
     /// <summary>Whether the name means the time of its row.</summary>

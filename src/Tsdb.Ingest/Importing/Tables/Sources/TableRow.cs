@@ -38,7 +38,7 @@ internal enum CellKind
     /// <summary>A value of a column that can hold only integers.</summary>
     Integer,
 
-    /// <summary>A value of a column that can hold only strings.</summary>
+    /// <summary>A value of a column that can hold only strings. Even an empty one is a value.</summary>
     String,
 
     /// <summary>A JSON array.</summary>
