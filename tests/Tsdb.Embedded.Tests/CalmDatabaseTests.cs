@@ -27,7 +27,7 @@ public sealed class CalmDatabaseTests
     }
 
     [Test]
-    public async Task Burst_FollowedByATrickle_EndsInOneBlockWithoutItsWal()
+    public async Task Burst_FollowedByATrickle_EndsInOneBlockWithoutItsWal([Values] bool isRestarted)
     {
         const int Samples = 1_100_000;
         using var directory = new TemporaryDirectory();
@@ -37,7 +37,7 @@ public sealed class CalmDatabaseTests
             TimeProvider = time,
             Storage = new StorageOptions { ShardCount = 2, MemtableAge = TimeSpan.FromDays(1), WalSegmentBytes = 1 << 20 },
         };
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory.Path, options);
+        await using TimeSeriesDatabase first = await TimeSeriesDatabase.OpenAsync(directory.Path, options);
         LabelSet[] series = [.. Enumerable.Range(0, 20).Select(i => LabelSet.OfMetric("m", ("i", $"{i}")))];
         var batch = new SampleBatch();
         for (int i = 0; i < Samples; i++)
@@ -45,11 +45,18 @@ public sealed class CalmDatabaseTests
             batch.Add(series[i % series.Length], time.Start.AddMilliseconds(i), i);
         }
 
-        await database.WriteAsync(batch);
+        await first.WriteAsync(batch);
+        if (isRestarted)
+        {
+            await first.DisposeAsync();
+        }
+
+        await using TimeSeriesDatabase database = isRestarted ? await TimeSeriesDatabase.OpenAsync(directory.Path, options) : first;
         Assert.That(WalBytes(), Is.GreaterThan(1 << 20));
 
         await Eventually.HoldsAsync(TrickleAsync, Eventually.MaxWait, () => $"{database.Statistics}, {WalBytes()} bytes of WAL");
 
+        Assert.That(time.GetUtcNow() - time.Start, Is.LessThan(options.Storage.MemtableAge));
         using QueryResult count = database.Query("sum(count_over_time(m[1d]))", time.Start.AddHours(1));
         Assert.That(count.Series.Single().Single().Value, Is.EqualTo(Samples));
 

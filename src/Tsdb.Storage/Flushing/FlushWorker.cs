@@ -84,7 +84,7 @@ internal sealed class FlushWorker : IAsyncDisposable
         _time = time;
         _metrics = metrics;
         _log = log;
-        _bursts = new BurstDetector(time);
+        _bursts = new BurstDetector(time, shards.SelectMany(shard => shard.Memtables.OldestFirst).Sum(memtable => memtable.SampleCount));
         _heap = new HeapWatch(time);
         _timer = time.CreateTimer(_ => Wake(), null, Tick, Tick);
     }
