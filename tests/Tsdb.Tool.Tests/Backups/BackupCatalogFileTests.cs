@@ -14,6 +14,8 @@ public sealed class BackupCatalogFileTests
 
     private static byte[] Example => [.. ExampleBytes];
 
+    private static byte[] WithLineage => System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced("```json backup with a lineage\n"));
+
     [Test]
     public void Decode_DocumentedExample_RoundTrips()
     {
@@ -39,6 +41,27 @@ public sealed class BackupCatalogFileTests
     }
 
     [Test]
+    public void Decode_DocumentedExampleWithLineage_RoundTripsAlsoWithoutItsVersion([Values] bool isOfRelease050)
+    {
+        byte[] stored = Edit(WithLineage, text => isOfRelease050 ? text.Replace("    \"lineageVersion\": 1,\n", "", StringComparison.Ordinal) : text);
+
+        BackupCatalog catalog = BackupCatalogFile.Decode(stored, "example");
+
+        Assert.That(stored.SequenceEqual(WithLineage), Is.Not.EqualTo(isOfRelease050));
+        Assert.That(catalog.Origin!.Point, Is.EqualTo(new LineagePoint("5be0c19d44a7f203", 907, "91d2c07e6a3b5f48", IsCopy: true)));
+        Assert.That((catalog.Origin.LacksReceipt, catalog.Origin.Predecessor), Is.EqualTo((true, "20261124T133540.071Z-5a1f0c8e")));
+        Assert.That(BackupCatalogFile.Encode(catalog), Is.EqualTo(WithLineage));
+    }
+
+    [Test]
+    public void Decode_NewerLineageVersion_IgnoresOnlyTheLineage()
+    {
+        byte[] newer = Edit(WithLineage, text => text.Replace("\"lineageVersion\": 1", "\"lineageVersion\": 2", StringComparison.Ordinal));
+
+        Assert.That(BackupCatalogFile.Decode(newer, "example").Origin is { Source: "e40d7a19c5b6", Point: null, LacksReceipt: false, Predecessor: null });
+    }
+
+    [Test]
     public void Lineage_DocumentedExample_RoundTrips()
     {
         byte[] example = System.Text.Encoding.UTF8.GetBytes(FormatDocument.Fenced("```json lineage\n"));
@@ -59,7 +82,7 @@ public sealed class BackupCatalogFileTests
     [TestCase("\"formatVersion\": 1", "\"formatVersion\": \"1\"")]
     public void Decode_InvalidField_ThrowsCorruption(string found, string replacement)
     {
-        byte[] changed = EditExample(text => text.Replace(found, replacement, StringComparison.Ordinal));
+        byte[] changed = Edit(Example, text => text.Replace(found, replacement, StringComparison.Ordinal));
         Assert.That(() => BackupCatalogFile.Decode(changed, "example"), Throws.TypeOf<CorruptionException>());
     }
 
@@ -77,7 +100,7 @@ public sealed class BackupCatalogFileTests
     [Test]
     public void Decode_NewerVersion_ThrowsVersionError()
     {
-        byte[] changed = EditExample(text => text.Replace("\"formatVersion\": 1", "\"formatVersion\": 2", StringComparison.Ordinal));
+        byte[] changed = Edit(Example, text => text.Replace("\"formatVersion\": 1", "\"formatVersion\": 2", StringComparison.Ordinal));
         Assert.That(() => BackupCatalogFile.Decode(changed, "example"), Throws.TypeOf<DataFolderException>().With.Message.Contains("version 2"));
     }
 
@@ -88,10 +111,10 @@ public sealed class BackupCatalogFileTests
         return System.Text.Encoding.UTF8.GetBytes(document[start..document.IndexOf("```", start, StringComparison.Ordinal)]);
     }
 
-    // Edits the example and recomputes its checksum.
-    private static byte[] EditExample(Func<string, string> change)
+    // Edits an example and recomputes its checksum.
+    private static byte[] Edit(byte[] example, Func<string, string> change)
     {
-        string text = System.Text.Encoding.UTF8.GetString(Example);
+        string text = System.Text.Encoding.UTF8.GetString(example);
         string members = change(text[..text.LastIndexOf(',')]);
         uint crc = Tsdb.Encoding.Checksums.Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(members));
         return System.Text.Encoding.UTF8.GetBytes($"{members},\n  \"checksum\": \"{crc:x8}\"\n}}\n");

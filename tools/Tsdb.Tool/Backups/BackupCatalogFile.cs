@@ -65,39 +65,16 @@ internal static partial class BackupCatalogFile
         }
 
         json.WriteEndArray();
-        if (origin.Point is { } point)
-        {
-            json.WriteString("run"u8, point.Run);
-            json.WriteNumber("sequence"u8, point.Sequence);
-            json.WriteString("fingerprint"u8, point.Fingerprint);
-            json.WriteBoolean("copy"u8, point.IsCopy);
-        }
-
-        if (origin.LacksReceipt)
-        {
-            json.WriteBoolean("lacksReceipt"u8, true);
-        }
-
-        if (origin.Predecessor is { } predecessor)
-        {
-            json.WriteString("predecessor"u8, predecessor);
-        }
-
+        CatalogLineage.Write(json, origin);
         json.WriteEndObject();
     }
 
-    private static BackupOrigin ReadOrigin(JsonElement member) => new(
-        Text(member, "name"),
-        Text(member, "location"),
-        member.GetProperty("asOf"u8).GetDateTimeOffset(),
-        [.. member.GetProperty("quarantine"u8).EnumerateArray().Select(entry => entry.ToString())])
+    private static BackupOrigin ReadOrigin(JsonElement member)
     {
-        Point = member.TryGetProperty("run"u8, out JsonElement run)
-            ? new(run.ToString(), member.GetProperty("sequence"u8).GetUInt64(), Text(member, "fingerprint"), member.GetProperty("copy"u8).GetBoolean())
-            : null,
-        LacksReceipt = member.TryGetProperty("lacksReceipt"u8, out JsonElement lacks) && lacks.GetBoolean(),
-        Predecessor = member.TryGetProperty("predecessor"u8, out JsonElement predecessor) ? predecessor.ToString() : null,
-    };
+        string[] quarantine = [.. member.GetProperty("quarantine"u8).EnumerateArray().Select(entry => entry.ToString())];
+        var origin = new BackupOrigin(Text(member, "name"), Text(member, "location"), member.GetProperty("asOf"u8).GetDateTimeOffset(), quarantine);
+        return CatalogLineage.Read(member, origin);
+    }
 
     private static void WriteFile(Utf8JsonWriter json, BackupFile file)
     {
