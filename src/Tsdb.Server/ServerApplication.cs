@@ -100,6 +100,7 @@ internal static class ServerApplication
     {
         bool hasMemberFlags = options.Cluster.IsMember;
         PrometheusDirectory.Reject(PhysicalFileSystem.Instance, options.DataDirectory); // a cluster node writes before the database opens
+        new SeparateVolumes(PhysicalFileSystem.Instance, new DataDirectory(options.DataDirectory)).RequireMounted();
         if (StoredMembership.IsRelevant(options, PhysicalFileSystem.Instance))
         {
             options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };

@@ -89,8 +89,9 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process."));
         LossTracker losses = Own(new LossTracker(files, directory, services.Time, _log));
         TombstoneStore tombstones = Own(OpenTombstones(files));
-        ManifestKeeper manifest = Own(new ManifestKeeper(ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones));
-        SeparateVolumes.Require(files, directory, hasBlocks: manifest.State.Blocks.Count > 0);
+        ManifestKeeper manifest = Own(new ManifestKeeper(
+            ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones, new PendingBlocks(files, directory)));
+        new SeparateVolumes(files, directory).Record();
         bool areLabels = Initialize(files, manifest);
         losses.Open();
         var deleted = new DeletedSamples(tombstones);
@@ -325,6 +326,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         ulong lastWrite = Math.Max(recovery.LastWrite.Value, tombstones.Last.Value);
         Lineage.TryAddRun(published.Files.Files, directory, lastWrite, services.Time.GetUtcNow(), recordsWriters: !IsNode && losses.Count == 0);
         published.Samples.LossWarning = losses.SampleWarning;
+        UnlistedBlocks.Remove(directory, published, _log);
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);
         StorageLog.Opened(_log, directory.Path, published.Samples.All.Length, series, recovery.SampleCount, elapsed.TotalMilliseconds);

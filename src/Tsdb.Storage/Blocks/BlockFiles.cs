@@ -32,6 +32,9 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
     /// <summary>Deletes blocks that the MANIFEST no longer lists.</summary>
     public ObsoleteBlocks Obsolete { get; } = new(files, log);
 
+    /// <summary>Tells the unlisted blocks that may be deleted from those that must be quarantined.</summary>
+    public PendingBlocks Pending { get; } = new(files, dataDirectory);
+
     /// <summary>The storage tier; null if there is none.</summary>
     public StorageTier? Tier { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
         {
             files.CreateDirectory(temporary);
             addIndex(Path.Combine(temporary, BlockNames.Index));
+            files.CreateFile(Path.Combine(temporary, BlockNames.Pending)).Dispose();
             files.Replace(Path.Combine(temporary, BlockNames.Meta), BlockMetaFile.Encode(meta));
             files.Rename(temporary, PathOf(meta.Id));
             files.SyncDirectory(dataDirectory.Blocks);

@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
@@ -8,7 +9,8 @@ namespace Tsdb.Storage.Manifests;
 /// <summary>Commits the live blocks and the needed WAL segments to the MANIFEST. Thread-safe.</summary>
 /// <param name="manifest">The open MANIFEST; ownership is transferred.</param>
 /// <param name="tombstones">Persisted before each commit, because new blocks may omit deleted samples.</param>
-internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones) : IDisposable
+/// <param name="pending">Marks the blocks that an edit removes, and unmarks those that it has added.</param>
+internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones, PendingBlocks pending) : IDisposable
 {
     private readonly Lock _gate = new();
     private volatile NamespaceKind _admitted = manifest.State.Namespaces;
@@ -39,12 +41,16 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
     /// <summary>Atomically replaces blocks with others.</summary>
     public void CommitReplacement(BlockReplacement replacement)
     {
+        var edit = new ManifestEdit { Removed = replacement.Removed, Added = [.. replacement.Added.Select(block => block.Id)] };
         tombstones.Record();
+        pending.Mark(edit.Removed);
         lock (_gate)
         {
             OnReplacing?.Invoke(replacement);
-            manifest.Append(new ManifestEdit { Removed = replacement.Removed, Added = [.. replacement.Added.Select(block => block.Id)] });
+            manifest.Append(edit);
         }
+
+        pending.Unmark(edit.Added);
     }
 
     /// <summary>Records that the data directory has a kind of namespace, unless already recorded.</summary>
@@ -73,6 +79,8 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         {
             manifest.Append(edit);
         }
+
+        pending.Unmark(edit.Added);
     }
 
     /// <summary>

@@ -9,7 +9,7 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Opens the blocks listed in the MANIFEST and cleans up crash leftovers.</summary>
+/// <summary>Opens the blocks listed in the MANIFEST and deletes temporary ones.</summary>
 internal static class BlockRecovery
 {
     /// <summary>Opens the blocks. A corrupt or missing block is excluded from reads without affecting the others.</summary>
@@ -17,7 +17,7 @@ internal static class BlockRecovery
     public static BlockSet Open(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
         blockFiles.Files.CreateDirectory(directory.Blocks);
-        CleanUp(directory, listed, blockFiles, log);
+        DeleteTemporary(directory, listed, blockFiles, log);
         BlockId[] ids = [.. listed];
         var opened = new Block?[ids.Length];
         var excluded = new ExcludedBlock?[ids.Length];
@@ -76,46 +76,31 @@ internal static class BlockRecovery
         }
     }
 
-    // A temporary directory is either an incomplete block or marks a block pending deletion. A complete block that the MANIFEST does not list is quarantined:
-    // its samples are still in the WAL or in its compaction inputs, but unexplained data is never deleted automatically.
-    private static void CleanUp(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
+    // A temporary directory is either an incomplete block or marks a block whose deletion has started.
+    private static void DeleteTemporary(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
-        string[] present = [.. blockFiles.Files.List(directory.Blocks).Where(name => BlockNames.IsBlockIn(blockFiles.Files, directory.Blocks, name))];
+        IFileSystem files = blockFiles.Files;
         HashSet<string> kept = [.. listed.Select(id => id.ToString())];
-        foreach (string name in present.Where(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal)))
+        IEnumerable<string> temporary = files.List(directory.Blocks).Where(name => name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal));
+        foreach (string name in temporary.Where(name => BlockNames.IsBlockIn(files, directory.Blocks, name)))
         {
             string of = name[BlockNames.TemporaryPrefix.Length..];
             if (kept.Contains(of))
             {
-                TryOrLog(log, Path.Combine(directory.Blocks, name), blockFiles.Files.DeleteDirectory);
+                TryDelete(files, Path.Combine(directory.Blocks, name), log);
             }
             else
             {
                 blockFiles.Obsolete.Clear(Path.Combine(directory.Blocks, of));
-                kept.Add(of);
             }
         }
-
-        foreach (string name in present.Where(name => !name.StartsWith(BlockNames.TemporaryPrefix, StringComparison.Ordinal) && !kept.Contains(name)))
-        {
-            TryOrLog(log, Path.Combine(directory.Blocks, name), path => Quarantine(path, directory, blockFiles.Files, log));
-        }
     }
 
-    private static void Quarantine(string path, DataDirectory directory, IFileSystem files, ILogger log)
-    {
-        string quarantine = Path.Combine(directory.Quarantine, Path.GetFileName(path));
-        files.CreateDirectory(directory.Quarantine);
-        files.SyncDirectory(directory.Path);
-        files.Move(path, quarantine);
-        StorageLog.OrphanQuarantined(log, path, quarantine);
-    }
-
-    private static void TryOrLog(ILogger log, string path, Action<string> clear)
+    private static void TryDelete(IFileSystem files, string path, ILogger log)
     {
         try
         {
-            clear(path);
+            files.DeleteDirectory(path);
         }
         catch (IOException error)
         {

@@ -15,10 +15,11 @@ internal static class DirectoryLock
     /// <param name="allowUnlocked">Whether to continue if the file system does not support locks.</param>
     /// <param name="log">Receives a warning if the directory is opened without a lock.</param>
     /// <returns>The file system to modify the directory through; dispose it to release the lock. Null if another process holds the lock.</returns>
-    /// <exception cref="DataFolderException">The directory cannot be locked, or belongs to Prometheus.</exception>
+    /// <exception cref="DataFolderException">The directory cannot be locked, belongs to Prometheus, or lacks one of its volumes.</exception>
     public static LockedDirectory? TryAcquire(IFileSystem files, DataDirectory directory, bool allowUnlocked, ILogger log)
     {
         PrometheusDirectory.Reject(files, directory.Path);
+        new SeparateVolumes(files, directory).RequireMounted();
         IDisposable? held;
         try
         {

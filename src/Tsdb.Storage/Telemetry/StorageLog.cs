@@ -33,9 +33,12 @@ internal static partial class StorageLog
     public static partial void SizeLimitExceeded(ILogger log, int blocks, long bytes, long limit);
 
     [LoggerMessage(5, LogLevel.Warning,
-        "Moved the block directory {Path} to {Quarantine} because the MANIFEST does not list it. Most likely the process stopped while writing or "
-        + "deleting the block, so its samples are still stored elsewhere or were due for deletion.")]
+        "Moved the block directory {Path} to {Quarantine} because the MANIFEST does not list it. If its samples are missing, stop the server and "
+        + "run tsdb repair with --unquarantine. Otherwise you can delete it.")]
     public static partial void OrphanQuarantined(ILogger log, string path, string quarantine);
+
+    [LoggerMessage(116, LogLevel.Information, "Deleting the block {Path}, which was replaced, dropped or not committed yet when the process stopped")]
+    public static partial void PendingBlockDeleted(ILogger log, string path);
 
     [LoggerMessage(
         6, LogLevel.Information, "The shard count changed from {Old} to {New}; flushing the contents of the WAL to blocks first.")]

@@ -30,10 +30,11 @@ public sealed class ChangedMachineTests
     }
 
     [Test]
-    public async Task Open_VolumeIsNotMounted_FailsUntilItsDataIsBack([Values("wal", "blocks")] string name)
+    public async Task Open_VolumeIsNotMounted_FailsUntilItsDataIsBack([Values("wal", "wal/0001", "blocks")] string name)
     {
         using var directory = new TemporaryDirectory();
         string volume = directory[$"data/{name}"];
+        await (await OpenAsync()).DisposeAsync(); // a new directory must not have WAL shards yet
         using (SmallDisk.TryMount(volume, mebibytes: 32) ?? throw new IgnoreException("Needs permission to mount a tmpfs."))
         {
             await using (EngineHarness harness = await OpenAsync())
@@ -50,6 +51,20 @@ public sealed class ChangedMachineTests
         TemporaryDirectory.Copy(directory["copy"], volume);
         await using EngineHarness moved = await OpenAsync();
         Assert.That(moved.ReadAll(), Has.Count.EqualTo(2));
+
+        Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(PhysicalFileSystem.Instance, folder: directory["data"]);
+    }
+
+    [Test]
+    public async Task Open_ClusterVolumeIsNotMounted_Fails()
+    {
+        using var directory = new TemporaryDirectory();
+        using (SmallDisk.TryMount(directory["data/cluster"], mebibytes: 1) ?? throw new IgnoreException("Needs permission to mount a tmpfs."))
+        {
+            await (await OpenAsync()).DisposeAsync();
+        }
+
+        Assert.That((await Assert.ThrowsAsync<DataFolderException>(OpenAsync))!.Message, Does.Contain("cluster was a separate volume"));
 
         Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(PhysicalFileSystem.Instance, folder: directory["data"]);
     }

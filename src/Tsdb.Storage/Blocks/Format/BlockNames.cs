@@ -17,6 +17,9 @@ internal static class BlockNames
     /// <summary>Parity for restoring lost pages of the other files. Absent in blocks of earlier versions.</summary>
     public const string Parity = "parity.dat";
 
+    /// <summary>An empty marker: a MANIFEST edit is about to add or remove the block, or has removed it.</summary>
+    public const string Pending = "PENDING";
+
     /// <summary>The prefix of directories that are being written or deleted. Startup removes them.</summary>
     public const string TemporaryPrefix = "tmp-";
 

@@ -40,7 +40,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
         catch (ObjectDisposedException)
         {
-            // The reader has outlived the database and its lock. The next startup quarantines the block, as after a crash.
+            // The reader has outlived the database and its lock. The next startup deletes the block, as after a crash.
         }
         catch (IOException error)
         {
@@ -106,7 +106,7 @@ internal sealed class ObsoleteBlocks(IFileSystem files, ILogger log)
         }
         catch (IOException)
         {
-            // Without a marker, the next startup quarantines the directory instead.
+            // Without this marker, the next startup treats the directory like any other unlisted block.
         }
     }
 

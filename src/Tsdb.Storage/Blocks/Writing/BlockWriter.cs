@@ -202,6 +202,7 @@ internal sealed class BlockWriter : IDisposable
         meta = meta with { Index = WriteIndex(meta) };
         WriteMeta(meta);
         _scratch.Clear();
+        _files.CreateFile(Path.Combine(_directory, BlockNames.Pending)).Dispose();
         _files.SyncDirectory(_directory);
         string final = Path.Combine(_blocksDirectory, meta.Id.ToString());
         _files.Rename(_directory, final);
