@@ -3,6 +3,7 @@ using Tsdb.Embedded;
 using Tsdb.Model.Objects;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Tool.Backups;
@@ -250,12 +251,25 @@ public sealed class BackupKeepTests
         Assert.That(await RunAsync("backup", _directory["data"], Store, "--keep", "1"), Is.EqualTo(1));
         Assert.That(await RunAsync("backups", Store, "--verify"), Is.EqualTo(1));
         bool isReused = pattern == "chunks.dat" && !isMissing;
-        Assert.That(await RunAsync("restore", Store, _directory["restored"]), Is.EqualTo(isReused ? 0 : 1));
+        Assert.That(await RunAsync("restore", Store, _directory["named"], "--backup", Names[^1]), Is.EqualTo(isReused ? 0 : 1));
+        Assert.That(await RunAsync("restore", Store, _directory["restored"]), Is.Zero);
+        Assert.That(Lineage.TryRead(PhysicalFileSystem.Instance, _directory["restored"])!.Runs[0].Id, Is.EqualTo(_first));
 
         await File.WriteAllBytesAsync(path, intact);
         Assert.That(await RunAsync("backup", _directory["data"], Store, "--keep", "2"), Is.Zero);
         Assert.That(Names, Has.Length.EqualTo(3).And.Contains(_first));
         AssertBackups(await KeepOneAsync("data"));
+    }
+
+    [Test]
+    public async Task Restore_SourceHasOnlyCorruptBackups_NeedsAChoice()
+    {
+        File.Delete(_directory["data/SCHEMA"]);
+        Assert.That(await RunAsync("backup", _directory["data"], Store, "--source", "plant"), Is.EqualTo(1));
+
+        await AssertRejectedAsync("(corrupt)", "restore", Store, _directory["restored"]);
+        await AssertRejectedAsync("no intact backup", "restore", Store, _directory["restored"], "--source", "plant");
+        Assert.That(_directory["restored"], Does.Not.Exist);
     }
 
     [Test]

@@ -5,10 +5,10 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Chooses the backup to restore when none is named.</summary>
 internal static class BackupChoice
 {
-    /// <summary>Returns the name of the newest backup of a source.</summary>
+    /// <summary>Returns the name of the newest backup of a source that is not marked as corrupt.</summary>
     /// <param name="store">The backup store.</param>
     /// <param name="source">The source; null for the only one.</param>
-    /// <param name="warn">Receives a message if older backups may be of another source.</param>
+    /// <param name="warn">Receives a message if a newer backup is skipped, or older backups may be of another source.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="ObjectStoreException">There is no such backup, or the choice is ambiguous.</exception>
     public static async Task<string> NewestAsync(IObjectStore store, string? source, Action<string> warn, CancellationToken cancellationToken)
@@ -33,11 +33,10 @@ internal static class BackupChoice
         {
             throw new ObjectStoreException(
                 $"{store.Address} has backups of several sources: choose one with --source or --backup. The newest of each:"
-                + string.Concat(newest.Select(backup =>
-                    $"\n  {backup.Name}  {(backup.Origin is { } origin ? $"source {origin.Source}, {origin.Location}" : "no recorded source")}")));
+                + string.Concat(newest.Select(backup => $"\n  {Describe(backup)}")));
         }
 
-        string? name = newest.SingleOrDefault()?.Name;
+        string? name = newest is [var last] ? NewestIntact(current, last, warn) : null;
         if (all.LastOrDefault(backup => backup.Error is not null && string.CompareOrdinal(backup.Name, name) > 0) is { } unreadable)
         {
             throw new ObjectStoreException(
@@ -55,5 +54,24 @@ internal static class BackupChoice
         }
 
         return name ?? throw new ObjectStoreException($"No backups found at {store.Address}{(source is null ? "" : $" for source {source}")}.");
+    }
+
+    private static string NewestIntact(ListedBackup[] all, ListedBackup newest, Action<string> warn)
+    {
+        ListedBackup intact = all.LastOrDefault(backup => backup.Origin?.Source == newest.Origin?.Source && !backup.HasCorruption)
+            ?? throw new ObjectStoreException(
+                $"Backup {newest.Name} is marked as corrupt, and its source has no intact backup. To restore it or another one, name it with --backup.");
+        if (intact != newest)
+        {
+            warn($"The newest backup is marked as corrupt, so the older {intact.Name} is restored. For the later writes, use --backup {newest.Name}.");
+        }
+
+        return intact.Name;
+    }
+
+    private static string Describe(ListedBackup backup)
+    {
+        string source = backup.Origin is { } origin ? $"source {origin.Source}, {origin.Location}" : "no recorded source";
+        return $"{backup.Name}  {source}{(backup.HasCorruption ? " (corrupt)" : "")}";
     }
 }

@@ -66,7 +66,7 @@ internal sealed class BackupJob(IFileSystem files, IObjectStore store, TimeProvi
         if (!report.IsIntact)
         {
             report.Finish();
-            Warn($"Backup {name} is marked as corrupt. "
+            Warn($"Backup {name} is marked as corrupt, so tsdb restore uses it only if --backup names it. "
                 + "No old backups were deleted, because they may have an intact copy of the corrupt data. Run tsdb verify and tsdb repair.");
             return 1;
         }

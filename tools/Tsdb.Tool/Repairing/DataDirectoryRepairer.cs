@@ -42,11 +42,14 @@ internal sealed class DataDirectoryRepairer(
     /// <summary>True to give up the samples of objects that the tier lacks.</summary>
     public bool DiscardsMissing { private get; init; }
 
+    /// <summary>The quarantined blocks to make live again, by id or path.</summary>
+    public IReadOnlyList<string> Unquarantined { private get; init; } = [];
+
     private TieredFileRestorer Restorer => field ??= new TieredFileRestorer(tier is null ? throw DirectoryTier.Unknown(directory) : _blocks, directory, report);
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
-    /// <exception cref="DataFolderException">It is not a data directory, or it is in use.</exception>
+    /// <exception cref="DataFolderException">It is not a data directory, is in use, or lacks a volume or a block to restore.</exception>
     public int Repair(CancellationToken cancellationToken)
     {
         if (Manifest.ReadBytes(_files, directory.Path) is null && !ManifestRebuild.HasData(_files, directory))
@@ -56,6 +59,8 @@ internal sealed class DataDirectoryRepairer(
 
         using LockedDirectory directoryLock = DirectoryLock.TryAcquire(_files, directory, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process: stop it first.");
+        var quarantine = new QuarantinedBlocks(_files, directory, report);
+        IReadOnlyList<(string Path, BlockMeta Meta)> restored = quarantine.Find(Unquarantined);
         var stateFiles = new StateFileRepairer(_files, directory, report);
         stateFiles.RepairFiles();
         using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild);
@@ -64,6 +69,7 @@ internal sealed class DataDirectoryRepairer(
             report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
         }
 
+        quarantine.Restore(restored, manifest);
         stateFiles.AcknowledgeWal(manifest.State, cancellationToken);
         int repaired = 0;
         foreach (BlockId id in manifest.State.Blocks)
@@ -246,11 +252,15 @@ internal sealed class DataDirectoryRepairer(
 
     private void Replace(BlockId corrupt, BlockId? salvaged, Manifest manifest)
     {
-        manifest.Append(new ManifestEdit { Removed = [corrupt], Added = salvaged is { } id ? [id] : [] });
+        var edit = new ManifestEdit { Removed = [corrupt], Added = salvaged is { } id ? [id] : [] };
+        _blocks.Pending.Unmark(edit.Removed); // a crash may have left the marker, and startup would then delete the block
+        manifest.Append(edit);
+        _blocks.Pending.Unmark(edit.Added);
         string path = Path.Combine(directory.Blocks, corrupt.ToString());
         if (!_files.DirectoryExists(path))
         {
             _files.CreateDirectory(Path.Combine(directory.Quarantine, corrupt.ToString())); // so that tsdb backup --keep spares the backups that have it
+            report($"If {path} turns up again, as with a volume that was not mounted, restore it with tsdb repair --unquarantine {corrupt}.");
             return;
         }
 

@@ -3,6 +3,7 @@ using Spectre.Console;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Recovery;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Inspecting;
 
@@ -41,6 +42,7 @@ internal static class InspectBlockVerb
 
     private static IEnumerable<string> BlocksOf(IFileSystem files, string directory)
     {
+        new SeparateVolumes(files, new DataDirectory(directory)).RequireMounted();
         string blocks = new DataDirectory(directory).Blocks;
         return files.DirectoryExists(blocks)
             ? files.List(blocks)

@@ -4,6 +4,7 @@ using Spectre.Console;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Recovery;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
@@ -29,6 +30,7 @@ internal static class InspectSchemaVerb
     /// <returns>The exit code: 1 if corruption was found.</returns>
     public static int Run(string path, IAnsiConsole console)
     {
+        new SeparateVolumes(PhysicalFileSystem.Instance, new DataDirectory(path)).RequireMounted();
         var report = new InspectionReport(console);
         string file = Directory.Exists(path) ? Path.Combine(path, SchemaFile.Name) : path;
         StateRecord[] logged = Directory.Exists(path) ? ReadWal(new DataDirectory(path).WalOf(0)) : [];

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Recovery;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Inspecting;
 
@@ -23,6 +24,7 @@ internal static class InspectWalVerb
     public static int Run(string path, bool showsSamples, IAnsiConsole console)
     {
         var files = new PhysicalFileSystem();
+        new SeparateVolumes(files, new DataDirectory(path)).RequireMounted();
         var report = new InspectionReport(console);
         var inspector = new WalInspector(files, report, showsSamples);
         foreach (WalLocation wal in WalLocation.Find(files, path))

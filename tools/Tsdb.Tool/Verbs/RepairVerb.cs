@@ -20,6 +20,13 @@ internal static class RepairVerb
         var directory = new Argument<string>("directory") { Description = "Data directory; must not be in use by a server" };
         var skipTier = new Option<bool>("--skip-tier") { Description = "Do not download and verify the blocks in the storage tier" };
         var discard = new Option<bool>("--discard-missing") { Description = "Give up the samples of objects that the storage tier lacks" };
+        var unquarantine = new Option<string[]>("--unquarantine")
+        {
+            Description = "Make these intact blocks of the quarantine directory live again, by id or path",
+            HelpName = "block",
+            Arity = ArgumentArity.OneOrMore,
+            AllowMultipleArgumentsPerToken = true,
+        };
         var command = new Command(
             "repair",
             "Repair corrupt blocks and state files, and acknowledge losses.\n"
@@ -29,12 +36,13 @@ internal static class RepairVerb
             directory,
             skipTier,
             discard,
+            unquarantine,
         };
         Option<bool> unlocked = UnlockedDirectoryOption.AddTo(command);
         command.SetAction((parsed, cancellationToken) => Task.Run(
             () => Run(
                 parsed.GetValue(directory)!, PhysicalFileSystem.Instance, ResultConsole.Create(), parsed.GetValue(unlocked), parsed.GetValue(skipTier),
-                parsed.GetValue(discard), cancellationToken),
+                parsed.GetValue(discard), parsed.GetValue(unquarantine) ?? [], cancellationToken),
             cancellationToken));
         return command;
     }
@@ -45,11 +53,11 @@ internal static class RepairVerb
 
     /// <summary>Repairs a data directory on the given file system.</summary>
     public static void Run(string directory, IFileSystem disk, IAnsiConsole console, CancellationToken cancellationToken) =>
-        Run(directory, disk, console, allowsUnlocked: false, skipsTier: false, discardsMissing: false, cancellationToken);
+        Run(directory, disk, console, allowsUnlocked: false, skipsTier: false, discardsMissing: false, unquarantined: [], cancellationToken);
 
     private static void Run(
         string directory, IFileSystem disk, IAnsiConsole console, bool allowsUnlocked, bool skipsTier, bool discardsMissing,
-        CancellationToken cancellationToken)
+        string[] unquarantined, CancellationToken cancellationToken)
     {
         var services = new StorageServices(disk, TimeProvider.System, Random.Shared, NullLoggerFactory.Instance);
         var data = new DataDirectory(directory);
@@ -59,6 +67,7 @@ internal static class RepairVerb
         {
             SkipsTier = skipsTier,
             DiscardsMissing = discardsMissing,
+            Unquarantined = unquarantined,
         }.Repair(cancellationToken);
         console.WriteLine(repaired == 0
             ? "No corrupt blocks found."

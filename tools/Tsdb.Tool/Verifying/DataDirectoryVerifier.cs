@@ -40,9 +40,10 @@ internal sealed class DataDirectoryVerifier(IFileSystem files, DataDirectory dir
     public bool NamesSkipped { private get; init; } = true;
 
     /// <summary>Verifies everything, continuing after corruption.</summary>
-    /// <exception cref="DataFolderException">It is not a data directory.</exception>
+    /// <exception cref="DataFolderException">It is not a data directory, or one of its volumes is not mounted.</exception>
     public void Verify(CancellationToken cancellationToken)
     {
+        new SeparateVolumes(files, directory).RequireMounted();
         ManifestState? state = null;
         string manifest = Path.Combine(directory.Path, ManifestFile.Name);
         report.TryCheck(() => state = !files.FileExists(manifest) && !files.FileExists(directory.RestoreMarker) && ManifestRebuild.HasData(files, directory)
