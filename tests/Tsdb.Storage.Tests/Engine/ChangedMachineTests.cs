@@ -30,7 +30,7 @@ public sealed class ChangedMachineTests
     }
 
     [Test]
-    public async Task Open_VolumeIsNotMounted_FailsUntilItsDataIsBack([Values("wal", "wal/0001", "blocks")] string name)
+    public async Task Open_VolumeIsNotMounted_FailsUntilItsDataIsBack([Values("wal", "wal/0000", "blocks")] string name)
     {
         using var directory = new TemporaryDirectory();
         string volume = directory[$"data/{name}"];
