@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Microsoft.AspNetCore.WebUtilities;
 using Tsdb.Ingest.Writing;
 using ZstdSharp;
 using ZstdSharp.Unsafe;
@@ -24,9 +23,8 @@ internal sealed class CompressedBody : IAsyncDisposable
     private readonly bool _isZstd;
     private readonly long _limitBytes;
     private readonly long _maxKeptBytes;
-    private readonly FileBufferingReadStream _encoded;
+    private readonly RereadableBody _encoded;
     private PipeReader _decoded;
-    private bool _isUnlinked;
 
     /// <exception cref="RequestException">The encoding is unsupported.</exception>
     public CompressedBody(HttpContext context, string encoding, long limitBytes)
@@ -42,7 +40,7 @@ internal sealed class CompressedBody : IAsyncDisposable
         _maxKeptBytes = Math.Min(MaxKeptBytes, _memory.MaxBytes / BudgetShare);
         long? declaredBytes = context.Request.ContentLength;
         int inMemoryBytes = (int)Math.Min(declaredBytes ?? long.MaxValue, _maxKeptBytes / 2);
-        _encoded = new FileBufferingReadStream(
+        _encoded = new RereadableBody(
             context.Request.Body, inMemoryBytes, limitBytes + MaxFramingBytes, () => _memory.DirectoryFor(declaredBytes ?? limitBytes));
         _decoded = Decode(declaredBytes > SmallSegmentBytes && _maxKeptBytes == MaxKeptBytes ? LargeSegmentBytes : SmallSegmentBytes);
     }
@@ -62,16 +60,11 @@ internal sealed class CompressedBody : IAsyncDisposable
             {
                 read = await _decoded.ReadAsync(_context.RequestAborted);
             }
-            catch (IOException) when (_encoded.Length > _limitBytes)
+            catch (IOException) when (_encoded.ReceivedBytes > _limitBytes)
             {
                 return null;
             }
-            catch (IOException failure) when (_encoded.TempFileName is { } path && failure.Message.Contains(path, StringComparison.Ordinal))
-            {
-                throw SpillDirectory.Unavailable("that file could not be written");
-            }
 
-            Unlink();
             long decodedBytes = droppedBytes + read.Buffer.Length;
             if (decodedBytes > _limitBytes)
             {
@@ -87,7 +80,7 @@ internal sealed class CompressedBody : IAsyncDisposable
         if (droppedBytes > 0)
         {
             await _decoded.CompleteAsync();
-            _encoded.Position = 0;
+            _encoded.Rewind();
             _decoded = Decode(SmallSegmentBytes);
         }
 
@@ -102,20 +95,10 @@ internal sealed class CompressedBody : IAsyncDisposable
         await _encoded.DisposeAsync();
     }
 
-    // A killed process must leave no file behind. Windows deletes it when its handle closes.
-    private void Unlink()
-    {
-        if (!_isUnlinked && _encoded.TempFileName is { } path && !OperatingSystem.IsWindows())
-        {
-            _isUnlinked = true;
-            File.Delete(path);
-        }
-    }
-
     private void Reserve(long decodedBytes)
     {
         long windowBytes = _isZstd ? Math.Min(decodedBytes, 1 << MaxZstdWindowLog) : 0;
-        long bytes = Math.Min(_encoded.Length, _encoded.MemoryThreshold) + Math.Min(decodedBytes, _maxKeptBytes) + windowBytes;
+        long bytes = _encoded.MemoryBytes + Math.Min(decodedBytes, _maxKeptBytes) + windowBytes;
         _memory.Reserve(bytes - ReservedBytes);
         ReservedBytes = bytes;
     }

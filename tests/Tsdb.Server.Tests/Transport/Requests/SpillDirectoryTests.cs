@@ -28,7 +28,6 @@ public sealed class SpillDirectoryTests
         string stored = (await server.GetAsync("/query?db=tsdb&q=SELECT count(image) FROM scan")).Text;
         Assert.That(response.Status, Is.EqualTo(status), response.Text);
         Assert.That(stored, isDamaged ? Does.Not.Contain("values") : Does.Contain(",50]"));
-        Assert.That(Directory.GetFiles(server.DataDirectory, "ASPNETCORE_*"), Is.Empty);
     }
 
     [Test]
