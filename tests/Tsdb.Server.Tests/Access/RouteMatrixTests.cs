@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Tests.Tenants;
 
@@ -84,7 +85,9 @@ public sealed partial class RouteMatrixTests
             : $"match[]={Everything}&query={Everything}&start={now - 600}&end={now + 60}&time={now + 1}&step=1&bucket=b"
                 + "&q=SHOW DATABASES;SHOW MEASUREMENTS";
         IEnumerable<string> accepted = harness.Server.Endpoints.Where(route => route.RoutePattern.RawText == path)
-            .SelectMany(route => route.Metadata.GetOrderedMetadata<AcceptedParameters>()).SelectMany(list => list.Names);
+            .SelectMany(route => route.Metadata.GetOrderedMetadata<AcceptedParameters>())
+            .Where(list => list != DatabaseScope.Accepted) // a read must cover all databases
+            .SelectMany(list => list.Names);
         parameters = string.Join('&', parameters.Split('&').ExceptBy(DataParameters.Names.Except(accepted), pair => pair.Split('=')[0]));
         return harness.SendAsync(secret, $"{method} {target}?{parameters}", BodyOf(path), tenant);
     }
