@@ -38,6 +38,7 @@ public sealed partial class RecordReleasedServer
                $"/query?db={writer}_plant&q=SELECT * FROM valve; SELECT * FROM century.valve",
                "/api/v1/dashboards/pumps",
                "/api/v1/dashboards/valves",
+               "/api/v1/dashboards/turns",
            ]
            select $"{writer} {path}",
     ];
@@ -112,6 +113,11 @@ public sealed partial class RecordReleasedServer
             await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(dashboard));
             const string Version2 = """{"formatVersion":2,"title":"Valves","panels":[{"type":"gauge","noValue":"off","queries":[{"query":"valve_open"}]}]}""";
             await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(Version2));
+            const string Version3 = """
+                {"formatVersion":3,"title":"Turns","end":"2025-06-02T01:00:00Z","panels":[{"type":"text","description":"Per valve"},
+                {"type":"stat","language":"sql","reduce":"last","steps":50,"queries":[{"query":"SELECT time, turns FROM valve"}]}]}
+                """;
+            await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(Version3));
         }
     }
 

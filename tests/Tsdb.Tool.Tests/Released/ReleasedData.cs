@@ -30,14 +30,22 @@ public sealed record ReleasedData(string Version)
     public static IEnumerable<ReleasedData> All => Directory.GetDirectories(Source).Select(path => new ReleasedData(Path.GetFileName(path)));
 
     /// <summary>The releases that have a storage tier.</summary>
-    public static IEnumerable<ReleasedData> Tiered => All.Where(release => File.Exists(Path.Combine(Source, release.Version, "tiered.tar.gz")));
+    public static IEnumerable<ReleasedData> Tiered => With("tiered");
 
     /// <summary>The content listing that <see cref="DescribeAsync"/> returned in that release.</summary>
     public string Content => File.ReadAllText(Path.Combine(Source, Version, "content.txt")).ReplaceLineEndings("\n");
 
     private static string Source => Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Tool.Tests", "Released");
 
-    /// <summary>Unpacks an archive, <c>folder</c>, <c>backups</c> or <c>tiered</c>.</summary>
+    /// <summary>Returns the releases that have an archive.</summary>
+    public static IEnumerable<ReleasedData> With(string archive) =>
+        All.Where(release => File.Exists(Path.Combine(Source, release.Version, $"{archive}.tar.gz")));
+
+    /// <summary>Returns the release in <c>TSDB_RELEASE</c>.</summary>
+    public static ReleasedData ToRecord() =>
+        new(Environment.GetEnvironmentVariable("TSDB_RELEASE") ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version."));
+
+    /// <summary>Unpacks an archive, such as <c>folder</c>, <c>backups</c> or <c>tiered</c>.</summary>
     public void Unpack(string archive, string target)
     {
         Directory.CreateDirectory(target);

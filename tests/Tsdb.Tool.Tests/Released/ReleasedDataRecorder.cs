@@ -14,7 +14,7 @@ namespace Tsdb.Tool.Tests.Released;
 
 /// <summary>
 /// Records the on-disk data of this build, which all later builds must be able to open. Run it as part of a release: <c>dotnet test tests/Tsdb.Tool.Tests
-/// --filter Name=RecordFolder</c>, with the version in <c>TSDB_RELEASE</c>.
+/// --filter Name~RecordFolder</c>, with the version in <c>TSDB_RELEASE</c>.
 /// </summary>
 [Explicit]
 public sealed class ReleasedDataRecorder
@@ -31,9 +31,7 @@ public sealed class ReleasedDataRecorder
     [Test]
     public async Task RecordFolder()
     {
-        string version = Environment.GetEnvironmentVariable("TSDB_RELEASE")
-            ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");
-        var release = new ReleasedData(version);
+        var release = ReleasedData.ToRecord();
         using var directory = new TemporaryDirectory();
 
         // The first run creates compacted blocks that use every codec, with rollups.
