@@ -12,7 +12,8 @@ suites=(
     'Rules .RuleRunnerTests'
     'Server .Application.MapTsdbTests .Application.TsdbMetricsTests .Dashboards.DashboardEndpointsTests .Endpoints.'
     'Tool .Verbs.'
-    'EndToEnd .Clients.Api.ContractTests .Clients.Api.RecordContractTests .Clients.Api.ClientTests .Clients.Manual .SampleDataTests
+    'EndToEnd .Clients.Api.ContractTests .Clients.Api.RecordContractTests .Clients.Api.RecordMappingTests .Clients.Api.RecordOperationTests
+        .Clients.Api.SqlContractTests .Clients.Api.SqlFailureTests .Clients.Api.ClientTests .Clients.Manual .Examples. .SampleDataTests
         .PackageTests.InstallLines .TwoLineTests .ClusterManualTests'
 )
 
