@@ -78,6 +78,9 @@ run_part() {
         upgrade)
             [ -n "${TSDB_OLD_SERVER_DIR:-}" ] || tests/previous-release.sh "$previous" --build || return 1
             TSDB_OLD_SERVER_DIR=${TSDB_OLD_SERVER_DIR:-$previous/src/Tsdb.Server/bin/Release/net10.0} test_part "$1" ;;
+        random-programs)
+            local releases=${TSDB_RELEASES_DIR:-$HOME/.cache/tsdb-releases}
+            tests/build-releases.sh "$releases" && TSDB_RELEASES_DIR=$releases test_part "$1" ;;
         *) test_part "$1" ;;
     esac
 }

@@ -1,0 +1,72 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Tsdb.Differential.Tests.Releases.Generating;
+using Tsdb.Differential.Tests.Releases.Host;
+
+namespace Tsdb.Differential.Tests.Releases;
+
+/// <summary>A wrong result of earlier releases, and so the only kind of difference that is allowed.</summary>
+/// <param name="LastRelease">The last release with that result.</param>
+/// <param name="WrongResult">What the program got.</param>
+/// <param name="Correct">Returns the earlier outcome with only that fault corrected, or unchanged if the step cannot have it.</param>
+internal sealed partial record Correction(string LastRelease, string WrongResult, Func<Difference, Outcome> Correct)
+{
+    public static IReadOnlyList<Correction> All { get; } =
+    [
+        new("0.4.0", "21.1f was stored as 21.100000381469727.", WithDigitsOfFloats),
+        new("0.4.0", "A property with a backing field or an inherited private setter was silently not read.", WithUnreadProperties),
+        new("0.4.0", "A record that was written through a base type silently lost its own properties.", WithPropertiesOfSubclass),
+        new("0.4.0", "Where databases share their series, a deletion in one removed the rows of another.", WithoutForeignDeletion),
+        new("0.5.0", "A complete result had a warning about points in another, undeclared policy.", WithoutPolicyWarning),
+        new("0.5.0", "Without a logger, a rejected line was reported nowhere.", WithReportOfRejection),
+    ];
+
+    private static Outcome WithDigitsOfFloats(Difference step)
+    {
+        if (!step.Step.Traits.HasFlag(Traits.Float))
+        {
+            return step.Before;
+        }
+
+        var later = new Queue<string>(Number().Matches(step.After.Text).Select(match => match.Value));
+        string text = Number().Replace(step.Before.Text, match => later.TryDequeue(out string? number) && IsClose(match.Value, number) ? number : match.Value);
+        return step.Before with { Text = text };
+
+        static bool IsClose(string before, string after) => before.Contains('.', StringComparison.Ordinal)
+            && Math.Abs(double.Parse(before, CultureInfo.InvariantCulture) - double.Parse(after, CultureInfo.InvariantCulture)) < 1e-5;
+    }
+
+    private static Outcome WithUnreadProperties(Difference step)
+    {
+        IEnumerable<Property> unread = step.Step.Reads is { } shape
+            ? shape.All.Where(each => each.Access == Access.NamesakeField || (each.Access == Access.PrivateSetter && shape.Inherited.Contains(each)))
+            : [];
+        string text = step.Before.Text;
+        foreach (string pattern in unread.Select(property => $" {property.Name}=[^;]*;"))
+        {
+            var later = new Queue<string>(Regex.Matches(step.After.Text, pattern).Select(match => match.Value));
+            text = Regex.Replace(text, pattern, match => later.TryDequeue(out string? member) ? member : match.Value);
+        }
+
+        return step.Before with { Text = text };
+    }
+
+    // Any read may depend on the lost columns. The comparison with 0.5.0 still checks it exactly.
+    private static Outcome WithPropertiesOfSubclass(Difference step) =>
+        step.Step is { Changes: false } read && read.Traits.HasFlag(Traits.BaseType) ? step.After : step.Before;
+
+    private static Outcome WithoutForeignDeletion(Difference step) =>
+        step is { Step.Changes: true, After.Exception: "QueryExecutionException" } && SharedSeries().IsMatch(step.After.Text) ? step.After : step.Before;
+
+    private static Outcome WithoutPolicyWarning(Difference step) =>
+        step.Step.Traits.HasFlag(Traits.OtherPolicy) && !step.After.HasWarning ? step.Before with { HasWarning = false } : step.Before;
+
+    private static Outcome WithReportOfRejection(Difference step) =>
+        step.Step.Code.Contains(nameof(Session.IsRejectionReported), StringComparison.Ordinal) ? step.Before with { Text = $"{true}" } : step.Before;
+
+    [GeneratedRegex("databases share their series")]
+    private static partial Regex SharedSeries();
+
+    [GeneratedRegex(@"-?[0-9]+(\.[0-9]+)?(E[+-][0-9]+)?")]
+    private static partial Regex Number();
+}
