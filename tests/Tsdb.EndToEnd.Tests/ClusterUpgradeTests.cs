@@ -92,6 +92,26 @@ public sealed class ClusterUpgradeTests
         Assert.That((await cluster.StatusAsync(3)).GetProperty("group").GetString(), Is.EqualTo("b"));
     }
 
+    [Test]
+    public async Task GroupsOfBothReleases_ShareQueries_AndARemovedNodeLearnsIt()
+    {
+        await using var cluster = new ClusterHarness { ProgramDirectory = OldServer };
+        ServerProcess old = await cluster.StartAsync(1);
+        cluster.ProgramDirectory = null;
+        ServerProcess current = await cluster.StartAsync(2, "--cluster-group", "b");
+        await cluster.MoveAsync(1, "move?shards=896-1023&to=b");
+        await old.SendAsync("POST /write", ShardedCluster.Lines(100, i => $"mixed,i={i} value=1"));
+
+        Assert.That(await old.NumberAsync("sum(mixed)", timeSeconds: null), Is.EqualTo(100));
+        Assert.That(await current.NumberAsync("sum(mixed)", timeSeconds: null), Is.EqualTo(100));
+
+        await cluster.AdminAsync(1, $"cluster/remove?member={cluster.AddressOf(2)}&accept_loss=true");
+        await Eventually.HoldsAsync(
+            async () => (await current.TrySendAsync("GET /-/ready")).Text.Contains("taken out of the cluster", StringComparison.Ordinal),
+            Eventually.MaxWait,
+            cluster.Describe);
+    }
+
     private static async Task ChangeStateAsync(ServerProcess server, string name)
     {
         string family = $"# TYPE {name} counter\n{name}_total{{l=\"a\"}} 1 # {{trace=\"1\"}} 1\n# EOF";
