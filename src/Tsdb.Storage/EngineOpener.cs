@@ -127,7 +127,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var inBlocks = new SealedSeriesSource(published.Samples, masks, retention, published.Rollups, new WalHorizon(directory, files, manifest.State), view);
         view.StartServing(new TenantSeriesSource(inBlocks, tenantRetention));
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
-        (Shard[] shards, IReadOnlyList<WalReplayResult> replayed) =
+        (Shard[] shards, WalShare share, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
         (SchemaStore schema, SoleWriters writers) = OpenSchema(files, policies, losses);
         stateFiles.TryWrite();
@@ -163,16 +163,18 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply) { Admission = admission };
         _state.Start(appender, new StateOverflow(files, directory.Path));
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
+        var space = new SpaceBudget(services.Files, directory, published, shards, share, () => OwnEntries.StateOf(files, directory));
         var flushing = new FlushWorker(shards, work, flusher, checkpointer, options.MemtableAge, options.CollectGarbage, services.Time, metrics, _log)
         {
             Admission = admission,
+            Space = space,
         };
         var grace = new RetentionGrace(
             history, new GraceSurvey(history, published, shards, deleted, stored), files,
             () => shards.Select(shard => shard.WalOutage?.Cause).Append(flushing.Failure), services.Time, _log);
         grace.Save();
         metrics.ObserveRetentionGrace(() => grace.Last.Samples, () => grace.Last.Deadline);
-        var decider = new RetentionDecider(logged, grace, options.RetentionSettings, published, appender, sequence, services.Time, _log)
+        var decider = new RetentionDecider(logged, grace, options.RetentionSettings, published, space, appender, sequence, services.Time, _log)
         {
             ReadCommitted = options.ReadCommittedRetention,
         };
@@ -294,7 +296,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         }
     }
 
-    private (Shard[] Shards, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(
+    private (Shard[] Shards, WalShare Share, IReadOnlyList<WalReplayResult> Replayed) RecoverShards(
         PublishedBlocks published,
         LossTracker losses,
         StateCheckpoints stateFiles,
@@ -306,14 +308,16 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         CancellationToken cancellationToken)
     {
         StorageOptions effective = options.ForExistingShards(published.Manifest.State.ShardCount, IsNode);
+        var share = new WalShare(effective.ShardCount, options.RetentionSettings.MaxBytes);
         var walOptions = new WalOptions
         {
             SegmentBytes = effective.WalSegmentBytes,
-            PreallocationBytes = (int)(effective.WalSegmentBytes / 16),
+            PreallocationBytes = (int)(Math.Min(effective.WalSegmentBytes, share.Bytes) / 16),
+            RecyclesSegments = share.Bytes >= 8 * effective.WalSegmentBytes, // otherwise the spare files would displace much history
             SyncInterval = effective.WalSyncInterval,
         };
         var shardServices = new ShardServices(
-            services.Time, () => new ShardMemtable(effective.MemtableLimit), () => work.Release(), effective.CheckpointInterval);
+            services.Time, () => new ShardMemtable(effective.MemtableLimit), () => work.Release(), effective.CheckpointInterval, share);
         var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log)
         {
             Losses = losses,
@@ -330,7 +334,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);
         StorageLog.Opened(_log, directory.Path, published.Samples.All.Length, series, recovery.SampleCount, elapsed.TotalMilliseconds);
-        return (shards, recovery.Replayed);
+        return (shards, share, recovery.Replayed);
     }
 
     private static long? NewestSampleNs(BlockSet blocks, Shard[] shards) => blocks.All.Select(block => block.Meta.Range)

@@ -98,8 +98,8 @@ public sealed record StorageOptions
     public IReadOnlyList<RollupRule> RollupRules { get; init; } = [];
 
     /// <summary>
-    /// The maximum total size of blocks in bytes; the oldest are deleted beyond it. Excludes the WAL and compactions in progress. Null (the default) sets no
-    /// limit; otherwise at least 1 MiB.
+    /// The maximum size of the database in bytes, with its WAL and the room for flushes and compactions; the oldest blocks are deleted beyond it. Excludes
+    /// snapshots. Null (the default) sets no limit; otherwise at least 1 MiB.
     /// </summary>
     /// <remarks>May change between runs; lowering it deletes data.</remarks>
     public long? RetentionBytes { get; init; }
@@ -173,6 +173,12 @@ public sealed record StorageOptions
         bool isSimilar = ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2;
         return _shardCount is null && (isNode || isSimilar) ? this with { ShardCount = shardCount } : this;
     }
+
+    /// <summary>Returns true if these settings delete nothing that others keep, and nothing sooner.</summary>
+    internal bool KeepsAllOf(StorageOptions other) => RetentionSettings.Covers(other.RetentionSettings)
+        && RetentionGrace >= other.RetentionGrace
+        && !(Tier?.Grace < other.Tier?.Grace)
+        && other.RollupRules.All(rule => RollupRules.Any(own => own.Name == rule.Name));
 
     /// <summary>Checks every setting.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A setting is out of its range; the message names it, its value and the range.</exception>

@@ -85,7 +85,7 @@ internal static class StorageSettings
 
     public static Setting<long?> RetentionBytes { get; } = SettingTypes.SizeOrUnlimited(
         "Storage:RetentionBytes", MinRetentionBytes,
-        "Maximum disk space of blocks. The oldest blocks are deleted first. The WAL and running compactions are not counted.");
+        "Maximum disk space of the database. It includes the WAL and the room for flushes and compactions. The oldest blocks are deleted first.");
 
     public static Setting<bool> EnforceRetentionPolicies { get; } = SettingTypes.Flag(
         "Storage:EnforceRetentionPolicies", false,

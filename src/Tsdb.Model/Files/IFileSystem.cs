@@ -40,6 +40,13 @@ public interface IFileSystem
     /// <exception cref="UnreadableException">The file's metadata is unreadable.</exception>
     IReadableFile OpenForReading(string path);
 
+    /// <summary>Returns a file's length, if possible without opening it: on some systems an open file cannot be replaced.</summary>
+    internal long LengthOf(string path)
+    {
+        using IReadableFile file = OpenForReading(path);
+        return file.LengthBytes;
+    }
+
     /// <summary>Returns a file's modification time; the minimum time if it is unknown.</summary>
     internal DateTimeOffset LastWriteTimeOf(string path) => DateTimeOffset.MinValue;
 

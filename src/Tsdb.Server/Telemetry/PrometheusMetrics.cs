@@ -64,7 +64,7 @@ internal sealed class PrometheusMetrics : IDisposable
         Gauge("prometheus_tsdb_storage_blocks_bytes", "Size of the blocks.", storage => storage.BlockBytes);
         Gauge("prometheus_tsdb_lowest_timestamp_seconds", "Time of the oldest sample.", storage => storage.MinTimeNs / 1e9);
         Gauge("prometheus_tsdb_retention_limit_seconds", "The retention; 0 for none.", _ => cluster.Options.Storage.Retention?.TotalSeconds ?? 0);
-        Gauge("prometheus_tsdb_retention_limit_bytes", "Maximum size of the blocks; 0 for none.", _ => cluster.Options.Storage.RetentionBytes ?? 0);
+        Gauge("prometheus_tsdb_retention_limit_bytes", "Maximum size of the database; 0 for none.", _ => cluster.Options.Storage.RetentionBytes ?? 0);
         _meter.CreateObservableCounter<long>(
             "prometheus_tsdb_head_samples_appended",
             () => _host.IsReady && _host.Database.Storage.Inspection.Appended is var (floats, others)

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Compaction;
 /// A sample is written once per level, which bounds write amplification. Windows follow data time, not the clock: a window closes when later samples exist.
 /// </remarks>
 /// <param name="retention">The retention period; null for unlimited.</param>
-/// <param name="retentionBytes">The maximum total size of all blocks; null for unlimited.</param>
+/// <param name="retentionBytes">The size limit; null for unlimited.</param>
 internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes = null)
 {
     /// <summary>The block count that triggers a compaction at level 0, or at a higher level while the window is still open.</summary>
@@ -24,8 +24,10 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     /// <summary>Blocks of this size are not compacted further: the savings would not justify rewriting them.</summary>
     private const long LargeBytes = 4L << 30;
 
+    private long? _retentionBytes = retentionBytes;
+
     /// <summary>The size from which blocks are not compacted further. Size-based retention should delete at most 10% of the data at a time.</summary>
-    public long MaxBytes { get; private set; } = MaxBytesFor(retentionBytes);
+    public long MaxBytes => Math.Min(LargeBytes, MaxInputBytes);
 
     /// <summary>The tier of the longest window of dense data. A long block must not delay the expiry of its samples much beyond the retention.</summary>
     public int LongestTier { get; private set; } = LongestTierFor(retention);
@@ -43,11 +45,14 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
         set => Volatile.Write(ref field, value);
     }
 
+    // The output of a compaction needs room beside its inputs, and is later deleted as a whole.
+    private long MaxInputBytes => _retentionBytes / 10 ?? long.MaxValue;
+
     /// <summary>Returns true if flushes have outrun compaction, which must then not be throttled.</summary>
     public static bool IsBacklog(CompactionJob job) => job.Inputs.Count(input => input.Level == 0) >= Backlog;
 
     /// <summary>Adapts later compactions to another retention.</summary>
-    public void Adapt(TimeSpan? period, long? totalBytes) => (LongestTier, MaxBytes) = (LongestTierFor(period), MaxBytesFor(totalBytes));
+    public void Adapt(TimeSpan? period, long? totalBytes) => (LongestTier, _retentionBytes) = (LongestTierFor(period), totalBytes);
 
     /// <summary>Returns the next background compaction, or null.</summary>
     /// <param name="blocks">The eligible blocks, which must contain every write up to their last one.</param>
@@ -91,8 +96,14 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
     private CompactionJob? SealFlushed(IReadOnlyList<BlockMeta> blocks, long keptFromNs)
     {
         List<BlockMeta> flushed = [.. blocks.Where(block => block.Level == 0).OrderBy(block => block.MaxSequence).Take(MaxFanIn)];
+        bool isLarge = flushed.Sum(block => block.SizeBytes) > MaxInputBytes;
+        while (flushed.Count > 1 && flushed.Sum(block => block.SizeBytes) > MaxInputBytes)
+        {
+            flushed.RemoveAt(flushed.Count - 1);
+        }
+
         bool isBackfill = IsBackfill(flushed);
-        if (flushed.Count < (isBackfill && IsInBurst() ? Backlog : FanIn) && !flushed.Exists(block => block.MaxSequence.Value < SealsBefore))
+        if (!isLarge && flushed.Count < (isBackfill && IsInBurst() ? Backlog : FanIn) && !flushed.Exists(block => block.MaxSequence.Value < SealsBefore))
         {
             return null;
         }
@@ -121,7 +132,8 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
             {
                 bool isClosed = CompactionTiers.RangeOf(tier, window.Key).MaxTimeNs < newestNs;
                 if (window.Count() >= (isClosed ? 2 : FanIn) && IsWorthwhile(window, tier)
-                    && IfLocal(JobOf([.. window], blocks, keptFromNs, tier, tier + 2)) is { } job)
+                    && IfLocal(JobOf([.. window], blocks, keptFromNs, tier, tier + 2)) is { } job
+                    && job.Inputs.Sum(input => input.SizeBytes) / 2 <= MaxInputBytes)
                 {
                     return job;
                 }
@@ -144,8 +156,6 @@ internal sealed class CompactionPicker(TimeSpan? retention, long? retentionBytes
         IReadOnlyList<BlockMeta> inputs = SequenceClosure.Of(chosen, all);
         return new CompactionJob(inputs, OutputWindows.Of(inputs, keptFromNs, tier), Math.Max(level, inputs.Max(input => input.Level)));
     }
-
-    private static long MaxBytesFor(long? totalBytes) => Math.Min(LargeBytes, totalBytes / 10 ?? long.MaxValue);
 
     private static int LongestTierFor(TimeSpan? period) =>
         period?.Ticks * 100 / 10 < CompactionTiers.LengthNsOf(CompactionTiers.Longest) ? CompactionTiers.Day : CompactionTiers.Longest;

@@ -38,6 +38,16 @@ internal sealed class CompactionThrottle(SequenceCounter sequence, TimeProvider 
         return sequence.Last > _last ? (worked < MaxSlice ? worked : MaxSlice) * ((1 / Share) - 1) : TimeSpan.Zero;
     }
 
+    /// <summary>Blocks for the pause that is due, if any.</summary>
+    public void PauseIfDue(CancellationToken cancellationToken)
+    {
+        if (PauseDue() is { } pause)
+        {
+            cancellationToken.WaitHandle.WaitOne(pause);
+            Resume();
+        }
+    }
+
     /// <summary>Starts a time slice.</summary>
     public void Resume()
     {

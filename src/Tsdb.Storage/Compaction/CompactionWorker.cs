@@ -34,6 +34,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     private readonly ILogger _log;
     private readonly CompactionPlanner _planner;
     private readonly BlockExpiry _expiry;
+    private readonly SizeLimitKeeper _size;
     private readonly CompactionThrottle _throttle;
     private readonly HiddenBlocks _hidden;
     private readonly IdleDecoders _idleDecoders;
@@ -52,7 +53,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
     /// <param name="retention">The retention policy.</param>
     /// <param name="grace">The grace periods.</param>
     /// <param name="decider">Decides when expired data is removed.</param>
-    /// <param name="maxBytes">The maximum total size of all blocks; null for unlimited.</param>
+    /// <param name="maxBytes">The size limit; null for unlimited.</param>
     /// <param name="sequence">Used to detect ongoing writes.</param>
     /// <param name="time">The clock.</param>
     /// <param name="metrics">The metrics.</param>
@@ -92,6 +93,8 @@ internal sealed class CompactionWorker : IAsyncDisposable
         var backlog = new RollupBacklog(published, shards, retention, decider.Logged.Hold, sequence);
         _planner = new CompactionPlanner(published, shards, masks, _hidden, decider.Logged, backlog, picker, TierWindows, time, log);
         _expiry = new BlockExpiry(published, decider.Logged, grace.History.Clock, log);
+        _size = new SizeLimitKeeper(decider.Space, decider, _expiry);
+        decider.Space.OnFlushed = _size.Request;
         _throttle = new CompactionThrottle(sequence, time);
         _idleDecoders = new IdleDecoders(published.Samples, time);
     }
@@ -229,8 +232,10 @@ internal sealed class CompactionWorker : IAsyncDisposable
     }
 
     // Any failure is logged and retried; the inputs remain intact.
-    private Task RunAsync() =>
-        new BackgroundLoop("compaction", TimeSpan.Zero, _time, new Backoff(RetryAfterFailure)).RunAsync(RunRoundAsync, ReportFailure, _stop.Token);
+    private Task RunAsync() => Task.WhenAll(
+        new BackgroundLoop("compaction", TimeSpan.Zero, _time, new Backoff(RetryAfterFailure)).RunAsync(RunRoundAsync, ReportFailure, _stop.Token),
+        new BackgroundLoop("size_limit", TimeSpan.Zero, _time, new Backoff(RetrySettling))
+            .RunAsync(() => _size.CheckWhenDueAsync(_exclusive, CommitPending, _stop.Token), _log, _stop.Token));
 
     private async Task RunRoundAsync()
     {
@@ -306,7 +311,7 @@ internal sealed class CompactionWorker : IAsyncDisposable
         {
             try
             {
-                Compact(compaction, cancellationToken);
+                _size.Run(compaction, Compact, cancellationToken);
                 Grace.Review(); // a backlog of compactions must not delay the warning
             }
             catch (CorruptionException corruption)
@@ -336,7 +341,12 @@ internal sealed class CompactionWorker : IAsyncDisposable
         while (compactor.Advance(cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Pause(cancellationToken);
+            if (!_size.TryCheckDuring(compaction, cancellationToken))
+            {
+                return;
+            }
+
+            _throttle.PauseIfDue(cancellationToken);
         }
 
         _pending = new PendingReplacement(compaction.Set, compaction.Removed, compactor.TakeOutputs()) { ReleasesRemoved = true };
@@ -347,15 +357,6 @@ internal sealed class CompactionWorker : IAsyncDisposable
         StorageLog.Compacted(
             _log, compaction.Job.RollUp is null ? "Compacted" : "Rolled up", compaction.Inputs.Count, outputs, compaction.Job.Level,
             compaction.Job.SampleCount, readBytes, writtenBytes, elapsed.TotalMilliseconds);
-    }
-
-    private void Pause(CancellationToken cancellationToken)
-    {
-        if (_throttle.PauseDue() is { } pause)
-        {
-            cancellationToken.WaitHandle.WaitOne(pause);
-            _throttle.Resume();
-        }
     }
 
     private void Commit(PendingReplacement replacement)

@@ -12,8 +12,8 @@ namespace Tsdb.Storage.Compaction;
 
 /// <summary>Decides what retention may remove, while this node is a primary or a single server. Used only by the worker that removes blocks.</summary>
 internal sealed class RetentionDecider(
-    LoggedRetention logged, RetentionGrace grace, RetentionSettings own, PublishedBlocks published, EngineAppender appender, SequenceCounter sequence,
-    TimeProvider time, ILogger log)
+    LoggedRetention logged, RetentionGrace grace, RetentionSettings own, PublishedBlocks published, SpaceBudget space, EngineAppender appender,
+    SequenceCounter sequence, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
@@ -39,6 +39,11 @@ internal sealed class RetentionDecider(
 
     public bool HasSizeLimit => _own.MaxBytes < long.MaxValue;
 
+    /// <summary>True while a full disk stops writes or flushes.</summary>
+    public bool IsOutOfSpace => grace.IsOutOfSpace || IsDiskFull();
+
+    public SpaceBudget Space => space;
+
     private RetentionHistory History => grace.History;
 
     /// <summary>Makes the next decision due. Safe for concurrent use.</summary>
@@ -50,6 +55,7 @@ internal sealed class RetentionDecider(
         lock (_gate)
         {
             (_own, _refreshed) = (settings, null);
+            space.Share.LimitBytes = settings.MaxBytes;
             History.Set(settings);
         }
 
@@ -80,7 +86,7 @@ internal sealed class RetentionDecider(
         }
         catch (Exception failure) when (failure is TsdbException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            if ((grace.IsOutOfSpace || IsDiskFull()) && (isOrdered || appender.Replicas is null))
+            if (IsOutOfSpace && (isOrdered || appender.Replicas is null))
             {
                 int extensions = History.Extensions; // retention must be able to free a disk that has no room for its record
                 logged.Adopt(Draft(History.Policy, hasPolicies: true), through, extensions);
@@ -123,9 +129,10 @@ internal sealed class RetentionDecider(
     {
         RetentionSettings settings = _refreshed ?? _own;
         IEnumerable<RetentionScope> omitted = hasPolicies && settings.EnforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
-        long oversizeNs = Oversize(settings.MaxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.Last.OversizeThroughNs).Max();
+        long maxBytes = space.BlockLimit(settings.MaxBytes, IsOutOfSpace);
+        long oversizeNs = Oversize(maxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.Last.OversizeThroughNs).Max();
         return new RetentionDecision(
-            RemovalPolicy.At(policy.Time, policy.Limits.RemoveRange(omitted), policy.Former), History.Grace, History.Now, settings.MaxBytes, oversizeNs);
+            RemovalPolicy.At(policy.Time, policy.Limits.RemoveRange(omitted), policy.Former), History.Grace, History.Now, maxBytes, oversizeNs);
     }
 
     // The horizons move all the time. Between renewals, only a whole block or new old data is worth a record.

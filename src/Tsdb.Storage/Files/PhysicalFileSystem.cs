@@ -71,6 +71,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     }
 
     /// <inheritdoc/>
+    long IFileSystem.LengthOf(string path) => new FileInfo(path).Length;
+
+    /// <inheritdoc/>
     DateTimeOffset IFileSystem.LastWriteTimeOf(string path) => File.GetLastWriteTimeUtc(path);
 
     /// <inheritdoc/>

@@ -3,6 +3,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Retention;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Threads;
 
@@ -92,6 +93,9 @@ internal sealed class FlushWorker : IAsyncDisposable
     /// <summary>Reports memory pressure from series; null if there is no limit.</summary>
     public SeriesAdmission? Admission { get; init; }
 
+    /// <summary>Follows the rounds, for the size limit.</summary>
+    public required SpaceBudget Space { private get; init; }
+
     /// <summary>Called when the writes of a burst are all in blocks. Set before <see cref="Start"/>.</summary>
     public Action OnBurstFlushed { private get; set; } = () => { };
 
@@ -172,9 +176,11 @@ internal sealed class FlushWorker : IAsyncDisposable
     {
         _isAfterBurst |= _bursts.HasEnded(_shards.Sum(shard => shard.Appended.Floats + shard.Appended.Others), SeriesCount);
         _isInBurst = _bursts.IsOngoing;
+        Space.BeforeFlush();
         Exception? failure = await TryFlushAsync().ConfigureAwait(false);
         _failure = failure;
         _rounds.Finish(failure);
+        await Space.AfterFlushAsync(failure, _stop.Token).ConfigureAwait(false);
         if (_isAfterBurst && failure is null)
         {
             _isAfterBurst = false;

@@ -31,12 +31,20 @@ internal sealed class BlockExpiry(PublishedBlocks published, LoggedRetention ret
             StorageLog.Expired(log, old.Length);
         }
 
-        long limit = retention.Last.MaxBytes;
-        if (ExpiredBlocks.Beyond(limit, MetasOf(published))
-            .TakeWhile(block => block.Range.MaxTimeNs <= retention.Covering(block.MaxSequence).OversizeThroughNs).ToList() is { Count: > 0 } beyond)
+        DropOversize(FindOversize());
+    }
+
+    /// <summary>Returns the blocks that the last decision removes for their size.</summary>
+    public List<BlockMeta> FindOversize() => [.. ExpiredBlocks.Beyond(retention.Last.MaxBytes, MetasOf(published))
+        .TakeWhile(block => block.Range.MaxTimeNs <= retention.Covering(block.MaxSequence).OversizeThroughNs)];
+
+    /// <summary>Deletes the result of <see cref="FindOversize"/>.</summary>
+    public void DropOversize(List<BlockMeta> beyond)
+    {
+        if (beyond.Count > 0)
         {
             Drop(beyond);
-            StorageLog.SizeLimitExceeded(log, beyond.Count, beyond.Sum(block => block.SizeBytes), limit);
+            StorageLog.SizeLimitExceeded(log, beyond.Count, beyond.Sum(block => block.SizeBytes), retention.Last.MaxBytes);
         }
     }
 

@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Retention;
 /// <param name="Policy">Its limits, with a clock that stands at that instant.</param>
 /// <param name="Grace">Its grace periods.</param>
 /// <param name="Now">The time that their deadlines are compared with.</param>
-/// <param name="MaxBytes">Its limit of the size of all blocks.</param>
+/// <param name="MaxBytes">The size that its size limit leaves to the blocks.</param>
 /// <param name="OversizeThroughNs">The size limit removes no block that ends later.</param>
 internal sealed record RetentionDecision(RemovalPolicy Policy, GracePeriods Grace, DateTimeOffset Now, long MaxBytes, long OversizeThroughNs)
 {

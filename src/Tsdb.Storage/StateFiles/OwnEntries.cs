@@ -27,6 +27,11 @@ internal static class OwnEntries
             .Where(files.DirectoryExists).Select(path => Path.GetRelativePath(directory.Path, path)),
     ];
 
+    /// <summary>Lists the state files that count against the size limit. The cache of the storage tier has its own limit.</summary>
+    public static IEnumerable<string> StateOf(IFileSystem files, DataDirectory directory) => files.ListOrEmpty(directory.Path)
+        .Where(name => IsStateFile(name) && name != Path.GetFileName(directory.TierCache))
+        .Concat(OfNode(files, directory));
+
     /// <summary>Deletes a database, and those of its directories that hold nothing else.</summary>
     public static void Delete(IFileSystem files, DataDirectory directory)
     {

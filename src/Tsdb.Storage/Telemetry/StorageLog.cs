@@ -29,7 +29,8 @@ internal static partial class StorageLog
         + "Correct it if it is wrong: retention ignores the jump until it has persisted for 24 h, then deletes data by the new time.")]
     public static partial void ClockJumped(ILogger log, DateTimeOffset clock, DateTimeOffset expected);
 
-    [LoggerMessage(32, LogLevel.Information, "Deleted the oldest {Blocks} block(s), {Bytes} bytes: the total size exceeded RetentionBytes ({Limit}).")]
+    [LoggerMessage(32, LogLevel.Information,
+        "Deleted the oldest {Blocks} block(s), {Bytes} bytes: the total size exceeded RetentionBytes. Up to {Limit} bytes of blocks remain.")]
     public static partial void SizeLimitExceeded(ILogger log, int blocks, long bytes, long limit);
 
     [LoggerMessage(5, LogLevel.Warning,

@@ -88,6 +88,16 @@ public sealed class CompactionPickerTests
             long.MinValue),
         Is.Null);
 
+    [TestCase(1, ExpectedResult = 0)]
+    [TestCase(4, ExpectedResult = 2)]
+    [TestCase(40, ExpectedResult = 1)]
+    public int Next_SizeLimit_SealsAtMostATenthOfIt(int mebibytes)
+    {
+        BlockMeta[] blocks = [.. Enumerable.Range(0, 6).Select(i => AnyBlock.Of(i / 10.0, (i + 1) / 10.0, (ulong)i + 1, bytes: mebibytes << 20))];
+
+        return new CompactionPicker(null, retentionBytes: 100 << 20).Next(blocks, long.MinValue)?.Inputs.Count ?? 0;
+    }
+
     [Test]
     public void Next_ShortRetention_KeepsBlocksShort()
     {

@@ -95,6 +95,9 @@ public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
     }
 
     /// <inheritdoc/>
+    long IFileSystem.LengthOf(string path) => inner.LengthOf(path);
+
+    /// <inheritdoc/>
     public bool TryLink(string path, string newPath)
     {
         Enter(FileCall.Link, path, needsSpace: true);

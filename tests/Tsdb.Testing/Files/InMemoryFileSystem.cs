@@ -50,6 +50,24 @@ public sealed class InMemoryFileSystem : IFileSystem
 
     string IFileSystem.MountOf(string directory) => Mount;
 
+    long IFileSystem.LengthOf(string path)
+    {
+        lock (Gate)
+        {
+            using IReadableFile file = OpenForReading(path); // closed again before a rename can notice it
+            return file.LengthBytes;
+        }
+    }
+
+    /// <summary>Returns the total size of a file or directory at one instant.</summary>
+    public long UsedBytes(string path)
+    {
+        lock (Gate)
+        {
+            return DirectoryExists(path) ? List(path).Sum(name => UsedBytes(Path.Combine(path, name))) : ((IFileSystem)this).LengthOf(path);
+        }
+    }
+
     /// <summary>Returns the state that a crash would leave now, without file locks or hooks. This instance is not affected.</summary>
     /// <param name="survivors">Which unsynced changes survive.</param>
     /// <param name="seed">The random seed for <see cref="CrashSurvivors.AnyMix"/>.</param>

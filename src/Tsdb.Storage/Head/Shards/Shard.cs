@@ -32,6 +32,7 @@ internal sealed class Shard : IAsyncDisposable
     private readonly SlotMarks _marks;
     private readonly SeriesEviction _eviction;
     private readonly SeriesLog _seriesLog; // guarded by _gate
+    private readonly WalGeneration _generation;
 
     private volatile SeriesTable _series; // replaced atomically under _gate when idle series are evicted
     private volatile MemtableSet _memtables;
@@ -40,9 +41,6 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
-    private long _generationStart; // WAL position, guarded by _gate; negative if the active memtable was recovered
-    private long _tailStart; // the WAL position from which a restart replays; guarded by _gate
-    private volatile bool _isCheckpointDue;
 
     /// <summary>Creates a shard from its recovered state.</summary>
     public Shard(int index, RecoveredShard recovered, WalWriter wal, SequenceCounter sequence, ShardServices services)
@@ -61,8 +59,7 @@ internal sealed class Shard : IAsyncDisposable
         _oldestLogged = recovered.OldestLogged;
         _activeSince = services.Time.GetTimestamp();
         _firstSegment = recovered.FirstSegment;
-        _generationStart = -recovered.LogBytes;
-        _tailStart = -recovered.TailBytes;
+        _generation = new WalGeneration(recovered, services);
     }
 
     /// <summary>The shard's number, 0-based.</summary>
@@ -151,6 +148,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <exception cref="ArgumentException">Nothing was applied: a handle does not belong to this shard.</exception>
     public void Append(TenantId tenant, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
     {
+        _generation.WaitForFlush();
         lock (_gate)
         {
             MakeRoom();
@@ -160,12 +158,14 @@ internal sealed class Shard : IAsyncDisposable
             }
 
             SequenceNumber sequence = _sequence.Next();
+            long seriesStart = _wal.Position;
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } opaque)
             {
                 loggedSeries += _seriesLog.Write(tenant, sequence, _series, opaque.Series);
             }
 
+            _generation.AddSeries(_wal.Position - seriesStart);
             _wal.AppendSamples(sequence, tenant, columns.Series, columns.TimestampsNs, columns.Values);
             _activeMin = _activeMin.Value == 0 ? sequence : _activeMin;
             _activeMax = sequence;
@@ -212,13 +212,13 @@ internal sealed class Shard : IAsyncDisposable
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _wal.WaitAsync(position, durability, cancellationToken);
 
-    /// <summary>Freezes the active memtable when it holds samples and is at least as old as <paramref name="minAge"/>.</summary>
+    /// <summary>Freezes the active memtable when it holds samples and is at least as old as <paramref name="minAge"/>, or a WAL backlog.</summary>
     /// <returns>True if nothing remains to be frozen; false if too many memtables are already waiting to be flushed.</returns>
     public bool TryRotate(TimeSpan minAge)
     {
         lock (_gate)
         {
-            if (_activeMin.Value == 0 || _services.Time.GetElapsedTime(_activeSince) < minAge)
+            if (_activeMin.Value == 0 || (_services.Time.GetElapsedTime(_activeSince) < minAge && !HasWalBacklog))
             {
                 return true;
             }
@@ -245,8 +245,11 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    /// <summary>True when enough WAL has been written since the last checkpoint to start the next.</summary>
-    public bool IsCheckpointDue => _isCheckpointDue;
+    /// <inheritdoc cref="WalGeneration.IsCheckpointDue"/>
+    public bool IsCheckpointDue => _generation.IsCheckpointDue;
+
+    /// <inheritdoc cref="WalGeneration.IsBacklog"/>
+    public bool HasWalBacklog => _generation.IsBacklog;
 
     /// <summary>Starts a checkpoint. Null if the active memtable is empty, or others wait for a flush, which will release their WAL.</summary>
     /// <returns>The input of the checkpoint; the caller must release its memtable.</returns>
@@ -259,8 +262,7 @@ internal sealed class Shard : IAsyncDisposable
                 return null;
             }
 
-            _isCheckpointDue = false;
-            _tailStart = _wal.Position;
+            _generation.BeginCheckpoint(_wal.Position);
             var logged = new SlotSet();
             _marks.CopyLogged(logged);
             ShardMemtable active = _memtables.Active;
@@ -280,6 +282,7 @@ internal sealed class Shard : IAsyncDisposable
             _memtables = _memtables.Without(flushed);
             _firstSegment = Math.Max(_firstSegment, flushed.FirstSegmentKept);
             _oldestLogged = flushed.FirstSegmentKept > 0 ? OldestInMemory : _oldestLogged; // 0: replayed; its WAL is still needed
+            _generation.OnFlushed();
         }
 
         flushed.Memtable.Release();
@@ -346,7 +349,7 @@ internal sealed class Shard : IAsyncDisposable
                 $"The write rate exceeds disk throughput: {MaxFrozenMemtables} memtables of this shard are waiting to be flushed.", RetryWhileFlushing);
         }
 
-        if (_memtables.Active.IsFull || (IsWalFull && canFreeze && _activeMin.Value > 0)
+        if (_memtables.Active.IsFull || (_generation.IsFull(_wal.Position, _memtables) && canFreeze && _activeMin.Value > 0)
             || (_eviction.IsRotationDue && _memtables.Frozen.IsEmpty))
         {
             Rotate();
@@ -355,12 +358,7 @@ internal sealed class Shard : IAsyncDisposable
 
     private long EndWrite()
     {
-        if (!_isCheckpointDue && _wal.Position - _tailStart >= _services.CheckpointBytes.For(_memtables.Active.SeriesCount))
-        {
-            _isCheckpointDue = true;
-            _services.OnWork();
-        }
-
+        _generation.OnWritten(_wal.Position, _memtables);
         return _wal.Position;
     }
 
@@ -375,8 +373,6 @@ internal sealed class Shard : IAsyncDisposable
 
     private SequenceNumber OldestInMemory => _memtables.Frozen.IsEmpty ? _activeMin : _memtables.Frozen[0].MinSequence;
 
-    private bool IsWalFull => _wal.Position - _generationStart >= _services.MaxGenerationBytes.For(_memtables.Active.SeriesCount);
-
     private void Rotate() => BeginGeneration(Freeze());
 
     private FrozenMemtable Freeze()
@@ -385,8 +381,7 @@ internal sealed class Shard : IAsyncDisposable
         var frozen = new FrozenMemtable(_memtables.Active, _activeMin, _activeMax, _wal.StartGeneration());
         _memtables = _memtables.Rotate(frozen, _services.NewMemtable());
         (_activeMin, _activeMax) = (default, default);
-        _generationStart = _tailStart = _wal.Position;
-        _isCheckpointDue = false;
+        _generation.Begin(_wal.Position);
         return frozen;
     }
 

@@ -7,7 +7,8 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="NewMemtable">Creates an empty memtable with one reference.</param>
 /// <param name="OnWork">Called, under the shard's lock, when a memtable waits to be flushed or a checkpoint is due.</param>
 /// <param name="CheckpointBytes">The uncompressed WAL bytes after which a checkpoint is due.</param>
-internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewMemtable, Action OnWork, SizeLimit CheckpointBytes)
+/// <param name="Share">The WAL's share of the size limit.</param>
+internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewMemtable, Action OnWork, SizeLimit CheckpointBytes, WalShare Share)
 {
     /// <summary>
     /// The uncompressed WAL bytes after which a memtable is frozen regardless of its size, so that its WAL can be released. Many tiny writes grow the WAL much

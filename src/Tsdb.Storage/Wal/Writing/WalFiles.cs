@@ -14,13 +14,13 @@ internal sealed class WalFiles(
     string directory,
     uint shard,
     long firstOwnNumber,
-    int preallocateBytes,
+    WalOptions options,
     WalReaders readers,
     TimeProvider timeProvider,
     ILogger logger,
     WalMetrics metrics)
 {
-    private readonly SpareSegments _spares = new(files, directory, firstOwnNumber, preallocateBytes);
+    private readonly SpareSegments _spares = new(files, directory, firstOwnNumber, options.RecyclesSegments ? options.PreallocationBytes : 0);
     private readonly LogThrottle _notDeleted = new(timeProvider);
 
     /// <summary>The directory of the segments.</summary>
@@ -81,8 +81,8 @@ internal sealed class WalFiles(
         readers.OnSegmentCreated(header.Number, new SequenceNumber(header.BaseSequence));
         long formerNumber = _spares.Take(header.Number);
         WalSegment segment = formerNumber == 0
-            ? WalSegment.Create(files, directory, header, preallocateBytes)
-            : WalSegment.Recycle(files, directory, header with { FormerNumber = formerNumber }, preallocateBytes);
+            ? WalSegment.Create(files, directory, header, options.PreallocationBytes)
+            : WalSegment.Recycle(files, directory, header with { FormerNumber = formerNumber }, options.PreallocationBytes);
         metrics.Written(WalFormat.SegmentHeaderBytes);
         return segment;
     }

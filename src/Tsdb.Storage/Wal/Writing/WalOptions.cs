@@ -9,6 +9,9 @@ internal sealed record WalOptions
     /// <summary>The preallocation step in bytes; preallocation makes fsync cheaper. 0 (none) to 64 MiB. Default 4 MiB.</summary>
     public int PreallocationBytes { get; init; } = 4 << 20;
 
+    /// <summary>Whether the files of released segments are kept for reuse, which needs preallocation. Default true.</summary>
+    public bool RecyclesSegments { get; init; } = true;
+
     /// <summary>The uncompressed size of unwritten records at which appenders block. At least 64 KiB. Default 8 MiB.</summary>
     public int MaxPendingBytes { get; init; } = 8 << 20;
 

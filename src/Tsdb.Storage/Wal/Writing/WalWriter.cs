@@ -77,8 +77,7 @@ internal sealed class WalWriter : IAsyncDisposable
 
         SpareSegments.DeleteLeftovers(files, directory);
         var readers = new WalReaders(replayed.End);
-        var walFiles = new WalFiles(
-            files, directory, (uint)shard, replayed.LastSegment + 1, options.PreallocationBytes, readers, timeProvider, logger, metrics)
+        var walFiles = new WalFiles(files, directory, (uint)shard, replayed.LastSegment + 1, options, readers, timeProvider, logger, metrics)
         {
             Check = check,
         };
