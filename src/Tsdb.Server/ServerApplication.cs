@@ -243,7 +243,7 @@ internal static class ServerApplication
         services.AddSingleton(options);
         services.AddSingleton(TimeProvider.System);
         services.AddSingleton<IFileSystem>(PhysicalFileSystem.Instance);
-        services.AddSingleton<DatabaseHost>();
+        services.AddSingleton<SettingsStore>().AddSingleton<DatabaseHost>();
         services.AddHostedService(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<MetricReads>().AddSingleton<ReadsKeeper>();
         services.AddHostedService(provider => provider.GetRequiredService<ReadsKeeper>()); // stopped after everything that reads

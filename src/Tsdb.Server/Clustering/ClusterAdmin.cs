@@ -64,6 +64,7 @@ internal sealed class ClusterAdmin(NodeRuntime runtime)
     /// <summary>Leaves the cluster, and restarts as a single server that keeps its data.</summary>
     public Task LeaveAsync(CancellationToken cancellationToken) => RunAsync(async () =>
     {
+        runtime.SaveSettings();
         await runtime.Member.LeaveAsync(cancellationToken);
         runtime.Restart();
         return true;

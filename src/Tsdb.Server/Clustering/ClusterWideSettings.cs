@@ -8,7 +8,7 @@ using Tsdb.Storage.Retention;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>Applies and changes the settings that all members share. Safe for concurrent use.</summary>
-internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRuntime runtime, ILogger<ClusterWideSettings> logger)
+internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRuntime runtime, SettingsStore stored, ILogger<ClusterWideSettings> logger)
 {
     private volatile ServerOptions? _adopted;
     private volatile bool _hasRole;
@@ -24,6 +24,11 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         {
             _adopted = WithClusterState(options);
             return;
+        }
+
+        if (runtime.Node.Settings.Version == 0)
+        {
+            stored.Adopt(SettingPairs.Of(member.Settings)); // a start without a quorum has applied no map
         }
 
         _adopted = WithClusterState(With(member.Settings));
@@ -60,9 +65,17 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
-    private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken) => !_hasRole ? null
-        : runtime.Role is not ClusterMember member ? Options.Storage.RetentionSettings
-        : With(await member.Commands.SetAsync([], [], cancellationToken)).Storage.RetentionSettings;
+    private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasRole)
+        {
+            return null;
+        }
+
+        // The primary of a promoted standby may have extended its retention since the standby started.
+        ServerOptions latest = runtime.Role is ClusterMember member ? With(await member.Commands.SetAsync([], [], cancellationToken)) : stored.Preview(Options);
+        return latest.Storage.RetentionSettings;
+    }
 
     [LoggerMessage(1, LogLevel.Warning,
         "{Setting} ({Option}) is {Own} on this server, but the cluster-wide value {Holds} takes precedence. Change it with tsdb cluster set")]

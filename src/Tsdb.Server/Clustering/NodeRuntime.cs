@@ -19,8 +19,8 @@ namespace Tsdb.Server.Clustering;
 
 /// <summary>The lifecycle of this server's cluster node and its role. Safe for concurrent use once it has started.</summary>
 internal sealed partial class NodeRuntime(
-    ServerOptions options, RegistryStore registry, TenantTable tenants, IFileSystem files, TimeProvider time, ILoggerFactory logging,
-    RequestDispatcher dispatcher, RunQueryPart runQueryPart, IHostApplicationLifetime lifetime) : IAsyncDisposable
+    ServerOptions options, RegistryStore registry, SettingsStore stored, TenantTable tenants, IFileSystem files, TimeProvider time,
+    ILoggerFactory logging, RequestDispatcher dispatcher, RunQueryPart runQueryPart, IHostApplicationLifetime lifetime) : IAsyncDisposable
 {
     private const string Joining = "This server is joining its cluster.";
 
@@ -110,6 +110,20 @@ internal sealed partial class NodeRuntime(
         return hasSamples;
     }
 
+    /// <summary>Saves the cluster-wide settings with which this node would continue alone.</summary>
+    /// <exception cref="ClusterException">The disk is full or has failed.</exception>
+    public void SaveSettings()
+    {
+        try
+        {
+            stored.Save();
+        }
+        catch (IOException error)
+        {
+            throw new ClusterException($"This node cannot store the cluster-wide settings, which it needs as a single server: {error.Message}", error);
+        }
+    }
+
     /// <summary>Stops the server, which then restarts in the same process.</summary>
     public void Restart()
     {
@@ -148,7 +162,7 @@ internal sealed partial class NodeRuntime(
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
                     JoinSecret = options.Cluster.JoinSecret,
-                    Host = new RegistrySettingsHost(registry, tenants),
+                    Host = new RegistrySettingsHost(registry, stored, tenants),
                     Dispatcher = dispatcher,
                     Version = ProductVersion.Text,
                 },
@@ -199,7 +213,8 @@ internal sealed partial class NodeRuntime(
                 Zone = options.Cluster.Zone,
                 MinCopies = options.Cluster.MinCopies,
                 InitialNodes = options.Cluster.InitialNodes,
-                Settings = SettingPairs.ToSettings(SharedSettings.Of(options).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
+                Settings = SettingPairs.ToSettings(
+                    SharedSettings.Of(stored.Preview(options)).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
                 StartupSettings = SharedSettings.All.Select(setting => setting.Key).ToHashSet(),
                 Version = ProductVersion.Text,
             },

@@ -1,23 +1,44 @@
-using System.Runtime.CompilerServices;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Server.Access.Registering;
+using Tsdb.Server.Configuration;
 using Tsdb.Server.Tenants;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 
-/// <summary>Exposes this server's registry and usage to other nodes. Created only in a cluster.</summary>
-internal sealed class RegistrySettingsHost(RegistryStore store, TenantTable tenants) : ISettingsHost
+/// <summary>Exposes this server's registry, retention and usage to other nodes. Created only in a cluster.</summary>
+internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore stored, TenantTable tenants) : ISettingsHost
 {
-    private readonly ConditionalWeakTable<Registry, ClusterSetting[]> _settings = [];
+    private volatile Shown? _shown;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ClusterSetting> Settings =>
-        _settings.GetValue(store.Current, registry => SettingPairs.ToSettings(registry.ToSettings()));
+    public IReadOnlyList<ClusterSetting> Settings
+    {
+        get
+        {
+            (Registry registry, SettingsFile file) = (store.Current, stored.Current);
+            if (_shown is { } shown && ReferenceEquals(shown.Registry, registry) && ReferenceEquals(shown.File, file))
+            {
+                return shown.Settings;
+            }
+
+            IEnumerable<StoredSetting> deleting = file.Settings.Where(entry => SharedSettings.Deleting.Any(setting => setting.Key == entry.Key));
+            ClusterSetting[] settings = SettingPairs.ToSettings(registry.ToSettings().Concat(deleting.Select(entry => (entry.Key, entry.Values))));
+            _shown = new Shown(registry, file, settings);
+            return settings;
+        }
+    }
 
     /// <inheritdoc/>
-    public void Adopt(IReadOnlyList<ClusterSetting> settings) => store.Adopt(SettingPairs.Of(settings));
+    public void Adopt(IReadOnlyList<ClusterSetting> settings)
+    {
+        stored.Adopt(SettingPairs.Of(settings));
+        store.Adopt(SettingPairs.Of(settings));
+    }
 
     /// <inheritdoc/>
     public byte[] ReadUsage() => tenants.EncodeUsage();
+
+    private sealed record Shown(Registry Registry, SettingsFile File, ClusterSetting[] Settings);
 }

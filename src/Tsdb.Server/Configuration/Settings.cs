@@ -23,6 +23,10 @@ internal static class Settings
     public static Setting<bool> AllowAnonymous { get; } = SettingTypes.Flag(
         nameof(AllowAnonymous), false, "Allow listening on non-loopback addresses without authentication.");
 
+    public static Setting<bool> InheritSettings { get; } = SettingTypes.Flag(
+        "Storage:InheritSettings", true,
+        "Keep the retention that came with the data from a cluster or a backup. With false, the server's own settings apply, and may delete that data.");
+
     public static Setting<IPEndPoint?> ClusterListen { get; } = new(
         "Cluster:Listen", "ADDRESS:PORT", "an IP address, localhost or *, and a port, such as 0.0.0.0:9202, or none", "none",
         "Address for connections from other nodes. It uses TLS, and serves only nodes of the same cluster. A cluster member defaults to 0.0.0.0:9202.")
@@ -116,7 +120,7 @@ internal static class Settings
         ("Scraping, rules and alerts", MonitoringSettings.All),
         ("Queries", QuerySettings.All),
         ("InfluxQL", InfluxSettings.All),
-        ("Storage", StorageSettings.All),
+        ("Storage", [.. StorageSettings.All, InheritSettings]),
         ("Storage tier", TierSettings.All),
         ("HTTP", HttpSettings.All),
         ("Pushgateway API", PushSettings.All),

@@ -5,10 +5,16 @@ namespace Tsdb.Server.Configuration;
 /// <summary>Cluster-wide settings, which make all nodes store, expire and roll up the same data.</summary>
 internal static class SharedSettings
 {
-    public static IReadOnlyList<Setting> All { get; } =
+    /// <summary>Those that decide what is deleted, which a standby also takes from its primary.</summary>
+    public static IReadOnlyList<Setting> Deleting { get; } =
     [
         StorageSettings.Retention, StorageSettings.RetentionRules, StorageSettings.RollupRules, StorageSettings.RetentionBytes, StorageSettings.RetentionGrace,
-        StorageSettings.EnforceRetentionPolicies, StorageSettings.MaxFields, TierSettings.Url, TierSettings.After, TierSettings.Grace,
+        StorageSettings.EnforceRetentionPolicies, TierSettings.Grace,
+    ];
+
+    public static IReadOnlyList<Setting> All { get; } =
+    [
+        .. Deleting, StorageSettings.MaxFields, TierSettings.Url, TierSettings.After,
         WriteSettings.AddDatabaseLabel, WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
         WriteSettings.MaxStringBytes, WriteSettings.StoreStrings,
         IngestSettings.HaReplicaLabel, IngestSettings.HaClusterLabel, IngestSettings.HaFailoverTimeout, IngestSettings.HaMaxClusters,

@@ -22,6 +22,7 @@ namespace Tsdb.Server.Hosting;
 internal sealed partial class DatabaseHost(
     ServerOptions options,
     IClusterHost cluster,
+    SettingsStore settings,
     TenantTable tenants,
     IFileSystem files,
     QueryMemory queryMemory,
@@ -153,10 +154,16 @@ internal sealed partial class DatabaseHost(
                 return;
             }
 
+            if (!options.Cluster.IsMember)
+            {
+                cluster.Options = settings.Resolve(cluster.Options);
+            }
+
             long start = time.GetTimestamp();
             var database = new TimeSeriesDatabase(DatabaseOptions());
             _opening = database;
             await database.StartAsync(_stopping.Token);
+            settings.TrySave(); // only now, since another server may have had the directory open
             await WaitForListenersAsync();
             activeQueries.OpenJournal(options.DataDirectory);
             tenants.Open(database);

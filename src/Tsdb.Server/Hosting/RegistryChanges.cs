@@ -10,7 +10,8 @@ namespace Tsdb.Server.Hosting;
 
 /// <summary>Changes tokens and tenants, on all nodes of a cluster. Safe for concurrent use.</summary>
 /// <remarks>In a cluster they are settings that Raft commits, and every reachable node has applied a change before it is acknowledged.</remarks>
-internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster, ServerOptions options, TimeProvider time, ILogger<RegistryChanges> log)
+internal sealed class RegistryChanges(
+    RegistryStore store, SettingsStore settings, IClusterHost cluster, ServerOptions options, TimeProvider time, ILogger<RegistryChanges> log)
     : BackgroundService
 {
     private static readonly TimeSpan SaveRetryInterval = TimeSpan.FromSeconds(1);
@@ -60,7 +61,13 @@ internal sealed class RegistryChanges(RegistryStore store, IClusterHost cluster,
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Cluster.Listen is null
         ? Task.CompletedTask
-        : new BackgroundLoop("registry", SaveRetryInterval, time).RunAsync(BackgroundLoop.Round(store.SaveIfUnsaved), log, stoppingToken);
+        : new BackgroundLoop("registry", SaveRetryInterval, time).RunAsync(BackgroundLoop.Round(RetrySaves), log, stoppingToken);
+
+    private void RetrySaves()
+    {
+        store.SaveIfUnsaved();
+        settings.RetrySave();
+    }
 
     private static IReadOnlyList<string> ValuesOf(ClusterSettings settings, string key) => settings.FirstOrDefault(setting => setting.Key == key).Values ?? [];
 }

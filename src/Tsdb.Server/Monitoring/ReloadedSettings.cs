@@ -8,7 +8,8 @@ using Tsdb.Server.Hosting;
 namespace Tsdb.Server.Monitoring;
 
 /// <summary>Applies the retention and the <c>otlp</c> section of a reloaded file, with the precedence that they have at startup.</summary>
-internal sealed partial class ReloadedSettings(IClusterHost cluster, DatabaseHost host, ILogger<ReloadedSettings> logger) : IMonitoringPart
+internal sealed partial class ReloadedSettings(IClusterHost cluster, DatabaseHost host, SettingsStore stored, ILogger<ReloadedSettings> logger)
+    : IMonitoringPart
 {
     private ServerOptions? _checked;
 
@@ -36,10 +37,12 @@ internal sealed partial class ReloadedSettings(IClusterHost cluster, DatabaseHos
                 LogOverridden(logger, setting.Key, own, effective);
             }
 
+            stored.Override(after);
             return;
         }
 
-        cluster.Options = after;
+        cluster.Options = after = stored.Resolve(after);
+        stored.TrySave();
         if (after.Storage != before.Storage)
         {
             host.Database.Storage.Stored.DefaultRetention.Apply(after.Storage.RetentionSettings);

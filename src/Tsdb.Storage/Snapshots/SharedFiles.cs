@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
@@ -34,7 +35,7 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
         {
             if (file.Read(files, directory.Path) is ({ } bytes, var check))
             {
-                files.WriteSynced(file.PathIn(snapshot.Path), file.IsLog ? WithoutTornEnd(bytes) : bytes);
+                files.WriteSynced(file.PathIn(snapshot.Path), file.IsLog ? WithoutTornEnd(bytes) : ForSnapshot(file, bytes));
                 if (check is not null)
                 {
                     CheckFile.Write(files, file.PathIn(snapshot.Path), check.Value);
@@ -50,6 +51,18 @@ internal sealed class SharedFiles(IFileSystem files, CancellationToken cancellat
     }
 
     private static bool IsWrittenSeparately(string name) => name is ManifestFile.Name or ShardsFile.Name or InventoryFiles.Name or InventoryFiles.CopyName;
+
+    private static byte[] ForSnapshot(StateFile file, byte[] bytes)
+    {
+        try
+        {
+            return file.ForSnapshot?.Invoke(bytes, file.Name) ?? bytes;
+        }
+        catch (CorruptionException)
+        {
+            return bytes;
+        }
+    }
 
     private static ReadOnlySpan<byte> WithoutTornEnd(byte[] log)
     {

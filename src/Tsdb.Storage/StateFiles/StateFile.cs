@@ -34,6 +34,9 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
     /// <summary>Given the bytes and the path, returns what a backup stores in their place; null to store them as they are.</summary>
     public Func<byte[], string, byte[]>? ForBackup { get; init; }
 
+    /// <summary>Like <see cref="ForBackup"/>, for a snapshot. A corrupt file is copied as it is.</summary>
+    public Func<byte[], string, byte[]>? ForSnapshot { get; init; }
+
     /// <summary>True if a full resync neither sends nor replaces the file.</summary>
     public bool IsNodeLocal { get; init; }
 

@@ -38,6 +38,16 @@ internal static class StateFileTable
         Advice = "Restore the file from a backup, or let tsdb repair recreate the tenants without their limits; their data is kept",
     };
 
+    /// <summary>Node-local, since each node records the settings of its cluster beside its own flags.</summary>
+    public static StateFile Settings { get; } = new(SettingsFile.Name, LossPolicy.Rebuild, (bytes, path) => SettingsFile.Decode(bytes, path))
+    {
+        IsCopied = true,
+        IsNodeLocal = true,
+        ForSnapshot = SettingsFile.ToCopy,
+        ForBackup = SettingsFile.ToCopy,
+        Advice = "Outside a cluster, only the server's own settings apply: check its retention",
+    };
+
     public static StateFile Catalog { get; } =
         Checkpoint(SchemaFile.Format, "Fields, retention policies, continuous queries and dashboards may be missing or outdated");
 
@@ -66,6 +76,7 @@ internal static class StateFileTable
         InventoryRow(InventoryFiles.CopyName) with { IsCopied = true },
         Tokens, // before the tenants, which the server saves first, so that no token in a copy refers to a tenant that it lacks
         Tenants,
+        Settings,
         Catalog,
         DatabasesRow(areLabels: true),
         DatabasesRow(areLabels: false),

@@ -67,7 +67,7 @@ internal static class RestoreVerb
             }
 
             console.WriteLine(BackupAccess.DescribeRestored(PhysicalFileSystem.Instance, path));
-            console.WriteLine("Server settings and cluster membership are not part of a backup.");
+            console.WriteLine(BackupSettings.DescribeRestored(PhysicalFileSystem.Instance, path));
             if (ShardsFile.TryRead(PhysicalFileSystem.Instance, path) is { } owned)
             {
                 console.WriteLine(
