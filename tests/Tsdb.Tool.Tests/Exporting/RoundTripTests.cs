@@ -110,9 +110,9 @@ public sealed class RoundTripTests
         Assert.That(await StoredAsync(_target, database), Has.Length.EqualTo(1));
     }
 
-    [TestCase("", false)]
-    [TestCase("--typed", true)]
-    public async Task Json_WithMatch_HasTypedLinesOnRequest(string option, bool hasTyped)
+    [TestCase("", true)]
+    [TestCase("--metrics-only", false)]
+    public async Task Json_WithMatch_HasTypedLinesUnlessDeclined(string option, bool hasTyped)
     {
         await PostAsync("/write?db=matched&precision=s", "door state=\"open\",n=9007199254740993i 300\n");
 

@@ -52,17 +52,17 @@ internal static class ExportVerb
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys, Parquet, LineProtocol]);
         var database = new Option<string?>("--db") { Description = "Database to export as line protocol [default: all databases]" };
-        var withTyped = new Option<bool>("--typed") { Description = "Add strings and exact large integers, which --match otherwise omits" };
+        var metricsOnly = new Option<bool>("--metrics-only") { Description = "Omit strings and exact large integers, for a reader that expects only metrics" };
         var command = new Command(
             "export",
             "Export samples to a file that tsdb import can read.\n"
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
-            + "Only lp keeps the names and types of all fields, and policies. With --match, strings need --typed.\n"
+            + "Only lp keeps the names and types of all fields, and policies. With --match, only json keeps strings.\n"
             + "Run the command again to resume an interrupted export, except of lp and parquet.\n"
             + "Prints what it omits. Exits with 1 if that includes series, histograms or numbers, or, without --match, strings.")
         {
-            file, server, match, database, start, end, format, withTyped,
+            file, server, match, database, start, end, format, metricsOnly,
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -96,12 +96,9 @@ internal static class ExportVerb
             {
                 TypedTimes = $"{from} {to}",
             };
-
-            // Readers of a selection expect only its metrics. An export of everything needs its strings, and JSON lines also take its integers.
-            bool isEverything = parsed.GetResult(match) is null;
-            bool needsStrings = isEverything || parsed.GetValue(withTyped);
-            bool needsIntegers = (isEverything && chosen == "json") || parsed.GetValue(withTyped);
-            (request, ExportWarnings typed) = await AddTypedAsync(download, request, needsStrings, needsIntegers, cancellationToken);
+            bool mayAddTyped = !parsed.GetValue(metricsOnly);
+            bool needsStrings = mayAddTyped && parsed.GetResult(match) is null;
+            (request, ExportWarnings typed) = await AddTypedAsync(download, request, mayAddTyped && chosen == "json", needsStrings, cancellationToken);
             OmittedSamples? omitted = await (chosen == Parquet
                 ? ExportParquetAsync(client, request, target, cancellationToken)
                 : ExportSeriesAsync(client, request, target, cancellationToken));
@@ -116,14 +113,14 @@ internal static class ExportVerb
         return command;
     }
 
-    // Typed values change the layout of a file, so they are added only if there are some that it needs.
+    // Only JSON lines hold typed values unnoticed. The other formats get them only if an export of everything would otherwise fail.
     private static async Task<(ExportRequest Request, ExportWarnings Omitted)> AddTypedAsync(
-        ExportDownload download, ExportRequest request, bool needsStrings, bool needsIntegers, CancellationToken cancellationToken)
+        ExportDownload download, ExportRequest request, bool takesAll, bool needsStrings, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] form = [.. request.Parameters([]), new("lossless", "true")];
         ExportWarnings without = await ExportWarnings.ReadAsync(download, form, cancellationToken);
-        bool isNeeded = (needsStrings && without.Counts.StringFields > 0) || (needsIntegers && without.Counts.RoundedFields > 0);
-        if (!isNeeded)
+        bool isWanted = takesAll ? FieldsOf(without) > 0 : needsStrings && without.Counts.StringFields > 0;
+        if (!isWanted)
         {
             return (request, without);
         }
