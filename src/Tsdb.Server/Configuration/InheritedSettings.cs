@@ -15,8 +15,7 @@ internal static class InheritedSettings
     /// <exception cref="SettingException">A stored value is invalid.</exception>
     public static StoredSetting[] Choose(ServerOptions own, SettingsFile stored)
     {
-        var reader = new SettingReader(own.Layers);
-        if (!reader.Get(Settings.InheritSettings) || !(stored.IsCopy || stored.Settings.Any(entry => entry.Overrides.Count > 0)))
+        if (!own.InheritsSettings || !(stored.IsCopy || stored.Settings.Any(entry => entry.Overrides.Count > 0)))
         {
             return [];
         }
@@ -26,6 +25,7 @@ internal static class InheritedSettings
         StoredSetting[] deleting = [.. known.Where(entry => SharedSettings.Deleting.Contains(Find(entry.Key)))];
         StorageOptions original = Apply(own, deleting).Storage;
         bool keepsAll = Apply(own, []).Storage.KeepsAllOf(original);
+        var reader = new SettingReader(own.Layers);
         List<StoredSetting> inherited = [];
         foreach (StoredSetting entry in known)
         {

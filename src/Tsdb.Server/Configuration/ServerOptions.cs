@@ -42,6 +42,9 @@ internal sealed record ServerOptions : EndpointOptions
 
     public required ClusterOptions Cluster { get; init; }
 
+    /// <summary>Whether the settings that came with the data may take precedence over the server's own.</summary>
+    public required bool InheritsSettings { get; init; }
+
     /// <summary>The listener for line protocol over UDP; null if it is off.</summary>
     public UdpOptions? Udp { get; init; }
 
@@ -108,6 +111,7 @@ internal sealed record ServerOptions : EndpointOptions
             Provider = ProviderOptions.Read(reader),
             Tls = new TlsFiles(reader.Get(AccessSettings.TlsCertificate), reader.Get(AccessSettings.TlsKey), reader.Get(AccessSettings.TlsClientAuthority)),
             Cluster = ClusterOptions.Read(reader),
+            InheritsSettings = reader.Get(Settings.InheritSettings),
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader, database),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
