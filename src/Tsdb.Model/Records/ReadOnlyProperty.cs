@@ -12,7 +12,14 @@ internal sealed class ReadOnlyProperty(RecordProperty property, int index, Field
     /// <summary>Stores the value of a row in the backing field, if the getter then returns it.</summary>
     public void SetBackingField(object record, RecordColumns columns, object?[] row)
     {
-        if (backing is null || !TryRead(columns, row, out object? value) || Holds(record, value))
+        if (backing is null || !TryRead(columns, row, out object? value))
+        {
+            return;
+        }
+
+        // Holds accepts null and "" for an absent tag, but only one of them suits the property's nullability.
+        bool isAbsentTag = property.IsTag && value is null or "";
+        if (!isAbsentTag && Holds(record, value))
         {
             return;
         }
