@@ -35,7 +35,7 @@ public sealed class ComparisonTests
         Comparison comparison = Compare(release, Read with { Traits = hasFloat ? Traits.Float : Traits.None }, new("[21.100000381469727]"), new(after));
 
         Assert.That(comparison.Unlisted, Has.Count.EqualTo(unlisted));
-        Assert.That(comparison.Stale, Is.EqualTo(Correction.All.Skip(1 - unlisted)));
+        Assert.That(Correction.All.Except(comparison.Stale).Select(each => each.WrongResult[..5]), Is.EqualTo(Enumerable.Repeat("21.1f", 1 - unlisted)));
     }
 
     private static Comparison Compare(string release, Step step, Outcome before, Outcome after)

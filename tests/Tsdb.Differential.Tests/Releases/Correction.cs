@@ -11,15 +11,26 @@ namespace Tsdb.Differential.Tests.Releases;
 /// <param name="Correct">Returns the earlier outcome with only that fault corrected, or unchanged if the step cannot have it.</param>
 internal sealed partial record Correction(string LastRelease, string WrongResult, Func<Difference, Outcome> Correct)
 {
+    /// <summary>In the order in which they are applied.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
-        new("0.4.0", "21.1f was stored as 21.100000381469727.", WithDigitsOfFloats),
         new("0.4.0", "A property with a backing field or an inherited private setter was silently not read.", WithUnreadProperties),
+        new("0.4.0", "21.1f was stored as 21.100000381469727.", WithDigitsOfFloats),
         new("0.4.0", "A record that was written through a base type silently lost its own properties.", WithPropertiesOfSubclass),
+        new("0.4.0", "A stray number in a field of strings hid the strings.", WithHiddenStrings),
         new("0.4.0", "Where databases share their series, a deletion in one removed the rows of another.", WithoutForeignDeletion),
-        new("0.5.0", "A complete result had a warning about points in another, undeclared policy.", WithoutPolicyWarning),
+        new("0.5.0", "A complete result had advice about retention policies as a warning, which means that it is incomplete.", WithoutPolicyAdvice),
         new("0.5.0", "Without a logger, a rejected line was reported nowhere.", WithReportOfRejection),
+        new("0.5.0", "A get-only property read an absent tag as null although it is not nullable, or as empty although it is.", WithAbsentTags),
     ];
+
+    private static Outcome WithUnreadProperties(Difference step)
+    {
+        IEnumerable<Property> unread = step.Step.Reads is { } shape
+            ? shape.All.Where(each => each.Access == Access.NamesakeField || (each.Access == Access.PrivateSetter && shape.Inherited.Contains(each)))
+            : [];
+        return WithLaterMatches(step, unread.Select(property => $" {property.Name}=[^;]*;"));
+    }
 
     private static Outcome WithDigitsOfFloats(Difference step)
     {
@@ -36,13 +47,34 @@ internal sealed partial record Correction(string LastRelease, string WrongResult
             && Math.Abs(double.Parse(before, CultureInfo.InvariantCulture) - double.Parse(after, CultureInfo.InvariantCulture)) < 1e-5;
     }
 
-    private static Outcome WithUnreadProperties(Difference step)
+    // Any read may depend on the lost columns. The comparison with 0.5.0 still checks it exactly.
+    private static Outcome WithPropertiesOfSubclass(Difference step) =>
+        step.Step is { Changes: false } read && read.Traits.HasFlag(Traits.BaseType) ? step.After : step.Before;
+
+    // Likewise for a read that says that it omitted the strings.
+    private static Outcome WithHiddenStrings(Difference step) => step.Before.Messages.Any(HiddenStrings().IsMatch) ? step.After : step.Before;
+
+    private static Outcome WithoutForeignDeletion(Difference step) =>
+        step is { Step.Changes: true, After.Exception: not null } && SharedSeries().IsMatch(step.After.Text) ? step.After : step.Before;
+
+    private static Outcome WithoutPolicyAdvice(Difference step) =>
+        step.Before with { HasWarning = step.Before.HasWarning && !step.Before.Messages.All(PolicyAdvice().IsMatch) };
+
+    private static Outcome WithReportOfRejection(Difference step) =>
+        step.Step.Code.Contains(nameof(Session.IsRejectionReported), StringComparison.Ordinal) ? step.Before with { Text = $"{true}" } : step.Before;
+
+    // Release 0.4.0 passed these tags to the constructor, and so had them right.
+    private static Outcome WithAbsentTags(Difference step)
     {
-        IEnumerable<Property> unread = step.Step.Reads is { } shape
-            ? shape.All.Where(each => each.Access == Access.NamesakeField || (each.Access == Access.PrivateSetter && shape.Inherited.Contains(each)))
-            : [];
+        Property[] tags = step is { Upgrade.Release: "0.5.0", Step.Reads: { } shape } ? shape.With(Role.Tag) : [];
+        return WithLaterMatches(step, tags.Where(tag => tag.Access is Access.NamesakeField or Access.Constructor).Select(tag => $" {tag.Name}=(null|\"\");"));
+    }
+
+    // Replaces each match in the earlier result with the corresponding one in the later result.
+    private static Outcome WithLaterMatches(Difference step, IEnumerable<string> patterns)
+    {
         string text = step.Before.Text;
-        foreach (string pattern in unread.Select(property => $" {property.Name}=[^;]*;"))
+        foreach (string pattern in patterns)
         {
             var later = new Queue<string>(Regex.Matches(step.After.Text, pattern).Select(match => match.Value));
             text = Regex.Replace(text, pattern, match => later.TryDequeue(out string? member) ? member : match.Value);
@@ -51,21 +83,14 @@ internal sealed partial record Correction(string LastRelease, string WrongResult
         return step.Before with { Text = text };
     }
 
-    // Any read may depend on the lost columns. The comparison with 0.5.0 still checks it exactly.
-    private static Outcome WithPropertiesOfSubclass(Difference step) =>
-        step.Step is { Changes: false } read && read.Traits.HasFlag(Traits.BaseType) ? step.After : step.Before;
-
-    private static Outcome WithoutForeignDeletion(Difference step) =>
-        step is { Step.Changes: true, After.Exception: "QueryExecutionException" } && SharedSeries().IsMatch(step.After.Text) ? step.After : step.Before;
-
-    private static Outcome WithoutPolicyWarning(Difference step) =>
-        step.Step.Traits.HasFlag(Traits.OtherPolicy) && !step.After.HasWarning ? step.Before with { HasWarning = false } : step.Before;
-
-    private static Outcome WithReportOfRejection(Difference step) =>
-        step.Step.Code.Contains(nameof(Session.IsRejectionReported), StringComparison.Ordinal) ? step.Before with { Text = $"{true}" } : step.Before;
+    [GeneratedRegex("so its .*string.* values are left out")]
+    private static partial Regex HiddenStrings();
 
     [GeneratedRegex("databases share their series")]
     private static partial Regex SharedSeries();
+
+    [GeneratedRegex("written to the undeclared retention policy|is not declared: the result covers|read the same points|, and has been created$")]
+    private static partial Regex PolicyAdvice();
 
     [GeneratedRegex(@"-?[0-9]+(\.[0-9]+)?(E[+-][0-9]+)?")]
     private static partial Regex Number();

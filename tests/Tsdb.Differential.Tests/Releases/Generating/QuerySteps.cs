@@ -89,14 +89,17 @@ internal sealed class QuerySteps(Dice dice, TypeFamily types, Vocabulary words)
         };
         Shape shape = ReadType();
         string arguments = Arguments(query);
-        return dice.Percent(40) ? Result($"db.QuerySqlAsync({arguments})") : Enumerate($"db.QuerySqlAsync<{shape.Name}>({arguments}{OnWarning()})");
+        return dice.Percent(40)
+            ? Result($"db.QuerySqlAsync({arguments})")
+            : Enumerate($"db.QuerySqlAsync<{shape.Name}>({arguments}{OnWarning()})") with { Reads = shape };
     }
 
-    private Step Statement(string text) => Result($"db.QueryInfluxQLAsync({Arguments(text)})") with { Changes = true };
+    private Step Statement(string text) =>
+        Result($"db.QueryInfluxQLAsync({Arguments(text, dice.Percent(20) ? "lab" : words.Database())})") with { Changes = true };
 
     private Shape ReadType() => dice.Percent(45) ? types.Main : dice.Pick([.. types.Views, .. types.Views, .. types.Subclasses]);
 
-    private string OnWarning() => dice.Percent(15) ? ", onWarning: _ => { }" : "";
+    private string OnWarning() => dice.Percent(15) ? ", onWarning: session.Messages.Add" : "";
 
     private string Select()
     {
@@ -166,14 +169,16 @@ internal sealed class QuerySteps(Dice dice, TypeFamily types, Vocabulary words)
         return $"${name}";
     }
 
-    // Returns the statement, its parameters and a database, as arguments.
-    private string Arguments(string statement)
+    private string Arguments(string statement) => Arguments(statement, words.Database());
+
+    // Returns the statement, its parameters and the database, as C# arguments.
+    private string Arguments(string statement, string? database)
     {
         string parameters = dice.HasAdditions && dice.Percent(50)
             ? $"new {{ {string.Join(", ", _parameters.Select(each => $"{each.Key} = {each.Value}"))} }}"
             : $"new Dictionary<string, object> {{ {string.Join(", ", _parameters.Select(each => $"[\"{each.Key}\"] = {each.Value}"))} }}";
         string optional = _parameters.Count == 0 ? "" : $"{parameters}, ";
         _parameters.Clear();
-        return $"{Literal(statement)}, {optional}database: {Literal(words.Database())}";
+        return $"{Literal(statement)}, {optional}database: {Literal(database)}";
     }
 }

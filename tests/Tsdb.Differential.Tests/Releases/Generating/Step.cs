@@ -11,9 +11,6 @@ internal enum Traits
 
     /// <summary>Wrote a record through a type that lacks some of its properties, all of which can be stored.</summary>
     BaseType = 2,
-
-    /// <summary>Wrote lines to a policy that may be undeclared.</summary>
-    OtherPolicy = 4,
 }
 
 /// <summary>One call of a program.</summary>

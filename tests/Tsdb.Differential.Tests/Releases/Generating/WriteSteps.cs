@@ -42,10 +42,7 @@ internal sealed class WriteSteps(Dice dice, TypeFamily types, Vocabulary words)
     {
         string? policy = dice.Pick(null, null, "autogen", "year", "raw", "raw");
         string lines = string.Join('\n', Enumerable.Range(0, dice.Between(1, 3)).Select(_ => dice.Percent(15) ? dice.Pick(BadLines) : Line()));
-        return new Step($"return session.WriteLines({Literal(lines)}, {Literal(words.Database())}, {Literal(policy)});", Changes: true)
-        {
-            Traits = policy is null ? Traits.None : Traits.OtherPolicy,
-        };
+        return new Step($"return session.WriteLines({Literal(lines)}, {Literal(words.Database())}, {Literal(policy)});", Changes: true);
     }
 
     public Step UncheckedLines() => new($"return session.IsRejectionReported({Literal($"{Line()}\n{dice.Pick(BadLines)}")});", Changes: true);
@@ -55,7 +52,7 @@ internal sealed class WriteSteps(Dice dice, TypeFamily types, Vocabulary words)
         Property[] stored = [.. actual.All.Where(property => property.Role != Role.Ignored)];
         bool isStorable = !_hasInvalidValue && !actual.OtherMembers.Contains(TypeFamily.PublicField)
             && stored.All(property => !ValueKind.Unsupported.Contains(property.Kind) && property.Access != Access.Throwing);
-        Traits traits = isStorable && stored.ExceptBy(declared.All.Select(each => each.Name), each => each.Name).Any() ? Traits.BaseType : Traits.None;
+        Traits traits = isStorable && stored.ExceptBy(declared.All.Select(each => each.Column), each => each.Column).Any() ? Traits.BaseType : Traits.None;
         return stored.Any(property => property.Kind == ValueKind.Float) ? traits | Traits.Float : traits;
     }
 

@@ -36,6 +36,9 @@ internal sealed record Outcome(string Text)
 
     public bool HasWarning { get; init; }
 
+    /// <summary>The result's warnings, or what <c>onWarning</c> received. They are not compared, but may identify a known fault.</summary>
+    public string[] Messages { get; init; } = [];
+
     /// <summary>True if the call needed its caller's thread, and so would never return on a UI thread that waits for it.</summary>
     public bool Deadlocks { get; init; }
 

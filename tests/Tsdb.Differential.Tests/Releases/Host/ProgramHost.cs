@@ -30,7 +30,9 @@ internal static class ProgramHost
         for (int step = scenario.ResumesFrom is null ? 0 : plan.Restart + 1; step < plan.Steps; step++)
         {
             Session.SetClock(step);
-            outcomes[step] = Observe(() => program(session, session.Database, step));
+            Outcome outcome = Observe(() => program(session, session.Database, step));
+            outcomes[step] = outcome with { Messages = [.. outcome.Messages, .. session.Messages] };
+            session.Messages.Clear();
         }
 
         return outcomes;

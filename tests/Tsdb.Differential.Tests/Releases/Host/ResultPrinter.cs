@@ -5,21 +5,24 @@ using System.Text.Json;
 
 namespace Tsdb.Differential.Tests.Releases.Host;
 
-/// <summary>Prints results with all that a program can observe, except for hints and the wording of warnings.</summary>
+/// <summary>Prints results with all that a program can observe, except for hints.</summary>
 internal static class ResultPrinter
 {
     public static Outcome OutcomeOf(object? result) => result switch
     {
-        Outcome outcome => outcome,
-        TsdbResult samples => new(Print(samples.Series)) { HasWarning = samples.Warnings.Count > 0 },
-        TsdbTableResult tables => new(Print(tables.Tables)) { HasWarning = tables.Warnings.Count > 0 },
-        TsdbStringCollection strings => new(Print(strings)) { HasWarning = strings.Warnings.Count > 0 },
+        TsdbResult samples => OutcomeOf(samples.Series, samples.Warnings),
+        TsdbTableResult tables => OutcomeOf(tables.Tables, tables.Warnings),
+        TsdbStringCollection strings => OutcomeOf(strings, strings.Warnings),
         _ => new(Print(result)),
     };
+
+    private static Outcome OutcomeOf(object result, IReadOnlyList<string> warnings) =>
+        new(Print(result)) { HasWarning = warnings.Count > 0, Messages = [.. warnings] };
 
     private static string Print(object? value) => value switch
     {
         null => "null",
+        double number => number.ToString("G12", CultureInfo.InvariantCulture), // the last digits of a sum depend on the order of the series
         string or char => JsonSerializer.Serialize(value.ToString()),
         DateTimeOffset or DateTime or TimeOnly => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
         TsdbSeries series => $"{series.Labels} {Print(series.Points.Select(point => $"{Print(point.Value)} at {point.Timestamp.ToUnixTimeMilliseconds()}"))}",

@@ -41,6 +41,9 @@ internal sealed class Session : IDisposable
 
     public ITsdb Database => _database ??= Open();
 
+    /// <summary>What <c>onWarning</c> has received in this step.</summary>
+    public List<string> Messages { get; } = [];
+
     public static void SetClock(int step) => Now = Start.AddHours(1).AddSeconds(step);
 
     public static DateTimeOffset Minute(int minute) => Start.AddMinutes(minute);
