@@ -2,7 +2,6 @@ using Tsdb.Model.Labels;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
 using Tsdb.Rules.Evaluation;
-using Tsdb.Rules.Files;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Rules.Tests.Scheduling;
