@@ -30,7 +30,7 @@ internal static class InheritedSettings
         foreach (StoredSetting entry in known)
         {
             IReadOnlyList<string> given = Given(reader, entry.Key);
-            bool isOutdated = entry.Overrides.Any(given.SequenceEqual);
+            bool isOutdated = entry.Overrides.Any(former => given.SequenceEqual(former) || IsRespelled(own, entry.Key, given, former));
             if (isOutdated && (given.Count == 0 || DeletesMore(entry)))
             {
                 inherited.Add(entry);
@@ -68,6 +68,19 @@ internal static class InheritedSettings
 
     /// <summary>Returns the cluster-wide setting with a key; null if this release has none.</summary>
     public static Setting? Find(string key) => SharedSettings.All.FirstOrDefault(setting => setting.Key == key);
+
+    // 720h is still the stale 30d, and so are the same rules in another order.
+    private static bool IsRespelled(ServerOptions own, string key, IReadOnlyList<string> given, IReadOnlyList<string> former)
+    {
+        if (given.Count == 0 || former.Count == 0 || !SharedSettings.Deleting.Contains(Find(key)))
+        {
+            return false;
+        }
+
+        StorageOptions now = Apply(own, []).Storage;
+        StorageOptions before = Apply(own, [new StoredSetting(key, former, [])]).Storage;
+        return now.KeepsAllOf(before) && before.KeepsAllOf(now);
+    }
 
     private static IReadOnlyList<string> Given(SettingReader reader, string key) =>
         Find(key) is { } setting && reader.IsSet(setting) ? reader.TextsOf(setting) : [];

@@ -81,6 +81,15 @@ public sealed class SettingsStoreTests
         Assert.That(Start(Retention), Is.EqualTo("forever"));
     }
 
+    [TestCase(Retention, "1y", "30d", "720h")]
+    [TestCase("Storage:RetentionBytes", "1TiB", "1GiB", "1024MiB")]
+    public void FormerMember_StaleFlagInAnotherSpelling_IsStillStale(string key, string kept, string stale, string respelled)
+    {
+        Store(Flags((key, stale))).Adopt([(key, [kept])]);
+
+        Assert.That(Start(key, (key, respelled)), Is.EqualTo(kept));
+    }
+
     [Test]
     public void FormerMember_FlagReloadedWhileAMember_IsStaleToo()
     {
