@@ -114,6 +114,19 @@ public sealed class UnmountedVolumeTests : IDisposable
     }
 
     [Test]
+    public async Task Repair_VolumeIsUnmountedRightAfterARestore_RejectsIt()
+    {
+        string blocks = Directory.CreateDirectory(_elsewhere["restored/blocks"]).FullName;
+        using (SmallDisk.TryMount(blocks, mebibytes: 16) ?? throw new IgnoreException("Mounting a tmpfs is not permitted."))
+        {
+            Assert.That(await RunAsync("backup", Data, _elsewhere["store"]), Is.Zero);
+            Assert.That(await RunAsync("restore", _elsewhere["store"], _elsewhere["restored"]), Is.Zero);
+        }
+
+        await AssertRejectedAsync(blocks, () => RunAsync("repair", _elsewhere["restored"]));
+    }
+
+    [Test]
     public async Task Verify_CopyWithTheDataOfItsVolumes_Succeeds()
     {
         foreach (string volume in (string[])["blocks", "wal", "wal/0000"])

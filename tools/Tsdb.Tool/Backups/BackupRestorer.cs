@@ -5,6 +5,7 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Recovery;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Tiering;
 
@@ -53,6 +54,7 @@ internal sealed class BackupRestorer(IFileSystem files, string dataDirectory, IO
         }
 
         new Lineage(Lineage.FingerprintOf(files, new DataDirectory(dataDirectory)), [(catalog.Name, 0)]).Write(files, dataDirectory);
+        new SeparateVolumes(files, new DataDirectory(dataDirectory)).Record(); // a repair may precede the first start
         marker.End();
     }
 
