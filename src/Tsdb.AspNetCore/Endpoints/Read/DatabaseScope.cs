@@ -45,7 +45,7 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
     private LabelMatcher[] PolicyMatchers => Policy is null ? [] : [new(MatchType.Equal, SchemaNames.PolicyLabel, Policy)];
 
     /// <summary>Returns the scope of a request whose parameters were read; null if it names none.</summary>
-    /// <exception cref="RequestException">The parameters contradict each other.</exception>
+    /// <exception cref="RequestException">The parameters contradict each other, or a policy lacks its database.</exception>
     public static async ValueTask<DatabaseScope?> ReadAsync(HttpContext context, IDatabaseHost host)
     {
         var parameters = RequestParameters.Of(context);
@@ -56,6 +56,11 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
 
         OpenDatabase open = host.For(context).Open;
         (string database, string? policy) = await InfluxBucket.ReadAsync(context, open);
+        if (database.Length == 0 && policy is not null)
+        {
+            throw RequestException.InvalidParameter("rp", "a retention policy belongs to a database, so it needs db");
+        }
+
         return new DatabaseScope(database.Length > 0 ? database : null, open)
         {
             Policy = policy is null ? null : (await open.FindDestinationAsync(database, policy, registers: false, context.RequestAborted))!.Policy,

@@ -34,6 +34,7 @@ public sealed class DatabaseScopeTests
     [TestCase("db=unknown", "sum(m)", "")]
     [TestCase("database=a", "sum(m)", "25")]
     [TestCase("db=a&rp=year", "sum(m)", "8")]
+    [TestCase("rp=year", "sum(m)", null)]
     [TestCase("bucket=a/autogen", "sum(m)", "17")]
     [TestCase("db=a", "sum(m{db='a'})", "25")]
     [TestCase("db=a", "sum(m{db=~'a|b'})", "25")]
