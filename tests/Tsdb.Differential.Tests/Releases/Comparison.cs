@@ -47,8 +47,9 @@ internal sealed class Comparison(IReadOnlyList<Correction> corrections)
             Successes += earlier.Exception is null ? 1 : 0;
             Judge(new Difference(upgrade, index, step, earlier, later));
 
-            // Once only one side has made a change, the two databases differ.
-            if (step.Changes && (earlier.Exception is null) != (later.Exception is null))
+            // The databases differ once a change has failed on one side only, or for different reasons, as at another record of a batch.
+            bool hasFailed = earlier.Exception is not null || later.Exception is not null;
+            if (step.Changes && hasFailed && earlier.Text != later.Text)
             {
                 return;
             }

@@ -17,7 +17,7 @@ internal sealed partial record Correction(string LastRelease, string WrongResult
         new("0.4.0", "A property with a backing field or an inherited private setter was silently not read.", WithUnreadProperties),
         new("0.4.0", "21.1f was stored as 21.100000381469727.", WithDigitsOfFloats),
         new("0.4.0", "A record that was written through a base type silently lost its own properties.", WithPropertiesOfSubclass),
-        new("0.4.0", "A stray number in a field of strings hid the strings.", WithHiddenStrings),
+        new("0.4.0", "A stray value of another type hid the strings or Booleans of a field.", WithHiddenValues),
         new("0.4.0", "Where databases share their series, a deletion in one removed the rows of another.", WithoutForeignDeletion),
         new("0.5.0", "A complete result had advice about retention policies as a warning, which means that it is incomplete.", WithoutPolicyAdvice),
         new("0.5.0", "Without a logger, a rejected line was reported nowhere.", WithReportOfRejection),
@@ -48,11 +48,15 @@ internal sealed partial record Correction(string LastRelease, string WrongResult
     }
 
     // Any read may depend on the lost columns. The comparison with 0.5.0 still checks it exactly.
-    private static Outcome WithPropertiesOfSubclass(Difference step) =>
-        step.Step is { Changes: false } read && read.Traits.HasFlag(Traits.BaseType) ? step.After : step.Before;
+    private static Outcome WithPropertiesOfSubclass(Difference step)
+    {
+        bool reads = !step.Step.Changes || step.Step.Code.Contains(" INTO ", StringComparison.Ordinal);
+        return reads && step.Step.Traits.HasFlag(Traits.BaseType) ? step.After : step.Before;
+    }
 
-    // Likewise for a read that says that it omitted the strings.
-    private static Outcome WithHiddenStrings(Difference step) => step.Before.Messages.Any(HiddenStrings().IsMatch) ? step.After : step.Before;
+    // Likewise for a read that no longer omits those values.
+    private static Outcome WithHiddenValues(Difference step) =>
+        step.Before.Messages.Except(step.After.Messages).Any(HiddenValues().IsMatch) ? step.After : step.Before;
 
     private static Outcome WithoutForeignDeletion(Difference step) =>
         step is { Step.Changes: true, After.Exception: not null } && SharedSeries().IsMatch(step.After.Text) ? step.After : step.Before;
@@ -83,8 +87,8 @@ internal sealed partial record Correction(string LastRelease, string WrongResult
         return step.Before with { Text = text };
     }
 
-    [GeneratedRegex("so its .*string.* values are left out")]
-    private static partial Regex HiddenStrings();
+    [GeneratedRegex("so its .*(string|boolean).* values are left out")]
+    private static partial Regex HiddenValues();
 
     [GeneratedRegex("databases share their series")]
     private static partial Regex SharedSeries();
