@@ -55,7 +55,7 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
         return ReadRows<Int128?>(column, bytes => ToInteger(column, bytes) * unitNs);
     }
 
-    /// <summary>Reads numbers; true is 1. A whole number that a double cannot hold is an error, while a fraction becomes the nearest double.</summary>
+    /// <summary>Reads numbers; true is 1. An integer that a double cannot hold is an error, while a fraction becomes the nearest double.</summary>
     public double?[] ReadValues(ParquetColumn column) => column.Type switch
     {
         { Form: ValueForm.Half or ValueForm.Float } => ReadRows<double?>(column, bytes => ToDouble(bytes)),

@@ -39,7 +39,9 @@ internal sealed class MessagePackEncoder(JsonText output) : ResultEncoder(output
             return;
         }
 
-        Map(2 + (statement.Messages.Count > 0 ? 1 : 0) + (statement.IsPartial ? 1 : 0));
+        int messageMembers = statement.Messages.Count > 0 ? 1 : 0;
+        int partialMembers = statement.IsPartial ? 1 : 0;
+        Map(2 + messageMembers + partialMembers);
         Text("statement_id");
         Integer(statement.Id);
         if (statement.Messages.Count > 0)

@@ -25,12 +25,13 @@ internal sealed record ResultFormat(string ContentType, bool IsIndented, long? E
     {
         var parameters = RequestParameters.Of(context);
         bool hasChunkSize = int.TryParse(parameters.Find("chunk_size"), NumberStyles.None, CultureInfo.InvariantCulture, out int rows) && rows > 0;
+        int chunkRows = hasChunkSize ? rows : DefaultChunkRows;
         string contentType = ContentTypeOf(context.Request);
         return new ResultFormat(
             contentType,
             parameters.Find("pretty") == "true",
             UnitNsOf(parameters.Find("epoch")),
-            parameters.Find("chunked") != "true" ? null : hasChunkSize ? rows : DefaultChunkRows)
+            parameters.Find("chunked") == "true" ? chunkRows : null)
         {
             HasHints = contentType != MessagePack || parameters.Find("hints") == "true",
         };
