@@ -16,6 +16,12 @@ namespace Tsdb.Storage.Recovery;
 /// <param name="directory">The data directory, which may be in use or not exist.</param>
 internal sealed class SeparateVolumes(IFileSystem files, DataDirectory directory)
 {
+    // Without a block, only this file tells a copy of the volume's content from an empty mount point.
+    private string BlocksLabel => Path.Combine(directory.Blocks, "VOLUME");
+
+    // 0.5.0 recorded the volume without labeling it.
+    private string LabelMarker => MarkerOf(BlocksLabel);
+
     /// <summary>Checks that the volumes of the last start are mounted, or that their data was moved into the data directory. Changes nothing.</summary>
     /// <exception cref="DataFolderException">A volume is missing.</exception>
     public void RequireMounted()
@@ -45,6 +51,14 @@ internal sealed class SeparateVolumes(IFileSystem files, DataDirectory directory
             foreach ((string path, _) in Candidates())
             {
                 SetMarker(MarkerOf(path), IsSeparate(path));
+            }
+
+            // In this order, a crash never leaves the marker of a label that is missing.
+            bool isLabeled = IsSeparate(directory.Blocks);
+            string[] markers = isLabeled ? [BlocksLabel, LabelMarker] : [LabelMarker, BlocksLabel];
+            foreach (string marker in markers)
+            {
+                SetMarker(marker, isLabeled);
             }
         }
         catch (IOException failure) when (files.IsDiskFull(failure))
@@ -83,9 +97,20 @@ internal sealed class SeparateVolumes(IFileSystem files, DataDirectory directory
         return last < firstNeeded || files.FileExists(WalSegmentName.PathOf(directory.WalOf(shard), last));
     }
 
-    private bool HasListedBlocks() => TryReadManifest() is { } state
-        ? state.Blocks.All(id => files.DirectoryExists(Path.Combine(directory.Blocks, id.ToString())))
-        : BlockDirectories.List(files, directory).Any();
+    private bool HasListedBlocks()
+    {
+        if (TryReadManifest() is not { } state)
+        {
+            return BlockDirectories.List(files, directory).Any();
+        }
+
+        if (state.Blocks.IsEmpty)
+        {
+            return files.FileExists(BlocksLabel) || !files.FileExists(LabelMarker);
+        }
+
+        return state.Blocks.All(id => files.DirectoryExists(Path.Combine(directory.Blocks, id.ToString())));
+    }
 
     private bool HasNodeFiles() => StateFileTable.Role.ExistsIn(files, directory.Path) || StateFileTable.Left.ExistsIn(files, directory.Path);
 
@@ -112,6 +137,6 @@ internal sealed class SeparateVolumes(IFileSystem files, DataDirectory directory
             files.DeleteFile(marker);
         }
 
-        files.SyncDirectory(directory.Path);
+        files.SyncDirectory(Path.GetDirectoryName(marker)!);
     }
 }

@@ -117,6 +117,7 @@ internal static class StateFileTable
         new("MOUNTED-wal", LossPolicy.Ignore) { IsNodeLocal = true },
         new("MOUNTED-wal-00*", LossPolicy.Ignore) { IsNodeLocal = true },
         new("MOUNTED-blocks", LossPolicy.Ignore) { IsNodeLocal = true },
+        new("MOUNTED-blocks-VOLUME", LossPolicy.Ignore) { IsNodeLocal = true },
         new("MOUNTED-cluster", LossPolicy.Ignore) { IsNodeLocal = true },
         new("TIER_CACHE", LossPolicy.Ignore) { IsNodeLocal = true },
         new(BootstrapSecret.FileName, LossPolicy.Ignore),

@@ -56,6 +56,46 @@ public sealed class ChangedMachineTests
     }
 
     [Test]
+    public async Task Open_VolumeWithoutBlocksIsNotMounted_FailsUntilItIsCopiedOrGivenUp([Values] bool isCopied)
+    {
+        using var directory = new TemporaryDirectory();
+        string volume = directory["data/blocks"];
+        using (SmallDisk.TryMount(volume, mebibytes: 32) ?? throw new IgnoreException("Needs permission to mount a tmpfs."))
+        {
+            await (await OpenAsync()).DisposeAsync();
+            TemporaryDirectory.Copy(volume, directory["copy"]);
+        }
+
+        Assert.That((await Assert.ThrowsAsync<DataFolderException>(OpenAsync))!.Message, Does.Contain("blocks was a separate volume"));
+        if (isCopied)
+        {
+            TemporaryDirectory.Copy(directory["copy"], volume);
+        }
+        else
+        {
+            File.Delete(directory["data/MOUNTED-blocks"]);
+        }
+
+        await (await OpenAsync()).DisposeAsync();
+        Assert.That(Directory.GetFiles(directory["data"], "MOUNTED-*"), Is.Empty);
+        Assert.That(Directory.GetFiles(volume), Is.Empty);
+
+        Task<EngineHarness> OpenAsync() => EngineHarness.OpenAsync(PhysicalFileSystem.Instance, folder: directory["data"]);
+    }
+
+    [Test]
+    public async Task Open_CopyWithoutBlocksOfAnEarlierRelease_Succeeds()
+    {
+        var disk = new InMemoryFileSystem();
+        await (await EngineHarness.OpenAsync(disk)).DisposeAsync();
+        disk.CreateFile("/data/MOUNTED-blocks").Dispose();
+
+        await (await EngineHarness.OpenAsync(disk)).DisposeAsync();
+
+        Assert.That(disk.FileExists("/data/MOUNTED-blocks"), Is.False);
+    }
+
+    [Test]
     public async Task Open_ClusterVolumeIsNotMounted_Fails()
     {
         using var directory = new TemporaryDirectory();
