@@ -37,10 +37,24 @@ public sealed class ClusterCommands
         ChangeAsync(address, leaves, acceptsLoss: false, cancellationToken);
 
     /// <summary>As the other overload. With an accepted loss, it also removes the last member of a shard group that owns virtual shards.</summary>
-    internal Task ChangeAsync(string? address, bool leaves, bool acceptsLoss, CancellationToken cancellationToken)
+    internal async Task ChangeAsync(string? address, bool leaves, bool acceptsLoss, CancellationToken cancellationToken)
     {
         var change = new MemberChange { Address = address ?? _node.Local.ClusterAddress!.Authority, Leaves = leaves, AcceptsLoss = acceptsLoss };
-        return CommandAsync((leader, options) => leader.ChangeAsync(change, options), cancellationToken);
+        Member? removed = leaves ? _latest.Value.Members.FirstOrDefault(member => member.Address == change.Address) : null;
+        try
+        {
+            await CommandAsync((leader, options) => leader.ChangeAsync(change, options), cancellationToken).ConfigureAwait(false);
+        }
+        catch (ClusterException refusal) when (removed is not null && refusal.InnerException is RpcException { StatusCode: StatusCode.FailedPrecondition })
+        {
+            // The leader rejects the retry of a removal whose response was lost. An empty change returns its map.
+            ShardMap map = await CommandAsync((leader, options) => leader.ChangeSettingsAsync(new SettingsChange(), options), cancellationToken)
+                .ConfigureAwait(false);
+            if (map.Find(removed.Number) is not null)
+            {
+                throw;
+            }
+        }
     }
 
     /// <summary>Drains a member (null for this one), unless the quorum or its shard group needs it.</summary>

@@ -100,6 +100,19 @@ public sealed class RemovalTests : ScenarioFixture
         Write(3);
     }
 
+    [Test]
+    public void Removal_ReachesTheLeaderTwice_SucceedsBothTimes()
+    {
+        ClusterCommands commands = Second.Running!.Member.Commands;
+
+        Task[] removals = [commands.ChangeAsync(Third.Address, leaves: true, default), commands.ChangeAsync(Third.Address, leaves: true, default)];
+
+        Cluster.RunUntil(() => removals.All(removal => removal.IsCompleted), "a removal hangs");
+        Assert.That(removals.Select(removal => removal.Exception), Is.All.Null);
+        Cluster.Run(TimeSpan.FromSeconds(1));
+        Assert.That(() => Remove(Third), Throws.TypeOf<ClusterException>().With.Message.StartsWith("Unknown member"));
+    }
+
     private void Remove(SimulatedServer server)
     {
         Task removing = Second.Running!.Member.Commands.ChangeAsync(server.Address, leaves: true, default);
