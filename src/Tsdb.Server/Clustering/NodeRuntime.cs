@@ -162,7 +162,7 @@ internal sealed partial class NodeRuntime(
                     Join = options.Cluster.Join,
                     Token = options.Cluster.Token,
                     JoinSecret = options.Cluster.JoinSecret,
-                    Host = new RegistrySettingsHost(registry, stored, tenants),
+                    Host = new RegistrySettingsHost(registry, stored, tenants, RestartWithLongerRetention),
                     Dispatcher = dispatcher,
                     Version = ProductVersion.Text,
                 },
@@ -179,6 +179,13 @@ internal sealed partial class NodeRuntime(
                 + $"Choose another with {StorageSettings.DataDirectory.Option}.",
                 error);
         }
+    }
+
+    // The engine takes its retention when it opens. Until then, a standby would hide samples that its primary returns.
+    private void RestartWithLongerRetention()
+    {
+        LogRetentionExtended(logging.CreateLogger<NodeRuntime>());
+        lifetime.ApplicationStarted.Register(() => Task.Run(Restart));
     }
 
     private void SaveStartupFile()
@@ -198,6 +205,9 @@ internal sealed partial class NodeRuntime(
 
     [LoggerMessage(1, LogLevel.Warning, "Cannot write {Path}, so the next start needs the same cluster flags: {Reason}")]
     private static partial void LogNotSaved(ILogger logger, string path, string reason);
+
+    [LoggerMessage(2, LogLevel.Information, "The primary has a longer retention: restarting to apply it")]
+    private static partial void LogRetentionExtended(ILogger logger);
 
     private IClusterRole CreateRole(ClusterNode node) => options.Cluster.IsMember
         ? new ClusterMember(

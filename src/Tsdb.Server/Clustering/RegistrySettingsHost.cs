@@ -8,7 +8,7 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>Exposes this server's registry, retention and usage to other nodes. Created only in a cluster.</summary>
-internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore stored, TenantTable tenants) : ISettingsHost
+internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore stored, TenantTable tenants, Action onRetentionExtended) : ISettingsHost
 {
     private volatile Shown? _shown;
 
@@ -35,6 +35,10 @@ internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore st
     {
         stored.Adopt(SettingPairs.Of(settings));
         store.Adopt(SettingPairs.Of(settings));
+        if (stored.KeepsMoreAfterRestart)
+        {
+            onRetentionExtended();
+        }
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,7 @@ internal sealed partial class SettingsStore(ServerOptions options, IFileSystem f
     private readonly string _path = StateFileTable.Settings.PathIn(options.DataDirectory);
     private readonly Lock _gate = new(); // guards the fields and the file
     private ServerOptions _own = options;
+    private ServerOptions? _resolved; // null in a member, which has no settings of its own
     private SettingsFile? _current; // null until it is read
     private volatile bool _hasFailed; // in the last save
 
@@ -30,6 +31,18 @@ internal sealed partial class SettingsStore(ServerOptions options, IFileSystem f
         }
     }
 
+    /// <summary>True if a restart would give this standby a longer retention than it runs with.</summary>
+    public bool KeepsMoreAfterRestart
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _resolved is not null && !_hasFailed && !_resolved.Storage.KeepsAllOf(Preview(_own).Storage);
+            }
+        }
+    }
+
     /// <summary>Returns the settings that a server outside a cluster would start with now.</summary>
     /// <exception cref="SettingException">A stored value is invalid.</exception>
     public ServerOptions Preview(ServerOptions own) => With(own, InheritedSettings.Choose(own, Current));
@@ -42,7 +55,7 @@ internal sealed partial class SettingsStore(ServerOptions options, IFileSystem f
             StoredSetting[] inherited = InheritedSettings.Choose(own, Current);
             ServerOptions effective = With(own, inherited);
             LogDifferences(own, inherited);
-            _own = own;
+            (_own, _resolved) = (own, effective);
             Set(inherited, SharedSettings.Of(effective).Select(entry => new StoredSetting(entry.Key, entry.Values, [])));
             return effective;
         }

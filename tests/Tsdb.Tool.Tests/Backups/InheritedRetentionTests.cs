@@ -65,6 +65,36 @@ public sealed class InheritedRetentionTests : IDisposable
         await AssertHistoryAsync(restored);
     }
 
+    [Test]
+    public async Task Standby_PrimaryExtendsItsRetention_ReturnsTheOlderSamples()
+    {
+        string address = PeerProcess.FreeClusterAddress();
+        await using ServerProcess before = await ServerProcess.StartAsync(_root["first"], "--cluster-listen", address, "--storage-retention", "30d");
+        string token = (await PostAsync(before, "cluster/token")).GetProperty("data").GetProperty("token").GetString()!;
+        string url = $"http://127.0.0.1:{PeerProcess.FreePort()}"; // unlike port 0, it stays the same through a restart
+        await using ServerProcess standby = await ServerProcess.StartAsync(
+            _root["second"], "--listen", url, "--cluster-listen", PeerProcess.FreeClusterAddress(), "--follow", address, "--cluster-token", token);
+        await before.KillAsync();
+
+        await using ServerProcess after = await ServerProcess.StartAsync(_root["first"], "--cluster-listen", address, "--storage-retention", "1y");
+        await WriteHistoryAsync(after);
+
+        await Eventually.HoldsAsync(HasHistoryAsync, Eventually.MaxWait, () => standby.Output);
+
+        async Task<bool> HasHistoryAsync()
+        {
+            try
+            {
+                using HttpResponseMessage response = await standby.Client.GetAsync($"{url}/api/v1/query?query=count_over_time(history_v[200d])&time={_now}");
+                return (await response.Content.ReadAsStringAsync()).Contains($"\"{Days}\"]", StringComparison.Ordinal);
+            }
+            catch (HttpRequestException)
+            {
+                return false; // it is restarting
+            }
+        }
+    }
+
     private static string[] Founder() => ["--cluster-init", "--cluster-listen", PeerProcess.FreeClusterAddress()];
 
     // A cluster is ready a moment after its database.
