@@ -127,10 +127,9 @@ internal sealed class ShardTail : IDisposable
 
         if (!_hasStarted)
         {
-            // Earlier segments may define series that later records use. Those that are only retained for other readers are skipped: they may be corrupt.
-            long oldest = WalSegmentName.List(_files, _directory).DefaultIfEmpty(_from.Segment).Min();
-            long unflushed = Math.Max(oldest, _readers.FirstUnflushed);
-            _position = new WalPosition(CanStartAt(unflushed) ? unflushed : CanStartAt(oldest) ? oldest : _from.Segment, 0);
+            _hold.Segment = 0; // until the first segment is chosen, which may precede the start position
+            _position = new WalPosition(ChooseFirstSegment(), 0);
+            _hold.Segment = _position.Segment;
             _hasStarted = true;
         }
 
@@ -139,6 +138,19 @@ internal sealed class ShardTail : IDisposable
         _position = _position with { OffsetBytes = WalFormat.SegmentHeaderBytes };
         _hold.Segment = Math.Max(_hold.Segment, _position.Segment);
         return true;
+    }
+
+    // Earlier segments may define series that later records use. Those that are only retained for other readers are skipped: they may be corrupt.
+    private long ChooseFirstSegment()
+    {
+        long oldest = WalSegmentName.List(_files, _directory).DefaultIfEmpty(_from.Segment).Min();
+        long unflushed = Math.Max(oldest, _readers.FirstUnflushed);
+        if (CanStartAt(unflushed))
+        {
+            return unflushed;
+        }
+
+        return CanStartAt(oldest) ? oldest : _from.Segment;
     }
 
     // The segment of the start position is not needed if that position is its end.

@@ -22,6 +22,7 @@ internal sealed class WalFiles(
 {
     private readonly SpareSegments _spares = new(files, directory, firstOwnNumber, options.RecyclesSegments ? options.PreallocationBytes : 0);
     private readonly LogThrottle _notDeleted = new(timeProvider);
+    private readonly Queue<long> _heldStarts = []; // ascending: the first segment of each generation whose predecessor is flushed, but held
 
     /// <summary>The directory of the segments.</summary>
     public string Directory => directory;
@@ -99,21 +100,31 @@ internal sealed class WalFiles(
         }
     }
 
-    /// <summary>
-    /// Recycles or deletes the segments before <paramref name="firstKept"/>. Failures are retried on the next call. Does nothing while a reader needs any of
-    /// them.
-    /// </summary>
+    /// <summary>Recycles or deletes the segments before a generation, now or once no reader needs them. Failures are retried on the next call.</summary>
+    /// <param name="firstKept">The first segment of that generation.</param>
     public void ReleaseBefore(long firstKept)
     {
-        if (readers.CanRelease(firstKept))
+        if (!_heldStarts.Contains(firstKept))
         {
-            Try(() => ForEachBefore(firstKept, number =>
-            {
-                if (!_spares.TryKeep(number))
-                {
-                    Delete(number);
-                }
-            }));
+            _heldStarts.Enqueue(firstKept);
+        }
+
+        ReleaseUnheld();
+    }
+
+    /// <summary>Recycles or deletes the flushed generations that all readers have left.</summary>
+    /// <remarks>A replica always holds its last seconds of WAL, so at a flush it still needs the newest generation, but no longer the ones before.</remarks>
+    public void ReleaseUnheld()
+    {
+        long firstKept = 0;
+        while (_heldStarts.TryPeek(out long start) && readers.CanRelease(start))
+        {
+            firstKept = _heldStarts.Dequeue();
+        }
+
+        if (firstKept > 0)
+        {
+            RecycleBefore(firstKept);
         }
     }
 
@@ -129,6 +140,14 @@ internal sealed class WalFiles(
 
     /// <summary>Deletes the spare files.</summary>
     public void DeleteSpares() => Try(_spares.Clear);
+
+    private void RecycleBefore(long firstKept) => Try(() => ForEachBefore(firstKept, number =>
+    {
+        if (!_spares.TryKeep(number))
+        {
+            Delete(number);
+        }
+    }));
 
     private void Delete(long number) => files.DeleteFile(WalSegmentName.PathOf(directory, number));
 

@@ -106,6 +106,7 @@ internal sealed class WalFlusher
             ReleaseBefore(work.FirstSegmentKept);
         }
 
+        _files.ReleaseUnheld();
         if (work.IsTrimming && TryTrim(work.FirstSegmentOpen))
         {
             _queue.CompleteTrim();

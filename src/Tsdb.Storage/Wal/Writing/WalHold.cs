@@ -7,7 +7,7 @@ internal sealed class WalHold(WalReaders readers, long segment) : IDisposable
 {
     private long _segment = segment;
 
-    /// <summary>The segment that is read; it only grows.</summary>
+    /// <summary>The segment that is read.</summary>
     public long Segment
     {
         get => Volatile.Read(ref _segment);
