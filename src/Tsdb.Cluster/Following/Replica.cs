@@ -21,6 +21,7 @@ internal sealed partial class Replica : IAsyncDisposable
     public static readonly TimeSpan HistoryRetention = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan CleanupInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LimitInterval = TimeSpan.FromSeconds(2);
 
     private readonly ClusterNode _node;
     private readonly DataDirectory _directory;
@@ -54,7 +55,9 @@ internal sealed partial class Replica : IAsyncDisposable
         Deletions = new DeletionJournal(new ClusterDirectory(files, dataDirectory), files, time);
         var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
         node.Listener.Add(new FollowingService(this, tails, node.Identity, node.Peers, files, time));
-        _cleaning = new BackgroundLoop("replica_cleanup", CleanupInterval, time).RunAsync(BackgroundLoop.Round(CleanUp), _log, _disposing.Token);
+        _cleaning = Task.WhenAll(
+            new BackgroundLoop("replica_cleanup", CleanupInterval, time).RunAsync(BackgroundLoop.Round(CleanUp), _log, _disposing.Token),
+            new BackgroundLoop("wal_limit", LimitInterval, time).RunAsync(BackgroundLoop.Round(KeepSizeLimit), _log, _disposing.Token));
     }
 
     /// <summary>True in a cluster that elects its primary; false for a standby and its primary.</summary>
@@ -327,6 +330,15 @@ internal sealed partial class Replica : IAsyncDisposable
             || (Roles.Current is { Follows: null, TookOver: { } since } && _time.GetUtcNow() - since > HistoryRetention))
         {
             RetainHistory(null);
+        }
+    }
+
+    // A full resync of an absent node costs less than a full disk on those that serve.
+    private void KeepSizeLimit()
+    {
+        if (_source is { Database.Storage.Compaction.Decider.Space.IsWalOversize: true } source)
+        {
+            source.Retention.ReleaseAbsent();
         }
     }
 

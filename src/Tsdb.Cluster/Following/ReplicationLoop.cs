@@ -4,6 +4,7 @@ using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Retention;
 using Tsdb.Storage.Threads;
 using Tsdb.Storage.Wal.Format;
 
@@ -165,6 +166,20 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         return _peerOutOfSyncSince is { } since && time.GetElapsedTime(since) < Replica.HistoryRetention;
     }
 
+    // Under writes, each mapping stands for a second of WAL. After a failover, a peer that is in sync resumes within the last 4.
+    private int CountRetainedMappings()
+    {
+        if (replica.ShedsHistory)
+        {
+            return 2;
+        }
+
+        // The primary's size limit leaves no room for the history, except for what the primary itself retains for a peer.
+        SpaceBudget space = _source.Database.Storage.Compaction.Decider.Space;
+        bool hasRoom = !space.Share.IsLimited || (replica.HasOutOfSyncPeer() && !space.IsWalOversize);
+        return hasRoom ? int.MaxValue : 4;
+    }
+
     private void Save(AppliedPosition place)
     {
         replica.Roles.Change(role => role with
@@ -178,7 +193,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         });
         if (!place.IsCatchingUp)
         {
-            IEnumerable<WalMapping> history = replica.ShedsHistory ? replica.Role.Trail.TakeLast(2) : replica.Role.Trail;
+            IEnumerable<WalMapping> history = replica.Role.Trail.TakeLast(CountRetainedMappings());
             replica.RetainHistory(history.FirstOrDefault(mapping => mapping.Source == replica.Role.Source && mapping.Own.Count > 0)?.Own);
         }
     }

@@ -10,6 +10,7 @@ namespace Tsdb.Cluster.Following;
 internal sealed class WalRetention(WalSource wal, TimeProvider time)
 {
     private static readonly TimeSpan RetentionPeriod = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AbsentAfter = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, Follower> _followers = [];
@@ -45,18 +46,11 @@ internal sealed class WalRetention(WalSource wal, TimeProvider time)
     }
 
     /// <summary>Releases the WAL retained for replicas whose retention has expired. Call periodically.</summary>
-    public void ReleaseExpired()
-    {
-        lock (_gate)
-        {
-            DateTimeOffset now = time.GetUtcNow();
-            foreach ((NodeId node, Follower expired) in _followers.Where(follower => now - follower.Value.LastContact > RetentionPeriod).ToArray())
-            {
-                Release(expired);
-                _followers.Remove(node);
-            }
-        }
-    }
+    public void ReleaseExpired() => ReleaseWhere(follower => time.GetUtcNow() - follower.LastContact > RetentionPeriod);
+
+    /// <summary>Releases the WAL retained for replicas that are down, which then need a full resync.</summary>
+    /// <remarks>A node restarts at the end of a resync. It keeps its WAL, or the resync would repeat forever.</remarks>
+    public void ReleaseAbsent() => ReleaseWhere(follower => follower.Segments is not null && time.GetUtcNow() - follower.LastContact > AbsentAfter);
 
     /// <summary>Releases the WAL retained for all replicas.</summary>
     public void Clear()
@@ -77,6 +71,18 @@ internal sealed class WalRetention(WalSource wal, TimeProvider time)
         foreach (IDisposable hold in follower?.Holds ?? [])
         {
             hold.Dispose();
+        }
+    }
+
+    private void ReleaseWhere(Func<Follower, bool> isReleased)
+    {
+        lock (_gate)
+        {
+            foreach ((NodeId node, Follower follower) in _followers.Where(entry => isReleased(entry.Value)).ToArray())
+            {
+                Release(follower);
+                _followers.Remove(node);
+            }
         }
     }
 

@@ -26,6 +26,9 @@ internal sealed class SpaceBudget(
 
     public WalShare Share => share;
 
+    /// <summary>True if there is a limit, and the WAL exceeds its part of it, as it does when flushed generations are held for long.</summary>
+    public bool IsWalOversize => share.IsLimited && WalBytes() > WalShare.MaxGenerations * shards.Length * share.Bytes;
+
     /// <summary>The space that the output of the running compaction needs until its inputs are deleted.</summary>
     public long CompactionBytes
     {
@@ -107,9 +110,11 @@ internal sealed class SpaceBudget(
     // The WAL with its checkpoints, and room to write each shard's memtable once more, as a block or a checkpoint. Neither is much larger than its WAL.
     private long HeadBytes()
     {
-        long walBytes = shards.Sum(shard => SizeOf(directory.WalOf(shard.Index)));
+        long walBytes = WalBytes();
         return walBytes + Math.Min(walBytes, shards.Sum(shard => shard.Memtables.OldestFirst.Max(memtable => memtable.ArenaBytes)));
     }
+
+    private long WalBytes() => shards.Sum(shard => SizeOf(directory.WalOf(shard.Index)));
 
     private long SideFileBytes(BlockMeta block) => _sideFileBytes.GetValue(block, meta =>
     {
