@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Spectre.Console;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Objects;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
@@ -17,7 +18,7 @@ internal static class RestoreVerb
     {
         var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         var directory = new Argument<string>("directory") { Description = "New data directory; must not contain a database" };
-        var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest intact]" };
+        var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: the newest that is not marked as corrupt]" };
         var source = new Option<string?>("--source") { Description = "Source whose newest backup to restore; needed if there are several" };
         var tier = new Option<string?>("--tier") { Description = $"Storage tier for the blocks that are due: {StoreOptions.LocationFormats} [default: none]" };
         var after = new Option<string>("--tier-after") { Description = "Age from which blocks are due", DefaultValueFactory = _ => "30d" };
@@ -46,7 +47,7 @@ internal static class RestoreVerb
                     ? age
                     : throw new FormatException($"{after.Name} must be a duration of at least 1h, such as 30d."));
             var restorer = new BackupRestorer(PhysicalFileSystem.Instance, path, store, stats) { Tier = tiering };
-            await TransferProgress.RunAsync("Restoring", "fetched", stats, () => restorer.RestoreAsync(catalog, cancellationToken));
+            await RestoreAsync(restorer, catalog, stats, cancellationToken);
             IAnsiConsole console = ResultConsole.Create();
             console.WriteLine($"Restored backup {catalog.Name} to {path}.");
             if (catalog.Origin is { } origin)
@@ -78,6 +79,22 @@ internal static class RestoreVerb
             return 0;
         });
         return command;
+    }
+
+    private static async Task RestoreAsync(BackupRestorer restorer, BackupCatalog catalog, TransferStats stats, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await TransferProgress.RunAsync("Restoring", "fetched", stats, () => restorer.RestoreAsync(catalog, cancellationToken));
+        }
+        catch (Exception error) when (error is CorruptionException or ObjectStoreException)
+        {
+            // Taking an older backup unasked would drop the newest data for what may be a passing fault of the store.
+            LoadProgress.Console.WriteLine(
+                $"Backup {catalog.Name} was not restored. If it is damaged, find an intact one with tsdb backups --verify, "
+                + "and restore that with --backup into an empty directory.");
+            throw;
+        }
     }
 
     private static async Task<BackupCatalog> ChooseAsync(IObjectStore store, string? backup, string? source, CancellationToken cancellationToken)
