@@ -18,6 +18,8 @@ import type { QueryFailure } from "../model/evaluate";
 import { failure, result, run } from "../model/runner";
 import { NoData } from "./NoData";
 
+const hintPrefix = "hint: ";
+
 const prefix = ({ position }: QueryTarget) => (view.value.queries.length > 1 ? `Query ${queryLetter(position)}: ` : "");
 
 export function Notices() {
@@ -43,8 +45,8 @@ export function Notices() {
           </Notice>
         ))}
       {[...new Set(responses.flatMap((response) => response.warnings))].map((warning) => (
-        <Notice key={warning} kind="warning">
-          <bdi>{warning}</bdi>
+        <Notice key={warning} kind="warning" title={warning.startsWith(hintPrefix) ? "Hint" : "Warning"}>
+          <bdi>{warning.startsWith(hintPrefix) ? warning.slice(hintPrefix.length) : warning}</bdi>
         </Notice>
       ))}
       {infos.length > 0 && (
