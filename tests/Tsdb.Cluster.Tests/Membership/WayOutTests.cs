@@ -14,6 +14,7 @@ public sealed class WayOutTests
     private TemporaryDirectory _directory = null!;
     private SmallDisk? _disk;
     private int[] _ports = [];
+    private string _lastRejection = "";
 
     [SetUp]
     public void Prepare() => (_directory, _disk, _ports) = (new TemporaryDirectory(), null, NewPorts());
@@ -88,6 +89,8 @@ public sealed class WayOutTests
         }
 
         await StopAsync(); // frees the preallocated space
+        long walBytes = new DirectoryInfo(_directory["disk"]).GetFiles("*.log", SearchOption.AllDirectories).Sum(segment => segment.Length);
+        Assert.That(walBytes, Is.GreaterThan(16_000_000), "Each member must still have the WAL of a million samples, which is what it can free.");
         _disk.Fill();
         await StartBothAsync();
 
@@ -130,11 +133,12 @@ public sealed class WayOutTests
                 await change(_members.Find(one => one.AcceptsWrites) ?? _members[0]);
                 return true;
             }
-            catch (UnavailableException)
+            catch (UnavailableException rejection)
             {
+                _lastRejection = rejection.Message;
                 return false;
             }
         },
         Eventually.MaxWait,
-        () => $"No member accepts the change. {string.Join(' ', _members.Select(one => one.Member.NotReadyReason))}");
+        () => $"No member accepts the change. {_lastRejection} {string.Join(' ', _members.Select(one => one.Member.NotReadyReason))}");
 }

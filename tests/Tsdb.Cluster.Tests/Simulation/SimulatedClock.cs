@@ -6,7 +6,9 @@ namespace Tsdb.Cluster.Tests.Simulation;
 internal sealed class SimulatedClock : IDisposable
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMilliseconds(100); // in case a thread never becomes idle
+
+    // In case a thread never becomes idle. It must outlast a wait for a CPU and the JIT compiler, which would otherwise count as simulated time.
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(2);
 
     private readonly RunningThreads _threads = new();
 

@@ -30,6 +30,7 @@ public sealed class RemoteWritePeersTests
         await WriteConfigurationsAsync();
         int vmagentPort = PeerProcess.FreePort();
         int scrapes = ScrapesPerPhase();
+        double firstStart = Now();
         PeerProcess prometheus = await StartPrometheusAsync();
         ServerProcess server = await StartServerAsync();
         await using PeerProcess vmagent = await PeerProcess.StartAsync(
@@ -39,23 +40,22 @@ public sealed class RemoteWritePeersTests
             "-remoteWrite.queues=1", "-remoteWrite.flushInterval=1s");
         try
         {
-            await ReceiveAsync(server, scrapes);
+            await ReceiveAsync(server, scrapes, firstStart);
             await server.KillAsync();
             await server.DisposeAsync();
             server = await StartServerAsync();
-            await ReceiveAsync(server, 2 * scrapes);
+            await ReceiveAsync(server, 2 * scrapes, firstStart);
+            await CompareSendersAsync(prometheus, server, firstStart);
+
+            // Prometheus never sends the samples that it had not read from its WAL when it stopped, so each of its runs is compared by itself.
             await prometheus.TerminateAsync();
             await prometheus.DisposeAsync();
+            double secondStart = Now();
             prometheus = await StartPrometheusAsync();
-            await ReceiveAsync(server, 3 * scrapes);
+            await ReceiveAsync(server, scrapes, secondStart);
 
-            double end = Now();
-            foreach (string proto in Senders)
-            {
-                await CompareAsync(prometheus, server, "sender=\"\"", $"proto=\"{proto}\",sender=\"\"", end);
-            }
-
-            await CompareAsync(prometheus, server, "sender=\"vmagent\"", "sender=\"vmagent\",proto=\"\"", end);
+            await CompareSendersAsync(prometheus, server, secondStart);
+            await CompareAsync(prometheus, server, "sender=\"vmagent\"", "sender=\"vmagent\",proto=\"\"", firstStart);
             using HttpResponseMessage metadata = await server.Client.GetAsync("/api/v1/metadata?metric=prometheus_http_requests_total");
             Assert.That(await metadata.Content.ReadAsStringAsync(), Does.Contain("\"type\":\"counter\""));
         }
@@ -71,20 +71,36 @@ public sealed class RemoteWritePeersTests
     private static double Now() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0;
 
     // Waits until the given number of scrapes has arrived from every sender.
-    private static async Task ReceiveAsync(ServerProcess server, int scrapes)
+    private static async Task ReceiveAsync(ServerProcess server, int scrapes, double start)
     {
         foreach (string selector in (string[])["proto=\"v1\",sender=\"\"", "proto=\"v2\",sender=\"\"", "proto=\"\",sender=\"vmagent\""])
         {
             await Eventually.HoldsAsync(
-                async () => await server.QueryNumberAsync($"sum(count_over_time(up{{{selector},job=\"prometheus\"}}[1d]))", Now()) >= scrapes,
+                async () =>
+                {
+                    double end = Now();
+                    string query = $"sum(count_over_time(up{{{selector},job=\"prometheus\"}}{Range(start, end)}))";
+                    return await server.QueryNumberAsync(query, end) >= scrapes;
+                },
                 Eventually.MaxWait + TimeSpan.FromSeconds(2 * scrapes),
                 () => $"{scrapes} scrapes of {selector} did not arrive: {server.Output}");
         }
     }
 
-    // Polls until both databases have the same samples up to the end time, because scrapes and requests may still be in flight.
-    private static async Task CompareAsync(PeerProcess prometheus, ServerProcess server, string prometheusMatchers, string serverMatchers, double end)
+    private static string Range(double start, double end) => $"[{Math.Max(1, (long)((end - start) * 1000))}ms]";
+
+    private static async Task CompareSendersAsync(PeerProcess prometheus, ServerProcess server, double start)
     {
+        foreach (string proto in Senders)
+        {
+            await CompareAsync(prometheus, server, "sender=\"\"", $"proto=\"{proto}\",sender=\"\"", start);
+        }
+    }
+
+    // Polls until both databases have the same samples from the start until now, because scrapes and requests may still be in flight.
+    private static async Task CompareAsync(PeerProcess prometheus, ServerProcess server, string prometheusMatchers, string serverMatchers, double start)
+    {
+        double end = Now();
         const string names = "__name__=~\"up|scrape_.+|go_.+|prometheus_(http|tsdb|remote)_.+\"";
         Dictionary<string, string> expected = [];
         Dictionary<string, string> actual = [];
@@ -92,8 +108,8 @@ public sealed class RemoteWritePeersTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                expected = Samples(await prometheus.QueryAsync($"{{{names},{prometheusMatchers}}}[1d]", end));
-                actual = Samples(await server.QueryAsync($"{{{names},{serverMatchers}}}[1d]", end));
+                expected = Samples(await prometheus.QueryAsync($"{{{names},{prometheusMatchers}}}{Range(start, end)}", end));
+                actual = Samples(await server.QueryAsync($"{{{names},{serverMatchers}}}{Range(start, end)}", end));
                 different = expected.Keys.FirstOrDefault(series => !actual.TryGetValue(series, out string? samples) || samples != expected[series]);
                 return different is null;
             },
