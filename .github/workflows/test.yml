@@ -10,6 +10,10 @@ permissions:
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lint, quick, process]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -21,8 +25,13 @@ jobs:
         with:
           fetch-depth: 0 # tests read the history
       - uses: ./.github/actions/debian
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
         shell: bash
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: artifacts/tests
 
   windows:
     runs-on: windows-latest

@@ -1,0 +1,58 @@
+# Executes runs. Each leaves its log, a TRX file and NUnit's report in a directory of its own.
+
+# Executes one run, and prints its output without interleaving. The tests that fail are added to the file "failures", as a run.
+execute_run() {
+    local project mode selection options=() settings=() failed=0
+    IFS=$'\t' read -r project mode selection <<< "$1"
+    local title=$project results=$logs/$project
+    if [ "$mode" = scalar ]; then
+        title+=" without vector instructions" results+=.scalar
+        options+=(-e DOTNET_EnableHWIntrinsic=0)
+    fi
+
+    # Naming the assembly saves an MSBuild process. The hang detector is another process, so only tests that use sockets get it.
+    ! is_listed "$project" "$process_projects" || options+=(--blame-hang-timeout 8min --blame-hang-dump-type none)
+    [ "$selection" = all ] || settings=("NUnit.Where=$selection" NUnit.ExplicitMode=None)
+    rm -rf "$results"
+    mkdir -p "$results"
+    local TIMEFORMAT="%0U %0S %0R $title"
+    { time dotnet test "tests/$project/bin/Release/net10.0/$project.dll" --results-directory "$results" --logger "trx;LogFileName=$project.trx" \
+        ${options[@]+"${options[@]}"} -- "NUnit.TestOutputXml=$results" ${settings[@]+"${settings[@]}"} > "$results/log" 2>&1; } 2> "$results/time" || failed=1
+    printf '== %s\n%s\n' "$title" "$(grep -v '^Results File' "$results/log")"
+    ((failed)) || return 0
+
+    # Without a report, as after a crash, the whole run is repeated.
+    local failures
+    failures=$(select_failures "$results/$project.xml" 2> /dev/null)
+    printf '%s\t%s\t%s\n' "$project" "$mode" "${failures:-$selection}" >> "$logs/failures"
+    return 1
+}
+
+# Prints a selection of the methods that have failed in NUnit's report.
+select_failures() {
+    grep '<test-case .* result="Failed"' "$1" | sed -E "s/.* methodname=\"([^\"]*)\" classname=\"([^\"]*)\".*/(class == '\2' and method == '\1')/" \
+        | sort -u | paste -sd '|' -
+}
+
+execute_runs() {
+    export -f execute_run select_failures is_listed
+    export logs process_projects
+    tr '\n' '\0' <<< "$runs" | xargs -0 -n 1 -P 4 bash -c 'execute_run "$1"' bash || status=1
+}
+
+# Repeats the runs until one fails, each time with another seed, beside two busy processes per CPU.
+stress() {
+    local round busy=() rounds=${TSDB_STRESS_ROUNDS:-20} first_seed=${TSDB_SEED:-$((RANDOM * 1000))}
+    while ((${#busy[@]} < 2 * $(getconf _NPROCESSORS_ONLN))); do
+        # It also ends if this script is killed.
+        while kill -0 $$ 2> /dev/null; do :; done &
+        busy+=("$!")
+    done
+
+    for ((round = 0; round < rounds && status == 0; round++)); do
+        echo "== Round $((round + 1)) of $rounds, TSDB_SEED=$((first_seed + round))"
+        TSDB_SEED=$((first_seed + round)) execute_runs
+    done
+    kill "${busy[@]}"
+    wait "${busy[@]}" 2> /dev/null
+}

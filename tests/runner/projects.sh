@@ -1,0 +1,37 @@
+# The test projects, and runs of them. A run is a line with tabs between a project, a mode (vector or scalar), and NUnit's selection or "all".
+
+# Slow projects come first, so that short ones keep all CPUs busy at the end.
+slow_projects=$(printf 'Tsdb.%s.Tests\n' EndToEnd Cluster Browser Storage Server Tool Differential)
+all_projects=$(echo "$slow_projects"; basename -a tests/Tsdb.*.Tests | grep -vxF -e "$slow_projects")
+process_projects=$(grep -E '\.(EndToEnd|Cluster|Browser|Server|Tool|Differential|Monitoring|LoadGenerator)\.' <<< "$all_projects")
+unit_projects=$(grep -vxF -e "$process_projects" <<< "$all_projects")
+
+is_listed() { grep -qxF -- "$1" <<< "$2"; }
+
+# run_of PROJECT [PATTERN [MODE]]
+run_of() {
+    local selection=all
+    [ -z "${2:-}" ] || selection="test =~ '$2'"
+    printf '%s\t%s\t%s\n' "$1" "${3:-vector}" "$selection"
+}
+
+runs_of() {
+    local project
+    for project; do run_of "$project"; done
+}
+
+# Every SIMD path has a scalar fallback with the same results. In Storage and Ingest, these are chunk merging and prefetching.
+scalar_runs() {
+    run_of Tsdb.Query.Tests '^Tsdb[.]Query[.]Tests[.](?!Syntax|Analysis)' scalar
+    run_of Tsdb.Encoding.Tests '' scalar
+    run_of Tsdb.Storage.Tests 'Tests[.]Chunks|ShardMemtableTests|OpaqueLeavesTests|SeriesTableTests|SeriesCursorTests' scalar
+    run_of Tsdb.Ingest.Tests 'Tests[.]SeriesKeys' scalar
+}
+
+# Prints a run of each project whose sources have the last name of a pattern, such as Method of Class.Method.
+runs_matching() {
+    local project
+    for project in $(grep -rlE --include '*.cs' --exclude-dir obj -- "${1##*.}" tests/Tsdb.*.Tests | cut -d / -f 2 | sort -u); do
+        run_of "$project" "$1"
+    done
+}

@@ -1,0 +1,68 @@
+# Times the phases, and prints the summary.
+
+# phase NAME FUNCTION
+phase() {
+    local started=$SECONDS
+    "$2"
+    printf '%6d s  %s\n' $((SECONDS - started)) "$1" >> "$logs/phases"
+}
+
+# Prints the 20 fixtures that took longest, including their setup. They run concurrently, so a time includes the wait for a CPU.
+print_slowest() {
+    cat "$logs"/*/*.xml 2> /dev/null | grep '<test-suite type="TestFixture"' | sed -E 's/.* fullname="([^"]*)".* duration="([^"]*)".*/\2 \1/; s/&quot;/"/g' \
+        | sort -rn | awk 'NR == 1 { print "The slowest fixtures:" } NR <= 20 { seconds = $1; $1 = ""; printf "%6.0f s %s\n", seconds, $0 }'
+}
+
+# Prints the 10 runs that used the most CPU time, with the processes that they started. On few cores, their sum decides the duration.
+print_costliest() {
+    cat "$logs"/*/time 2> /dev/null | awk '{ $2 += $1; $1 = ""; print }' | sort -rn \
+        | awk 'NR == 1 { print "The CPU time and duration of the projects:" } NR <= 10 { cpu = $1; wall = $2; $1 = $2 = ""; printf "%6d s %5d s%s\n", cpu, wall, $0 }'
+}
+
+print_skipped() {
+    local suite source
+    grep '^  Skipped ' "$logs/all.log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
+    while IFS=$'\t' read -r suite source; do
+        [ -d "${TSDB_CONFORMANCE_DIR:-../shared/conformance}/$suite" ] || echo "  Missing suite $suite, from $source"
+    done < tests/data/third-party.tsv
+    [ -z "${omitted:-}" ] || echo "  Not run, although they depend on the changes: $omitted"
+}
+
+# Repeats each failure with the start of its message.
+print_failures() {
+    grep -A 2 '^  Failed ' "$logs/all.log" | cut -c 1-500
+    sed -n '/^The test running when the crash occurred/,/^$/{/^Tsdb/s/^/  Hung or crashed: /p}' "$logs/all.log"
+}
+
+# Prints the totals. Fails if tests were selected, but none has run.
+print_totals() {
+    awk -v status="$status" -v has_runs="${runs:+1}" '
+        match($0, /Failed: +[0-9]+, Passed: +[0-9]+, Skipped: +[0-9]+/) {
+            split(substr($0, RSTART, RLENGTH), n, /[^0-9]+/); failed += n[2]; passed += n[3]; skipped += n[4]
+        }
+        /^ +Tests +[0-9]/ { for (i = 3; i <= NF; i++) if ($i == "passed") passed += $(i - 1); else if ($i == "failed") failed += $(i - 1) } # web UI tests
+        END {
+            is_empty = has_runs && status == 0 && passed + failed + skipped == 0
+            if (is_empty) print "No test matches."
+            if ((status != 0 || is_empty) && failed == 0) failed = 1 # the build or a test host failed without counting a test
+            printf "%d passed, %d failed", passed, failed
+            if (skipped > 0) printf ", %d skipped", skipped
+            printf "\n"
+            exit is_empty
+        }' "$logs/all.log"
+}
+
+report() {
+    cat "$logs/build.log" "$logs"/*/log > "$logs/all.log" 2> /dev/null
+    {
+        print_slowest
+        print_costliest
+        echo "The phases, of $SECONDS s in all:"
+        cat "$logs/phases"
+        echo "The logs are in ${logs#"$PWD"/}."
+        print_skipped
+        print_failures
+        print_totals || status=1
+    } > "$logs/summary"
+    cat "$logs/summary"
+}
