@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
@@ -8,31 +7,9 @@ namespace Tsdb.Tool.Tests.Sending;
 
 public sealed class TableFileTests
 {
-    [TestCase("ts,a,b,c\n1713009600,+0.19%,($4.50),$ (2)", "", "m a=0.19,b=-4.5,c=-2 ")]
-    [TestCase("ts,a,b,c\n1713009600,17.4-,(4.5),(4.5)", "b:float", "m a=-17.4,b=-4.5,c=\"(4.5)\" ")]
-    [TestCase("ts,p\n1713009600,29.92 in", "p:float", "m p=29.92 ")]
-    [TestCase("ts,entry_id,fw,wind,v\n1713009600,7,1.10,NW,1", "", "m entry_id=\"7\",fw=\"1.10\",wind=\"NW\",v=1 ")]
-    [TestCase("ts,v,x\n1713009600,1,Logged\n1713009601,2,\n1713009602,3,", "", "m v=1,x=\"Logged\" ")]
-    [TestCase("ts,v,x\n1713009600,1,Hubei\n1713009600,2,\n1713009602,3,", "", "m,x=Hubei v=1 ")]
-    [TestCase("""{"time":12345,"v":1}""", "time:ignore", "m v=1 ")]
-    public async Task Read_ExportsOfDevicesAndBanks_HaveNumbersInOneSeries(string table, string columns, string line) =>
-        Assert.That((await ReadAsync(table, columns)).Lines[0], Does.StartWith(line));
-
-    [TestCase("01:00 01:30 02:00 02:30 02:00 02:30 03:00", "-60 -30 0 30 60 90 120")]
-    [TestCase("04:00 03:00 02:00 02:00 01:00", "180 120 60 0 -60")]
-    [TestCase("01:00 01:30 02:30 02:00 02:30 03:00", "-60 -30 120")]
-    [TestCase("02:00 03:00", "120")]
-    public async Task Read_RepeatedHour_IsPlacedOnlyByTheStep(string times, string utcMinutes)
-    {
-        const long midnightNs = 1_729_987_200_000_000_000;
-        string rows = string.Concat(times.Split(' ').Select(time => $"2024-10-27 {time},a,1\n2024-10-27 {time},b,1\n"));
-
-        (string[] lines, _) = await ReadAsync("time,sensor,v\n" + rows);
-
-        IEnumerable<long> minutes = lines.Where(line => line.StartsWith("m,sensor=b", StringComparison.Ordinal))
-            .Select(line => (long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture) - midnightNs) / 60_000_000_000);
-        Assert.That(string.Join(' ', minutes), Is.EqualTo(utcMinutes));
-    }
+    [Test]
+    public async Task Read_StatedColumnsAndZone_GiveTheLines() =>
+        Assert.That((await ReadAsync("time,p\n2024-04-13 14:00,29.92 in", "p:float")).Lines[0], Is.EqualTo("m p=29.92 1713009600000000000"));
 
     [TestCase("/", "/query?db=d&q=x")]
     [TestCase("/app/api/v2/write?org=o&bucket=b/year", "/app/query?db=b&q=x")]

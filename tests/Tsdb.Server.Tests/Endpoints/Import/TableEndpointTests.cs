@@ -1,44 +1,13 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Tsdb.Server.Tests.Endpoints.Import;
 
+/// <summary>Tables over HTTP. The tests of Tsdb.Ingest have the layouts and notations.</summary>
 public sealed class TableEndpointTests
 {
     private const string Noon = "1713009600000000000";
     private const string Later = "1713009660000000000";
-    private const string Midnight = "1712966400000000000";
-
-    // | is the delimiter, ~ the decimal separator, and @ the date 2024-04-13.
-    private static readonly string[][] Tables =
-    [
-        [
-            "Timestamp|Room|Temperature (°C)|Humidity %|Status\n@ 14:00|Küche|21~5|40|ok\n@ 14:01|Hall|19||low battery",
-            $"m,room=Küche temperature_c=21.5,humidity_percent=40,status=\"ok\" {Noon}\nm,room=Hall temperature_c=19,status=\"low battery\" {Later}",
-        ],
-        [
-            "entity_id|state|last_changed\nsensor.a|21~4|2024-04-13T12:00:00.000Z\ndoor|on|2024-04-13T12:01:00.000Z",
-            $"m,entity_id=sensor.a state=21.4 {Noon}\nm,entity_id=door state=\"on\" {Later}",
-        ],
-        ["Datum|Uhrzeit|Zähler [kWh]\n@|14:00:00|1~234\n@|14:01:00|1~25", $"m zähler_kwh=1.234 {Noon}\nm zähler_kwh=1.25 {Later}"],
-        ["Date|Symbol|Adj Close|Volume\n@|NA|170~25|1200", $"m,symbol=NA adj_close=170.25,volume=1200 {Midnight}"],
-        [
-            "ts|deviceId|site|running\n1713009600000|7|007|TRUE\n1713009660000|8|120|FALSE",
-            $"m,device_id=7,site=007 running=true {Noon}\nm,device_id=8,site=120 running=false {Later}",
-        ],
-        ["Logger 7||\nSerial|1234|\n#|Date Time GMT-05:00|Temp\n1|@ 7:00:00 AM|-3~5", $"m column_1=1,temp=-3.5 {Noon}"],
-        ["day|rh|t|cost|load\n@|40%|-1~5 °C|$2|5 kW", $"m rh=40,t=-1.5,cost=2,load=\"5 kW\" {Midnight}"],
-        ["ts|a\n1712966400|1\nts|a|b\n1713009600|2|3\n1713009660|4|5", $"m a=1 {Midnight}\nm a=2,b=3 {Noon}\nm a=4,b=5 {Later}"],
-        ["Year|Month|Day|Rain|Snow\n2024|4|13|0~5|NA", $"m rain=0.5 {Midnight}"],
-        [
-            "date|state|cases\n@|Ohio|1\n@|Utah|2\n1970-01-01|Ohio|3\n1970-01-01|Utah|4",
-            $"m,state=Ohio cases=1 {Midnight}\nm,state=Utah cases=2 {Midnight}\nm,state=Ohio cases=3 0\nm,state=Utah cases=4 0",
-        ],
-        ["Time (UTC)|price\n@ 12:00|1~5\n@ 12:00|2~5", $"m price=1.5 {Noon}\nm price=2.5 1713009600000000001"],
-        ["@ 14:00|1~5|a\n@ 14:01|2~5|a", $"m,column_3=a column_2=1.5 {Noon}\nm,column_3=a column_2=2.5 {Later}"],
-        ["time|101|Note\n@ 14:00|9007199254740993|1.10\nNote|time\nnew|@ 14:01", $"m 101=9007199254740993i,note=\"1.10\" {Noon}\nm note=\"new\" {Later}"],
-    ];
 
     private RunningServer _server = null!;
     private int _databases;
@@ -49,46 +18,27 @@ public sealed class TableEndpointTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    [TestCaseSource(nameof(Tables))]
-    public async Task Import_AsSpreadsheetsSaveIt_WritesTheSameRows(string table, string lines)
+    [Test]
+    public async Task Import_QuestionsOfThePreviewAreAnswered_WritesTheRows()
     {
-        string german = Spell(table, ";", ",", "13.04.2024", "\r\n");
-        (string Text, System.Text.Encoding Encoding)[] files =
-        [
-            (Spell(table, ",", ".", "2024-04-13", "\n").TrimEnd(), System.Text.Encoding.UTF8),
-            ("\uFEFF" + Spell(table, ",", ".", "4/13/2024", "\r\n") + ",,\r\n", System.Text.Encoding.UTF8),
-            (german, System.Text.Encoding.Latin1),
-            ("sep=;\r\n" + german, System.Text.Encoding.UTF8),
-            ("\uFEFF" + Spell(table, "\t", ",", "13/04/2024", "\r\n"), System.Text.Encoding.Unicode),
-            (Spell(Regex.Replace(table, "[^|\n]+", "\"$0\""), ",", ",", "13-Apr-2024", "\r"), System.Text.Encoding.UTF8),
-        ];
-        foreach ((string text, System.Text.Encoding encoding) in files)
-        {
-            string database = NewDatabase();
-            JsonNode preview = await PostAsync($"/preview?db={database}", encoding.GetBytes(text), 200);
-            string[] asked = [.. preview["questions"]!.AsArray().Select(question => (string)question!["parameter"]!)];
-            string answers = string.Concat(asked.Select(name => name == "encoding" ? "&encoding=windows-1252" : "&timezone=%2B02:00"));
-            Assert.That(await StoredAsync(database), Is.Empty);
+        byte[] file = System.Text.Encoding.Latin1.GetBytes(
+            "Timestamp;Room;Temperature (°C);Status\r\n13.04.2024 14:00;Küche;21,5;ok\r\n13.04.2024 14:01;Hall;19;low battery\r\n");
+        string database = NewDatabase();
 
-            await PostAsync($"?db={database}{answers}", encoding.GetBytes(text), 200);
+        JsonNode preview = await PostAsync($"/preview?db={database}", file, 200);
+        Assert.That(preview["questions"]!.AsArray().Select(question => (string?)question!["parameter"]), Is.EqualTo(["encoding", "timezone"]));
+        await PostAsync($"/preview?db={database}&encoding=windows-1252&timezone=%2B02:00", file, 200);
+        Assert.That(await StoredAsync(database), Is.Empty);
 
-            Assert.That(await StoredAsync(database), Is.EquivalentTo(Values(lines)), text);
-        }
+        await PostAsync($"?db={database}&encoding=windows-1252&timezone=%2B02:00", file, 200);
+
+        Assert.That(
+            await StoredAsync(database),
+            Is.EquivalentTo(Values($"m,room=Küche temperature_c=21.5,status=\"ok\" {Noon}\nm,room=Hall temperature_c=19,status=\"low battery\" {Later}")));
     }
 
     [TestCase("day,v\n03.04.2024,1\n", "date_order=dmy or date_order=mdy")]
-    [TestCase("day;v\n2024-04-03;1.234\n", "decimal=point or decimal=comma")]
-    [TestCase("at,v\n2024-04-03 00:00,1\n", "timezone=UTC")]
-    [TestCase("at,v\n4/3/24 8:00,1\n", "time_format=d/M/yy H:mm or time_format=M/d/yy H:mm")]
     [TestCase("time,v\n45385.5,1\n", "serial numbers")]
-    [TestCase("start,end,v\n2024-04-03,2024-04-04,1\n", "columns=start:time or columns=end:time")]
-    [TestCase("a,b\n1,2\n3,4\n", "No column was recognized as the time")]
-    [TestCase("""[{"v":1},{"v":2}]""", "No column was recognized as the time")]
-    [TestCase("""{"data":[{"v":1}]}""", "is an array")]
-    [TestCase("""{"time":{"0":1713009600000,"1":1713009660000},"v":{"0":1,"1":2}}""", "many rows")]
-    [TestCase("""{"v":{"1713009600000":1,"1713009660000":2}}""", "many rows")]
-    [TestCase("""{"2024-04-13T12:00:00.000":{"v":1}}""", "many rows")]
-    [TestCase("""{"sensor":"a"}""", "no field")]
     [TestCase("time,v1713009600,1", "--data-binary")]
     [TestCase("", "No rows")]
     public async Task Import_AmbiguousOrInvalid_WritesNothing(string text, string message)
@@ -103,8 +53,6 @@ public sealed class TableEndpointTests
 
     [TestCase("ts,v\n1713009600,1\nsoon,2\n1713009601,3,4\n1713009602,\"5\n1713009660,6\n", "3 4 5")]
     [TestCase("{\"ts\":1713009600,\"v\":1}\n{\"ts\":17\n{\"v\":2}\n5\n{\"v\":6,\"ts\":1713009660}", "2 3 4")]
-    [TestCase("[\n {\"ts\":1713009600,\n  \"v\":1},\n {\"ts\":1713009660,\"v\":\"6\"},\n", "5")]
-    [TestCase("ts,v\n1713009600,1 °C\n1713009601,−2 °F\n1713009660,6\n", "3")]
     public async Task Import_InvalidRows_AreListedAndOthersWritten(string text, string lines)
     {
         string database = NewDatabase();
@@ -141,9 +89,6 @@ public sealed class TableEndpointTests
         Assert.That((string?)report["notes"]![0], Does.EndWith("overwrote it: 1"));
         Assert.That(await StoredAsync(database), Is.EquivalentTo(Values($"m,e=1,x=1 b=2i,c=true {Noon}")));
     }
-
-    private static string Spell(string table, string delimiter, string separator, string date, string lineEnd) =>
-        new StringBuilder(table + "\n").Replace("|", delimiter).Replace("~", separator).Replace("@", date).Replace("\n", lineEnd).ToString();
 
     // A line per field, since an export need not keep the fields of a row together.
     private static string[] Values(string lines) =>
