@@ -65,11 +65,28 @@ internal sealed class CallScanner(SelectPlan plan, Grouping grouping, Func<TimeR
         _ => Order.BySeries,
     };
 
-    // A transformation, percentile and integral may give no row for a window that has points, so a limit does not say how many they need.
-    private Edge? EdgeOf(CallPlan call) =>
-        plan.Windows is null ? call.Reduction?.Name is "first" or "last" ? new Edge(1, FromEnd: call.Reduction.Name == "last") : null
-        : plan.NeededRows == int.MaxValue || call.Transformations.Count > 0 || call.Reduction?.Name is "percentile" or "integral" ? null
-        : new Edge(plan.NeededRows, plan.IsDescending, plan.Windows);
+    // Returns the end of each series that suffices for a call; null if it needs all points.
+    private Edge? EdgeOf(CallPlan call)
+    {
+        if (plan.Windows is null)
+        {
+            return call.Reduction?.Name switch
+            {
+                "first" => new Edge(1, FromEnd: false),
+                "last" => new Edge(1, FromEnd: true),
+                _ => null,
+            };
+        }
+
+        // A transformation, percentile and integral may give no row for a window that has points, so a limit does not say how many they need.
+        bool maySkipWindows = call.Transformations.Count > 0 || call.Reduction?.Name is "percentile" or "integral";
+        if (plan.NeededRows == int.MaxValue || maySkipWindows)
+        {
+            return null;
+        }
+
+        return new Edge(plan.NeededRows, plan.IsDescending, plan.Windows);
+    }
 
     // Statistics lack the time of an extreme, which its row has unless it gets that of the window, and by which its other columns are found.
     private bool TakesStatistics(CallPlan call) => call.Reduction?.Name is "count" or "sum" or "mean" or "spread"

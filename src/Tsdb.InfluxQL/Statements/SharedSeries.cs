@@ -9,93 +9,172 @@ using Tsdb.Tables.Values;
 namespace Tsdb.InfluxQL.Statements;
 
 /// <summary>Keeps a statement from deleting the rows of another database where databases are not labels. Elsewhere it has no effect.</summary>
-/// <remarks>The series of a policy with an owner are that database's. All others are shared, unless only one database wrote their measurement.</remarks>
+/// <remarks>
+/// In such a data directory, only the policy label can tell whose a series is. Take the databases home and work. A series with the label "home/week"
+/// belongs to home, the owner of that policy. A series without the label, or with that of a policy without an owner, is shared: either database may have
+/// written it. So home may delete the first kind, and the second only if home is known to be its only writer.
+/// </remarks>
 /// <param name="scope">The statement's scope.</param>
 /// <param name="database">The database that the request names, if any.</param>
 /// <param name="context">The statement's context.</param>
 internal sealed class SharedSeries(Scope scope, string? database, StatementContext context)
 {
     private const int MetricsPerSelector = 10_000; // a deletion stores each selector in one record
+    private const string NoLabel = "";
+    private const string NoOwner = ""; // also the owner of the default database's policies
 
     private readonly SchemaReader _schema = new(context) { IncludesRetained = true, IncludesRollups = true };
 
-    private bool IsDefault => scope.Owner.Length == 0;
+    // A database with a label of its own shares no series.
+    private bool HasDatabaseLabel => scope.Database is not null;
 
-    // An application writes to its default database, and its statements name that one implicitly.
-    private bool OwnsShared => context.Store.ListsWrittenDatabases
-        ? database is null
-            || context.Store.Databases.Except(context.Store.Schema.SeparateDatabases).DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database])
-        : IsDefault;
+    private bool IsDefaultDatabase => scope.Owner == NoOwner;
 
-    private string[] Labels => field ??= scope.Database is not null ? [] : [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([""])];
+    private string[] PolicyLabels => field ??= [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([NoLabel])];
 
     /// <summary>Returns true if the database may delete a measurement's series with a value of the policy label.</summary>
-    public bool Owns(string label, string measurement) => Owns(label) || (OwnerOf(label) is "" && IsSoleWriter(measurement));
+    public bool Owns(string label, string measurement) => OwnsAll(label) || (IsShared(label) && IsSoleWriter(measurement));
 
     /// <summary>Restricts selectors to the database's own series.</summary>
     /// <exception cref="StatementException">They match shared rows, which may be the database's or not.</exception>
     public LabelMatcher[][] Confine(IEnumerable<LabelMatcher[]> selectors, TimeRange range)
     {
         LabelMatcher[][] all = [.. selectors];
-        RejectFormerlySeparate(all, range);
-        if (In(all, label => label is "" && !IsDefault).Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
+        if (HasDatabaseLabel)
         {
-            throw Rejection();
+            return all;
         }
 
-        return Labels.All(Owns)
-            ? all
-            : [.. In(all, Owns), .. In(all, label => OwnerOf(label) is "" && !OwnsShared).SelectMany(selector => WrittenAlone(selector, range))];
+        RejectFormerlySeparate(all, range);
+        RejectMetricsOfOtherProtocols(all, range);
+        if (PolicyLabels.All(OwnsAll))
+        {
+            return all;
+        }
+
+        IEnumerable<LabelMatcher[]> own = InPolicies(all, OwnsAll);
+        IEnumerable<LabelMatcher[]> shared = InPolicies(all, label => IsShared(label) && !OwnsAll(label));
+        return [.. own, .. shared.SelectMany(selector => ConfineToOwnMetrics(selector, range))];
     }
 
     /// <summary>Returns true if a measurement has rows that the database cannot delete.</summary>
-    public bool IsUsedByOthers(Measurement measurement) =>
-        In(measurement.DeletionSelectors(), label => !Owns(label, measurement.Name)).Any(selector => _schema.HasSample(selector, TimeRange.All));
+    public bool IsUsedByOthers(Measurement measurement)
+    {
+        if (HasDatabaseLabel)
+        {
+            return false;
+        }
+
+        IEnumerable<LabelMatcher[]> foreign = InPolicies(measurement.DeletionSelectors(), label => !Owns(label, measurement.Name));
+        return foreign.Any(selector => _schema.HasSample(selector, TimeRange.All));
+    }
 
     /// <summary>Fails for a labeled policy that the database can read, but must not drop or shorten.</summary>
     public void RequireOwn(PolicyEntry policy)
     {
         string owner = OwnerOf(policy.Label);
-        if (!policy.IsBase && owner != scope.Owner && !Owns(policy.Label))
+        if (policy.IsBase || owner == scope.Owner || OwnsAll(policy.Label))
         {
-            throw new StatementException(
-                $"the retention policy {policy.Name} belongs to the database {(owner is "" ? SchemaNames.DefaultDatabase : owner)}: name that one after ON");
+            return;
         }
+
+        string name = owner == NoOwner ? SchemaNames.DefaultDatabase : owner;
+        throw new StatementException($"the retention policy {policy.Name} belongs to the database {name}: name that one after ON");
     }
 
-    private bool Owns(string label) => scope.Database is not null || (OwnerOf(label) is { Length: > 0 } owner ? owner == scope.Owner : OwnsShared);
+    // True if the database may delete every series with this policy label, whatever its measurement.
+    private bool OwnsAll(string label)
+    {
+        if (HasDatabaseLabel)
+        {
+            return true;
+        }
 
-    private bool IsSoleWriter(string measurement) => context.Store.Schema.SoleWriterOf(measurement) is { } writer && writer == database;
+        return IsShared(label) ? MayDeleteAllShared() : OwnerOf(label) == scope.Owner;
+    }
+
+    private bool MayDeleteAllShared()
+    {
+        // The library keeps no list of writers. There, the shared series are those of the application's default database.
+        if (!context.Store.ListsWrittenDatabases)
+        {
+            return IsDefaultDatabase;
+        }
+
+        // A request without a database asks for the rows of all databases.
+        if (database is null)
+        {
+            return true;
+        }
+
+        IEnumerable<string> sharers = context.Store.Databases.Except(context.Store.Schema.SeparateDatabases);
+        return sharers.DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database]);
+    }
+
+    private bool IsShared(string label) => OwnerOf(label) == NoOwner;
+
+    private string OwnerOf(string label)
+    {
+        if (scope.Schema.DeclaredPolicies.GetValueOrDefault(label) is { } declared)
+        {
+            return declared.Owner;
+        }
+
+        // The label of an undeclared policy is "owner/name", or only "name" if it has no owner.
+        int slash = label.LastIndexOf('/');
+        return slash < 0 ? NoOwner : label[..slash];
+    }
+
+    private bool IsSoleWriter(string measurement) => database is not null && context.Store.Schema.SoleWriterOf(measurement) == database;
 
     // Restricts a selector of shared series to the metrics that only this database has written. Fails if it matches other rows too.
-    private IEnumerable<LabelMatcher[]> WrittenAlone(LabelMatcher[] selector, TimeRange range)
+    private IEnumerable<LabelMatcher[]> ConfineToOwnMetrics(LabelMatcher[] selector, TimeRange range)
     {
-        string[][] own = [.. _schema.ValuesOf(scope, LabelNames.MetricName, selector).Distinct().Where(IsOwn).Chunk(MetricsPerSelector)];
-        if (_schema.HasSample([.. selector, .. own.Select(metrics => LabelMatcher.NoneOf(LabelNames.MetricName, metrics))], range))
+        IEnumerable<string> ownMetrics = _schema.ValuesOf(scope, LabelNames.MetricName, selector).Distinct().Where(IsOwnMetric);
+        string[][] chunks = [.. ownMetrics.Chunk(MetricsPerSelector)];
+        LabelMatcher[] otherMetrics = [.. selector, .. chunks.Select(metrics => LabelMatcher.NoneOf(LabelNames.MetricName, metrics))];
+        if (_schema.HasSample(otherMetrics, range))
         {
             throw Rejection();
         }
 
-        return own.Select(metrics => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(LabelNames.MetricName, metrics)]);
-
-        bool IsOwn(string metric) => scope.Schema.MeasurementsWith(metric).ToArray() is [_, ..] measurements && measurements.All(IsSoleWriter);
+        return chunks.Select(metrics => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(LabelNames.MetricName, metrics)]);
     }
 
-    private StatementException Rejection() => new(
-        $"all databases share their series in this data directory, and {database} is not known to be the only one that wrote these measurements: "
-        + "to delete the rows of all, send an InfluxQL statement without a database");
+    // One metric can hold several measurements: a_b_c is the field c of a_b, and the field b_c of a.
+    private bool IsOwnMetric(string metric)
+    {
+        string[] measurements = [.. scope.Schema.MeasurementsWith(metric)];
+        return measurements.Length > 0 && measurements.All(IsSoleWriter);
+    }
 
-    // Release 0.5.0 kept the markers of separate databases only in the catalog. If that has lost entries, their series look like shared ones.
+    // A metric that no field of the catalog owns, such as one from remote write, has no known writer. It counts as the default database's.
+    private void RejectMetricsOfOtherProtocols(LabelMatcher[][] selectors, TimeRange range)
+    {
+        if (IsDefaultDatabase)
+        {
+            return;
+        }
+
+        IEnumerable<LabelMatcher[]> unlabeled = InPolicies(selectors, label => label == NoLabel);
+        if (unlabeled.Any(selector => _schema.UnownedMetrics(scope, selector, range).Any()))
+        {
+            throw Rejection();
+        }
+    }
+
+    // Release 0.5.0 kept the markers of separate databases only in the catalog. If the catalog has lost entries, their series look like shared ones.
     private void RejectFormerlySeparate(LabelMatcher[][] selectors, TimeRange range)
     {
-        if (scope.Database is not null || !context.Store.Schema.MayLackMarkers)
+        if (!context.Store.Schema.MayLackMarkers)
         {
             return;
         }
 
         foreach (string name in context.Store.Databases)
         {
-            if (selectors.Any(selector => _schema.HasSample([.. selector, LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])], range)))
+            LabelMatcher ofDatabase = LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name]);
+            if (selectors.Any(selector => _schema.HasSample([.. selector, ofDatabase], range)))
             {
                 throw new StatementException($"nothing was deleted: the schema has lost entries, and some of the rows may be those of the database {name}. "
                     + "Write a record to that database, which separates it again, or delete the series by their labels");
@@ -103,11 +182,20 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
         }
     }
 
-    // The label of an undeclared policy is owner/name.
-    private string OwnerOf(string label) => scope.Schema.DeclaredPolicies.GetValueOrDefault(label)?.Owner ?? label[..Math.Max(0, label.LastIndexOf('/'))];
+    private StatementException Rejection() => new(
+        $"all databases share their series in this data directory, and {database} is not known to be the only one that wrote these measurements: "
+        + "to delete the rows of all, send an InfluxQL statement without a database");
 
-    private IEnumerable<LabelMatcher[]> In(IEnumerable<LabelMatcher[]> selectors, Func<string, bool> isWanted) =>
-        Labels.Where(isWanted).ToArray() is [_, ..] labels
-            ? selectors.Select(selector => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(SchemaNames.PolicyLabel, labels)])
-            : [];
+    // Narrows each selector to the stored policy labels that pass a test. If none passes, no selector remains.
+    private IEnumerable<LabelMatcher[]> InPolicies(IEnumerable<LabelMatcher[]> selectors, Func<string, bool> isWanted)
+    {
+        string[] labels = [.. PolicyLabels.Where(isWanted)];
+        if (labels.Length == 0)
+        {
+            return [];
+        }
+
+        LabelMatcher inPolicies = LabelMatcher.OneOf(SchemaNames.PolicyLabel, labels);
+        return selectors.Select(selector => (LabelMatcher[])[.. selector, inPolicies]);
+    }
 }

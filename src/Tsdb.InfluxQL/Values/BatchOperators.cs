@@ -83,7 +83,12 @@ internal sealed class BatchOperators(BatchMemory memory)
 
     private static void ReplaceNulls(in ColumnVector left, in ColumnVector right, ColumnBuffer result, FieldValue outcome)
     {
-        for (int row = 0; (left.MayHaveNulls || right.MayHaveNulls) && row < result.Count; row++)
+        if (!left.MayHaveNulls && !right.MayHaveNulls)
+        {
+            return;
+        }
+
+        for (int row = 0; row < result.Count; row++)
         {
             if (left.IsNull(RowIn(left, row)) || right.IsNull(RowIn(right, row)))
             {

@@ -18,22 +18,86 @@ internal static class Operators
     };
 
     /// <summary>The type of an arithmetic operation's result; none if it is not defined for these operands.</summary>
-    public static FieldType ResultType(BinaryOperator op, FieldType left, FieldType right) =>
-        !left.IsNumber || !right.IsNumber ? (left, right, op.IsBitwise) is (FieldType.Bool, FieldType.Bool, true) ? FieldType.Bool : FieldType.None
-        : left == FieldType.Float64 || right == FieldType.Float64 ? op.IsBitwise ? FieldType.None : FieldType.Float64
-        : op == BinaryOperator.Divide ? FieldType.Float64
-        : left == right ? left : FieldType.Unsigned64;
+    public static FieldType ResultType(BinaryOperator op, FieldType left, FieldType right)
+    {
+        if (left == FieldType.Bool && right == FieldType.Bool)
+        {
+            return op.IsBitwise ? FieldType.Bool : FieldType.None;
+        }
+
+        if (!left.IsNumber || !right.IsNumber)
+        {
+            return FieldType.None;
+        }
+
+        if (left == FieldType.Float64 || right == FieldType.Float64)
+        {
+            return op.IsBitwise ? FieldType.None : FieldType.Float64;
+        }
+
+        // Both operands are integers. Their quotient is a float, so 7 / 2 is 3.5.
+        if (op == BinaryOperator.Divide)
+        {
+            return FieldType.Float64;
+        }
+
+        // A signed operand beside an unsigned one is read as unsigned, so -1 + 0u is 2^64 - 1.
+        return left == right ? left : FieldType.Unsigned64;
+    }
 
     /// <summary>Evaluates a comparison other than a regular expression match. Only numbers have an order.</summary>
     public static bool Holds(BinaryOperator op, FieldValue left, FieldValue right)
     {
-        if (!left.IsNumber || !right.IsNumber)
+        if (left.IsNumber && right.IsNumber)
         {
-            return !left.IsNull && left.Type == right.Type && (op == BinaryOperator.Equal ? left == right : op == BinaryOperator.NotEqual && left != right);
+            return HoldsForNumbers(op, left, right);
         }
 
-        int order = Compare(left, right);
-        return !double.IsNaN(left.AsDouble()) && !double.IsNaN(right.AsDouble()) && op switch
+        // A null, or a value of another type, is neither equal nor unequal.
+        if (left.IsNull || left.Type != right.Type)
+        {
+            return false;
+        }
+
+        return op switch
+        {
+            BinaryOperator.Equal => left == right,
+            BinaryOperator.NotEqual => left != right,
+            _ => false,
+        };
+    }
+
+    /// <summary>A total order: numbers by value, strings by their bytes, false before true, and other pairs by type.</summary>
+    public static int Compare(FieldValue left, FieldValue right)
+    {
+        if (left.IsNumber && right.IsNumber)
+        {
+            return CompareNumbers(left, right);
+        }
+
+        if (left.Type != right.Type)
+        {
+            return (int)left.Type - (int)right.Type;
+        }
+
+        return left.Type switch
+        {
+            FieldType.Text => Utf8Order.Instance.Compare(left.AsString(), right.AsString()),
+            FieldType.Bool => left.AsBoolean().CompareTo(right.AsBoolean()),
+            _ => 0, // two nulls
+        };
+    }
+
+    private static bool HoldsForNumbers(BinaryOperator op, FieldValue left, FieldValue right)
+    {
+        // Every comparison with NaN is false, even "not equal".
+        if (double.IsNaN(left.AsDouble()) || double.IsNaN(right.AsDouble()))
+        {
+            return false;
+        }
+
+        int order = CompareNumbers(left, right);
+        return op switch
         {
             BinaryOperator.Equal => order == 0,
             BinaryOperator.NotEqual => order != 0,
@@ -44,15 +108,18 @@ internal static class Operators
         };
     }
 
-    /// <summary>A total order: numbers by value, strings by their bytes, false before true, and other pairs by type.</summary>
-    public static int Compare(FieldValue left, FieldValue right) =>
-        left.IsNumber && right.IsNumber
-            ? left.AsDouble().CompareTo(right.AsDouble()) is not 0 and int order ? order
-            : left.Type.IsInteger && right.Type.IsInteger ? Wide(left).CompareTo(Wide(right)) : 0
-        : left.Type != right.Type ? (int)left.Type - (int)right.Type
-        : left.Type == FieldType.Text ? Utf8Order.Instance.Compare(left.AsString(), right.AsString())
-        : left.IsNull ? 0 : left.AsBoolean().CompareTo(right.AsBoolean());
+    private static int CompareNumbers(FieldValue left, FieldValue right)
+    {
+        // Integers are compared exactly: 2^53 and 2^53 + 1 are the same float.
+        if (left.Type.IsInteger && right.Type.IsInteger)
+        {
+            return Wide(left).CompareTo(Wide(right));
+        }
 
+        return left.AsDouble().CompareTo(right.AsDouble());
+    }
+
+    // Int128 holds every signed and every unsigned value.
     private static Int128 Wide(FieldValue integer) => integer.Type == FieldType.Signed64 ? integer.AsInt64() : (Int128)integer.AsUInt64();
 
     private static double OfFloats(BinaryOperator op, double left, double right) => op switch
