@@ -8,8 +8,8 @@ namespace Tsdb.Sql.Joins;
 
 /// <summary>Narrows a range of sorted right rows to those that may satisfy an inequality.</summary>
 /// <remarks>
-/// It searches the running maximum of a group's values for a lower bound, and the minimum of the remaining ones for an upper bound. These ascend even if the
-/// rows are sorted by another value, as the ends of periods do that are sorted by their starts.
+/// Periods sorted by start can have unsorted ends, such as 9, 4, 12. Their running maximum (9, 9, 12) is sorted, so binary search finds the first period
+/// that may end after a time. For an upper bound, the minimum of the remaining values (4, 4, 12) serves the same purpose.
 /// </remarks>
 internal sealed class JoinBound
 {

@@ -1,6 +1,5 @@
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Aggregates;
-using Tsdb.Sql.Evaluation;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;
@@ -71,6 +70,16 @@ internal sealed class WindowEvaluator
         _ => call.Arguments.Where((_, index) => index != 1), // the second is a constant
     };
 
+    // Returns the n of Navigate: the call's second argument or else 1, negated for the functions that count backward.
+    private static long PositionOf(AggregateCall call)
+    {
+        long position = call.Arguments.Count > 1 ? WindowFunctions.IntegerOf(call.Arguments[1])!.Value : 1;
+        return call.Name is "lag" or "last_value" ? -position : position;
+    }
+
+    private static RowRange SideOf(int row, RowRange partition, bool isBefore) =>
+        isBefore ? new RowRange(partition.Start, row) : new RowRange(row + 1, partition.End);
+
     private IEnumerable<RowRange> Partitions()
     {
         for (int i = 1; i < _partitions.Length; i++)
@@ -91,44 +100,44 @@ internal sealed class WindowEvaluator
         return frames.AsSpan(0, _rows.Count);
     }
 
-    // Takes the nth value of a range, from its end if n is negative. The range of lag and lead is the partition before or after the row.
+    // Each of lag, lead, first_value, last_value and nth_value gives a row the nth value of some range of rows, counted from its end if n is negative.
+    // For lag and lead, that range is the part of the partition before or after the row: lag(x, 2) has n = -2. For the others, it is the row's frame.
     private ColumnVector Navigate(WindowCall window, ColumnVector[] inputs, BatchMemory scratch)
     {
         AggregateCall call = window.Call;
         bool isShift = call.Name is "lag" or "lead";
-        long n = (call.Name is "lag" or "last_value" ? -1L : 1L) * (call.Arguments.Count > 1 ? WindowFunctions.IntegerOf(call.Arguments[1])!.Value : 1);
+        long n = PositionOf(call);
         if (isShift && n == 0)
         {
-            return inputs[0];
+            return inputs[0]; // lag(x, 0) is x
         }
 
-        int[] counted = [];
-        int[] sources = [];
         int count = _rows.Count;
-        int[]? countsBefore = call.IgnoresNulls ? NonNull.CountBefore(NonNull.List([inputs[0]], scratch.Reserve(ref counted, count)), count, scratch) : null;
+        bool hasDefaults = inputs.Length > 1;
+        var finder = new NthRowFinder(inputs[0], count, call.IgnoresNulls, scratch);
         ReadOnlySpan<RowRange> frames = isShift ? [] : FramesOf(window.Frame, scratch);
+        int[] sources = []; // for each row, the position of its result among the values
         scratch.Reserve(ref sources, count);
         foreach (RowRange partition in Partitions())
         {
             for (int row = partition.Start; row < partition.End; row++)
             {
-                RowRange side = n < 0 ? new(partition.Start, row) : new(row + 1, partition.End);
-                RowRange range = isShift ? side : frames[row];
-                range = countsBefore is null ? range : range.Within(countsBefore);
-                long source = n < 0 ? range.End + n : range.Start + n - 1;
-                if (source >= range.Start && source < range.End)
+                RowRange range = isShift ? SideOf(row, partition, isBefore: n < 0) : frames[row];
+                if (!finder.TryFind(range, n, out sources[row]))
                 {
-                    sources[row] = countsBefore is null ? (int)source : counted[source];
-                }
-                else
-                {
-                    sources[row] = inputs.Length > 1 ? count + row : Picker.NoRow;
+                    sources[row] = hasDefaults ? count + row : Picker.NoRow;
                 }
             }
         }
 
-        // The defaults, if any, follow the values.
-        ColumnVector values = inputs.Length > 1 ? RowStore.Collect(inputs.Select(input => new RowBatch(count, [input])), 1, scratch).Columns[0] : inputs[0];
+        ColumnVector values = hasDefaults ? AppendDefaults(inputs, scratch) : inputs[0];
         return new Picker(scratch).Pick(values, sources.AsSpan(0, count));
+    }
+
+    // Returns the values of all rows followed by their defaults, so that one position can name either.
+    private ColumnVector AppendDefaults(ColumnVector[] inputs, BatchMemory scratch)
+    {
+        IEnumerable<RowBatch> batches = inputs.Select(input => new RowBatch(_rows.Count, [input]));
+        return RowStore.Collect(batches, 1, scratch).Columns[0];
     }
 }
