@@ -46,6 +46,10 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
             "Specify a delimiter other than a comma, semicolon, tab or pipe with delimiter (tsdb import: --delimiter).");
     }
 
+    // Reads the text with one delimiter. In this file, the rows have 2 cells with the time first, line 2 is the header, and line 1 is a title:
+    //   Export of;meter 7
+    //   date;kwh
+    //   2026-01-01;4.5
     private static TableLayout? With(byte delimiter, ReadOnlySpan<byte> text, int start)
     {
         var fields = new CsvFields(delimiter);
@@ -55,38 +59,74 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
             return null;
         }
 
-        // A title may have a date too, but rarely in the same column and with as many cells.
-        (int timeAt, int count) = FirstTable(records).CountBy(record => (record.TimeAt, record.Cells.Length))
-            .MaxBy(shape => (shape.Key.TimeAt >= 0, shape.Value, shape.Key.Length)).Key;
-        int first = records.FindIndex(record => record.Cells.Length == count && (timeAt >= 0 ? record.TimeAt == timeAt : record.HasNumber));
-        Record? header = records.Take(first < 0 ? 1 : first).Where(record => record.TimeAt < 0 && record.HasWord)
-            .MaxBy(record => (record.Cells.Any(name => ColumnNames.IsTime(ColumnNames.Normalize(name))), record.Cells.Count(name => name.Length > 0)));
-        var table = new CsvTable(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = count };
+        Shape shape = FindShapeOfRows(records);
+        Record? header = FindHeader(records, shape);
+        var csv = new CsvTable(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
+        int rowsStart = start;
         if (header is not null)
         {
             fields.Split(text[header.Range].TrimEnd("\r\n"u8));
-            table = CsvLayoutDetector.WithHeader(table, fields, text[header.Range]);
-            start = header.Range.End.Value;
+            csv = CsvLayoutDetector.WithHeader(csv, fields, text[header.Range]);
+            rowsStart = header.Range.End.Value;
         }
 
-        List<Record> rows = records.FindAll(record => record.Range.Start.Value >= start && record.Cells.Length >= table.Width && record.Filled <= table.Width);
-        table = table with
+        // Spreadsheets pad rows with delimiters, so a row may have empty cells beyond the width.
+        int width = csv.Width;
+        List<Record> rows = records.FindAll(record => record.Range.Start.Value >= rowsStart && record.Cells.Length >= width && record.Filled <= width);
+        csv = csv with
         {
-            SkippedLines = text[..start].Count((byte)'\n'),
-            HasTrailingDelimiters = table.HasTrailingDelimiters || rows.TrueForAll(row => row.Cells.Length > table.Width),
+            SkippedLines = text[..rowsStart].Count((byte)'\n'),
+            HasTrailingDelimiters = csv.HasTrailingDelimiters || rows.TrueForAll(row => row.Cells.Length > width),
         };
-        string[] names = header?.Cells[..table.Width] ?? [.. Enumerable.Repeat("", count)];
+
+        string[] names = header?.Cells[..width] ?? [.. Enumerable.Repeat("", width)];
+        string timeName = names.ElementAtOrDefault(shape.TimeAt) ?? "";
         int titleRows = header is null ? 0 : records.IndexOf(header);
-        return new TableLayout(table, names, names.ElementAtOrDefault(timeAt) ?? "", titleRows, (rows.Count(row => row.TimeAt >= 0), rows.Count));
+        int timedRows = rows.Count(row => row.HasTime);
+        return new TableLayout(csv, names, timeName, titleRows, (timedRows, rows.Count));
     }
 
-    // Of concatenated files, a short first one must not pass for the title of the second.
+    // The rows are the most common shape among the records with a time. A title may have a date too, but rarely in the same column and with as many cells.
+    private static Shape FindShapeOfRows(List<Record> records)
+    {
+        IEnumerable<KeyValuePair<Shape, int>> counts = FirstTable(records).CountBy(record => new Shape(record.TimeAt, record.Cells.Length));
+        return counts.MaxBy(count => (count.Key.HasTime, count.Value, count.Key.CellCount)).Key;
+    }
+
+    // The header is above the first row, and has words but no time. Among several such records, the one that names a time column wins, and then the fullest.
+    private static Record? FindHeader(List<Record> records, Shape shape)
+    {
+        // A table of only words has no recognizable row. Its header can then only be the first record.
+        int firstRow = records.FindIndex(shape.Fits);
+        IEnumerable<Record> above = records.Take(firstRow < 0 ? 1 : firstRow);
+        return above.Where(record => !record.HasTime && record.HasWord).MaxBy(record => (record.NamesATime, record.NameCount));
+    }
+
+    // Of concatenated files, a short first one must not pass for the title of the second. So the records end before the next header, which repeats the
+    // name of the first one's time column.
     private static List<Record> FirstTable(List<Record> records)
     {
-        int row = Enumerable.Range(1, records.Count - 1)
-            .FirstOrDefault(i => records[i].TimeAt >= 0 && !records[i - 1].HasNumber && records[i - 1].Filled >= records[i].Filled);
-        string timeName = row == 0 ? "" : records[row - 1].Cells[records[row].TimeAt];
-        int next = timeName.Length == 0 ? -1 : records.FindIndex(row, record => record.TimeAt < 0 && record.Cells.Contains(timeName));
+        for (int row = 1; row < records.Count; row++)
+        {
+            (Record above, Record current) = (records[row - 1], records[row]);
+            bool isBelowHeader = current.HasTime && !above.HasNumber && above.Filled >= current.Filled;
+            if (isBelowHeader)
+            {
+                return BeforeNextHeader(records, row, timeName: above.Cells[current.TimeAt]);
+            }
+        }
+
+        return records;
+    }
+
+    private static List<Record> BeforeNextHeader(List<Record> records, int firstRow, string timeName)
+    {
+        if (timeName.Length == 0)
+        {
+            return records;
+        }
+
+        int next = records.FindIndex(firstRow, record => !record.HasTime && record.Cells.Contains(timeName));
         return next < 0 ? records : records[..next];
     }
 
@@ -107,10 +147,32 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
         return records;
     }
 
+    /// <summary>What the rows of a table have in common.</summary>
+    /// <param name="TimeAt">The index of the first cell with a time; -1 if there is none.</param>
+    /// <param name="CellCount">The number of cells.</param>
+    private readonly record struct Shape(int TimeAt, int CellCount)
+    {
+        public bool HasTime => TimeAt >= 0;
+
+        // In a table without times, only a number tells a row from the header.
+        public bool Fits(Record record) => record.Cells.Length == CellCount && (HasTime ? record.TimeAt == TimeAt : record.HasNumber);
+    }
+
+    /// <summary>A CSV record of at least two cells: a title, a header or a row.</summary>
+    /// <param name="Range">Its bytes in the text.</param>
+    /// <param name="Cells">Its cells.</param>
+    /// <param name="Filled">The number of cells without the empty ones at the end.</param>
+    /// <param name="HasNumber">False if it has only words.</param>
     private sealed record Record(Range Range, string[] Cells, int Filled, bool HasNumber)
     {
         public int TimeAt { get; } = Array.FindIndex(Cells, cell => TimeShapes.Of(cell) != TimeShape.None);
 
+        public bool HasTime => TimeAt >= 0;
+
         public bool HasWord => Cells.Any(cell => cell.Any(char.IsLetter));
+
+        public bool NamesATime => Cells.Any(name => ColumnNames.IsTime(ColumnNames.Normalize(name)));
+
+        public int NameCount => Cells.Count(name => name.Length > 0);
     }
 }
