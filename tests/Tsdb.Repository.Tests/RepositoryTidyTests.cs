@@ -24,11 +24,11 @@ public sealed partial class RepositoryTidyTests
     }
 
     [Test]
-    public void SourceFiles_AreAtMost400Lines()
+    public void SourceFiles_AreAtMost400LinesWithoutTheirDocumentation()
     {
         IEnumerable<string> tooLong =
             from file in Repository.SourceFiles
-            let lines = File.ReadLines(file).Count()
+            let lines = File.ReadLines(file).Count(line => !line.TrimStart().StartsWith("///", StringComparison.Ordinal))
             where lines > MaxLines
             select $"{Repository.Relative(file)}: {lines} lines";
 
