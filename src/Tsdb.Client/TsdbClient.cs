@@ -66,7 +66,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _connection = new Connection(_options, _telemetry, _logger);
         _buffer = new SampleBuffer(_options, _connection);
         _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
-        _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? null : _logger.Notice);
+        _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
 
         // Otherwise all batches would belong to the trace of the request that happened to create the client.

@@ -7,7 +7,7 @@ namespace Tsdb.Embedded;
 internal static partial class NoticeLog
 {
     public static Notices For(ILoggerFactory logging) =>
-        new(logging == NullLoggerFactory.Instance ? null : notice => Log(logging.CreateLogger<TimeSeriesDatabase>(), notice));
+        new(logging == NullLoggerFactory.Instance ? StandardError.Write : notice => Log(logging.CreateLogger<TimeSeriesDatabase>(), notice));
 
     [LoggerMessage(2, LogLevel.Warning, "{Notice}")]
     private static partial void Log(ILogger logger, string notice);

@@ -38,7 +38,7 @@ internal sealed partial class RejectedLines(TimeSeriesDatabaseOptions options)
         long count = Volatile.Read(ref _count);
         if (options.LoggerFactory == NullLoggerFactory.Instance)
         {
-            Notices.WriteToStandardError($"Line protocol was rejected: {reason}. Rejected lines so far: {count}");
+            StandardError.Write($"Line protocol was rejected: {reason}. Rejected lines so far: {count}");
         }
         else
         {

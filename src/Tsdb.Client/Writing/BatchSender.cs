@@ -123,7 +123,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     {
         if (options.LoggerFactory == NullLoggerFactory.Instance)
         {
-            Notices.WriteToStandardError($"Samples are lost. {reason}");
+            StandardError.Write($"Samples are lost. {reason}");
         }
         else
         {

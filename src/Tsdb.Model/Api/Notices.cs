@@ -1,15 +1,12 @@
 namespace Tsdb;
 
 /// <summary>Tells the developer about a likely mistake that is no reason to fail a call. Each text is reported once. Thread-safe.</summary>
-/// <param name="log">Logs a warning; null if the application has no logger, to use standard error.</param>
-internal sealed class Notices(Action<string>? log)
+/// <param name="write">Writes a text where the developer sees it.</param>
+internal sealed class Notices(Action<string> write)
 {
     private const int MaxTexts = 100;
 
     private readonly HashSet<string> _reported = []; // guarded by itself
-
-    /// <summary>Writes a message of an application that has no logger.</summary>
-    public static void WriteToStandardError(string text) => Console.Error.WriteLine($"tsdb: {text}");
 
     public void Report(string text) => Report(text, topic: text);
 
@@ -24,7 +21,7 @@ internal sealed class Notices(Action<string>? log)
             }
         }
 
-        (log ?? WriteToStandardError)(text);
+        write(text);
     }
 
     /// <summary>Reports the hints of a result, which most programs never read, and returns it.</summary>

@@ -1,0 +1,7 @@
+namespace Tsdb.Client.Errors;
+
+/// <summary>Where an application without a logger learns of hints and rejected writes.</summary>
+internal static class StandardError
+{
+    public static void Write(string text) => Console.Error.WriteLine($"tsdb: {text}");
+}
