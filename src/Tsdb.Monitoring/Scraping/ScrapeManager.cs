@@ -5,6 +5,7 @@ using Tsdb.Monitoring.Discovery;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.Scraping;
 
@@ -28,9 +29,10 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
     public ScrapeManager(MonitoringServices services, IScrapeHost host, ScrapeOptions options)
     {
         (_services, _context, _unstoredLog) = (services, new ScrapeContext(services, host, options), new LogThrottle(services.Time));
-        _syncTimer = services.Time.CreateTimer(_ => Sync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        TimerCallback sync = BackgroundLoop.OnTick("scrape_targets", SyncOrReschedule, _context.Log);
+        _syncTimer = services.Time.CreateTimer(sync, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _discovery = new DiscoveryManager(services, "scrape");
-        _discovery.Changed += () => _ = Interlocked.Exchange(ref _isSyncDue, true) || _syncTimer.Change(SyncDelay, Timeout.InfiniteTimeSpan);
+        _discovery.Changed += ScheduleSync;
         Observe("prometheus_target_scrape_pool_targets", _ => 1, "Targets that this node scrapes.");
         Observe("prometheus_target_metadata_cache_entries", loop => loop.Scraper?.Metadata.Count ?? 0, "Metric families of those targets.");
 
@@ -90,6 +92,27 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
     }
 
     private static KeyValuePair<string, object?> JobTag(string job) => new("scrape_job", job);
+
+    private void ScheduleSync()
+    {
+        if (!Interlocked.Exchange(ref _isSyncDue, true))
+        {
+            _syncTimer.Change(SyncDelay, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void SyncOrReschedule()
+    {
+        try
+        {
+            Sync();
+        }
+        catch
+        {
+            ScheduleSync(); // discovery may not report again
+            throw;
+        }
+    }
 
     private void Sync()
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Scraping;
 using Tsdb.Monitoring.Tests.Http;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.Monitoring.Tests.Scraping;
@@ -59,6 +60,48 @@ public sealed class ScrapeManagerTests : IAsyncDisposable
             Eventually.MaxWait,
             () => "The series of the removed target have not ended.");
         Assert.That(_server.Requests, Has.Count.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Discovery_UpdateOfTheTargetsFails_IsRepeated()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["targets.json"], "[]");
+        _manager.Apply([ScrapeBench.JobOf($"{{job_name: j, file_sd_configs: [{{files: ['{directory["targets.json"]}'], refresh_interval: 1s}}]}}")]);
+        int failuresLeft = 0;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == _bench.Services.Meter && instrument.Name.Contains("sync_failed", StringComparison.Ordinal))
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, _, _, _) => FailWhileLeft());
+        listener.Start();
+
+        failuresLeft = 3; // more than the reports of the discovery
+        await File.WriteAllTextAsync(directory["new.json"], $$"""[{"targets": ["127.0.0.1:{{_server.Port}}"]}]""");
+        File.Move(directory["new.json"], directory["targets.json"], overwrite: true);
+
+        await Eventually.HoldsAsync(
+            () =>
+            {
+                _time.Advance(TimeSpan.FromSeconds(1));
+                return Task.FromResult(_manager.ListAssigned().Length == 1);
+            },
+            Eventually.MaxWait,
+            () => "The target is not scraped.");
+        Assert.That(failuresLeft, Is.Negative);
+
+        // Each update counts its invalid targets, and so runs the listener.
+        void FailWhileLeft()
+        {
+            if (Interlocked.Decrement(ref failuresLeft) >= 0)
+            {
+                throw new InvalidOperationException("The listener fails.");
+            }
+        }
     }
 
     [Test]
