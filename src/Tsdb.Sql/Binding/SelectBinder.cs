@@ -75,7 +75,7 @@ internal sealed class SelectBinder
         value = item.Value.At.Locate(() => value.To(value.Type)); // a column cannot hold months
         return item is { Alias: null, Value: NameNode name }
             ? new NamedValue(binder.Input.Find(name)?.Table, name.Name, value)
-            : new NamedValue(null, item.Alias?.Text ?? new ColumnNames(binder.Input).Of(item.Value), value);
+            : new NamedValue(null, item.Alias?.Text ?? new ExpressionNames(binder.Input).Of(item.Value), value);
     }
 
     private NamedValue[] Expand(StarNode star)
@@ -114,7 +114,7 @@ internal sealed class SelectBinder
     // A name that is both means the alias, except in a repeated key: SELECT n / 10 AS n ... GROUP BY n / 10 ORDER BY n / 10.
     private Expr BindSortKey(ExpressionBinder binder, Node node)
     {
-        var names = new ColumnNames(_rows.Input);
+        var names = new ExpressionNames(_rows.Input);
         bool isRepeated = _groups.IsGrouped && node is not NameNode && _select.Items.Select(item => names.Of(item.Value)).Contains(names.Of(node));
         return isRepeated && BindKey(binder with { PrefersAliases = false }, node) is var key && _items.Exists(item => item.Value == key)
             ? key

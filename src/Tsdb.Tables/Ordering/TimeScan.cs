@@ -18,7 +18,7 @@ internal sealed class TimeScan : IDisposable
     private readonly Grouping _grouping;
     private readonly StatementContext _context;
     private readonly BatchMemory _memory;
-    private readonly HeldRows _held;
+    private readonly SliceRows _held;
     private readonly SliceReader _slices;
     private readonly int _batchRows;
     private bool _isWithinGroup; // the slices are spans of one group
@@ -32,7 +32,7 @@ internal sealed class TimeScan : IDisposable
     {
         int fieldCount = scans is [var first, ..] ? first.Columns.ReturnedCount : 0;
         (_scans, _grouping, _context, _memory) = (scans, grouping, context, new BatchMemory(context.Budget));
-        _held = new HeldRows(fieldCount, tags, _memory);
+        _held = new SliceRows(fieldCount, tags, _memory);
         _slices = new SliceReader(Load, context.Budget);
         _batchRows = context.BatchRowsOf(fieldCount + tags.Count);
     }

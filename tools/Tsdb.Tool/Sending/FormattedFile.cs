@@ -36,7 +36,7 @@ internal sealed class FormattedFile
         _parameters.Remove(ImportParameters.Duplicates); // applied here, to the whole file
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
-        CsvTable? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
+        CsvLayout? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns).KeyName);
         DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
 

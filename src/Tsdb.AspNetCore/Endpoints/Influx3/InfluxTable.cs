@@ -17,15 +17,15 @@ internal sealed class InfluxTable
     private const string MeasurementColumn = "iox::measurement";
     private const string DatabaseColumn = "iox::database";
 
-    private readonly List<TableColumn> _columns = [];
+    private readonly List<ResultColumn> _columns = [];
     private readonly List<Func<InfluxSeries, ColumnVector>> _sources = [];
     private readonly HashSet<string> _names = [];
     private readonly List<(string Key, int Column, bool IsSelected)> _groupTags = [];
-    private readonly TableLayout _layout;
+    private readonly ResultLayout _layout;
 
     private InfluxTable(Statement statement, string? database, InfluxStatementResult result)
     {
-        _layout = new TableLayout(_columns);
+        _layout = new ResultLayout(_columns);
         InfluxSeries? shape = result.Shape;
         if (statement is ShowStatement { Subject: ShowSubject.Databases })
         {
@@ -135,7 +135,7 @@ internal sealed class InfluxTable
             unique = $"{name}_{suffix}";
         }
 
-        _columns.Add(new TableColumn(unique, type, role, _columns.Count) { IsNullable = role != ColumnRole.Time, IsEmptyNull = role == ColumnRole.Tag });
+        _columns.Add(new ResultColumn(unique, type, role, _columns.Count) { IsNullable = role != ColumnRole.Time, IsEmptyNull = role == ColumnRole.Tag });
         _sources.Add(source);
     }
 }

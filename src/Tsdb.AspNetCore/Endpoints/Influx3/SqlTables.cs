@@ -16,14 +16,14 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
     private const int RowCopies = 16;
 
     /// <summary>Returns the columns of a query.</summary>
-    public TableLayout Describe(string text) => LayoutOf(engine.Describe(text, request with { Progress = null }, stop));
+    public ResultLayout Describe(string text) => LayoutOf(engine.Describe(text, request with { Progress = null }, stop));
 
     /// <summary>Runs a query.</summary>
     public IEnumerable<TablePart> Read(string text)
     {
         using SqlCursor cursor = engine.Open(text, request, stop);
         using var memory = new BatchMemory(cursor.Budget);
-        TableLayout layout = LayoutOf(cursor.Columns);
+        ResultLayout layout = LayoutOf(cursor.Columns);
         ColumnBuffer[] held = [];
         long partBytes = Math.Min(PartBytes, cursor.Budget.MaxBytes / 16);
         long coveredRowBytes = partBytes;
@@ -68,20 +68,20 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
         return longest;
     }
 
-    private static TableLayout LayoutOf(IReadOnlyList<SqlColumn> columns)
+    private static ResultLayout LayoutOf(IReadOnlyList<SqlColumn> columns)
     {
-        List<TableColumn> layout = [];
+        List<ResultColumn> layout = [];
         int index = 0;
         foreach (SqlColumn column in columns)
         {
-            layout.Add(column.IsSelector ? SelectorOf(column, index) : new TableColumn(column.Name, column.Type, column.Role, index));
+            layout.Add(column.IsSelector ? SelectorOf(column, index) : new ResultColumn(column.Name, column.Type, column.Role, index));
             index += column.IsSelector ? 2 : 1;
         }
 
-        return new TableLayout(layout);
+        return new ResultLayout(layout);
     }
 
-    private static TableColumn SelectorOf(SqlColumn column, int index) => new(column.Name, SqlType.Null, ColumnRole.Computed, index)
+    private static ResultColumn SelectorOf(SqlColumn column, int index) => new(column.Name, SqlType.Null, ColumnRole.Computed, index)
     {
         Members = [new("value", column.Type, ColumnRole.Computed, index), new("time", SqlType.Timestamp, ColumnRole.Computed, index + 1)],
     };

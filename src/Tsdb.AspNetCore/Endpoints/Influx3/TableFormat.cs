@@ -7,7 +7,7 @@ namespace Tsdb.AspNetCore.Endpoints.Influx3;
 /// <param name="Name">The value of the parameter <c>format</c>.</param>
 /// <param name="ContentType">The content type.</param>
 /// <param name="Open">Creates the writer, given the messages so far.</param>
-internal sealed record TableFormat(string Name, string ContentType, Func<HttpResponse, TableLayout, TableMessages, ITableWriter> Open)
+internal sealed record TableFormat(string Name, string ContentType, Func<HttpResponse, ResultLayout, TableMessages, ITableWriter> Open)
 {
     public const string JsonLinesType = "application/jsonl";
 

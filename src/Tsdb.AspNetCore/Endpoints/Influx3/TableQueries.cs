@@ -32,7 +32,7 @@ internal sealed class TableQueries(
     }
 
     /// <summary>Responds with the columns of a query. It is admitted like any other, because binding reads the schema.</summary>
-    public Task DescribeSqlAsync(HttpContext context, SqlQuery query, Func<TableLayout, Task> respond)
+    public Task DescribeSqlAsync(HttpContext context, SqlQuery query, Func<ResultLayout, Task> respond)
     {
         Func<RunningQuery, SqlTables> open = Opener(context, query);
         return TableResponse.WithStatusAsync(gate.RunAsync(

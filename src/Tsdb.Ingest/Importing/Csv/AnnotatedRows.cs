@@ -68,7 +68,7 @@ internal sealed class AnnotatedRows : ICsvRows
     public bool Fits(CsvFields row) => row.Count >= _width && row.FilledCount <= _width; // spreadsheets pad all tables to the widest
 
     /// <inheritdoc/>
-    public bool IsData(CsvFields row) => !CsvTable.HasOnlyWords(row);
+    public bool IsData(CsvFields row) => !CsvLayout.HasOnlyWords(row);
 
     /// <inheritdoc/>
     public ImportStatus Write(CsvFields row, long line)
@@ -105,7 +105,7 @@ internal sealed class AnnotatedRows : ICsvRows
                 ?? throw new MalformedMessageException($"#timezone {name} is not an offset or a known zone; specify timezone (tsdb import: --timezone)")
             : _request.Csv.TimeZone;
         string format = column.Format.Trim() is "RFC3339" or "RFC3339Nano" or "number" ? "" : column.Format;
-        var table = new CsvTable(headers.Delimiter, [new CsvColumn(CsvColumnKind.Time, format, Math.Max(0, column.Index))], _request.Csv.TimeFormat)
+        var table = new CsvLayout(headers.Delimiter, [new CsvColumn(CsvColumnKind.Time, format, Math.Max(0, column.Index))], _request.Csv.TimeFormat)
         {
             DateOrder = _request.Csv.DateOrder,
         };

@@ -18,7 +18,7 @@ internal sealed partial class CsvHeaders
     private bool _expectsHeader;
 
     /// <summary>Starts after the first header of a file without annotations.</summary>
-    public CsvHeaders(CsvTable table, string keyName)
+    public CsvHeaders(CsvLayout table, string keyName)
     {
         (Delimiter, SkippedLines, _keyName) = (table.Delimiter, table.SkippedLines, Encoding.UTF8.GetBytes(keyName));
         _first = table.Header.Length == 0 ? [] : [.. table.Header, (byte)'\n'];
@@ -142,6 +142,6 @@ internal sealed partial class CsvHeaders
                 : _keyName.Length > 0 && (Ascii.EqualsIgnoreCase(row[i], _keyName) || row[i].SequenceEqual(_keyName));
         }
 
-        return hasName && ((IsAnnotated && row[0].IsEmpty) || CsvTable.HasOnlyWords(row));
+        return hasName && ((IsAnnotated && row[0].IsEmpty) || CsvLayout.HasOnlyWords(row));
     }
 }

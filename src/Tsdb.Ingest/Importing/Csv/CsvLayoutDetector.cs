@@ -15,7 +15,7 @@ internal static class CsvLayoutDetector
 
     /// <summary>Determines the layout of a file; null if it is empty.</summary>
     /// <exception cref="MalformedMessageException">The column description is invalid, columns are missing, or the file is ambiguous.</exception>
-    public static CsvTable? Detect(TextSample sample, ImportRequest request)
+    public static CsvLayout? Detect(TextSample sample, ImportRequest request)
     {
         var columns = CsvColumns.Parse(request.Columns);
         ReadOnlySpan<byte> text = sample.Lines;
@@ -26,7 +26,7 @@ internal static class CsvLayoutDetector
 
         int start = MeasureSeparatorLine(text, out byte declared);
         byte[] delimiters = request.Csv.Delimiter is { } stated ? [(byte)stated] : start > 0 ? [declared] : Delimiters.ToArray();
-        CsvTable table = columns.AreNamed
+        CsvLayout table = columns.AreNamed
             ? FindHeader(sample, ref start, columns, delimiters, request.Csv.TimeFormat)
             : FindNumbered(text, ref start, columns.Resolve([]), delimiters, request.Csv.TimeFormat);
         table = MeasureRows(table with { SkippedLines = text[..start].Count((byte)'\n') }, text[start..]);
@@ -53,7 +53,7 @@ internal static class CsvLayoutDetector
     }
 
     // The header is the first row that has all required names, with any delimiter.
-    private static CsvTable FindHeader(TextSample sample, ref int start, CsvColumns columns, byte[] delimiters, string? timeFormat)
+    private static CsvLayout FindHeader(TextSample sample, ref int start, CsvColumns columns, byte[] delimiters, string? timeFormat)
     {
         ReadOnlySpan<byte> text = sample.Lines;
         (string[] Names, string[] Missing) closest = ([], [.. columns.RequiredNames.Distinct()]);
@@ -68,7 +68,7 @@ internal static class CsvLayoutDetector
                 string[] missing = columns.MissingFrom(names);
                 if (missing.Length == 0)
                 {
-                    CsvTable table = WithHeader(new CsvTable(delimiter, columns.Resolve(names), timeFormat), row, text[at..^rest.Length]);
+                    CsvLayout table = WithHeader(new CsvLayout(delimiter, columns.Resolve(names), timeFormat), row, text[at..^rest.Length]);
                     CheckTitle(table, text[start..at]);
                     start = text.Length - rest.Length;
                     return columns.RequiredNames is not [CsvColumns.ValueName] || Utf8.IsValid(table.Header) ? table
@@ -96,7 +96,7 @@ internal static class CsvLayoutDetector
         return new MalformedMessageException($"The header has no column \"{missing}\"{found}. {remedy}.");
     }
 
-    private static void CheckTitle(CsvTable table, ReadOnlySpan<byte> title)
+    private static void CheckTitle(CsvLayout table, ReadOnlySpan<byte> title)
     {
         var row = new CsvFields(table.Delimiter);
         while (!title.IsEmpty)
@@ -111,12 +111,12 @@ internal static class CsvLayoutDetector
     }
 
     // Choose the delimiter for which the most rows have numbers in the expected columns.
-    private static CsvTable FindNumbered(ReadOnlySpan<byte> text, ref int start, CsvColumn[] columns, byte[] delimiters, string? timeFormat)
+    private static CsvLayout FindNumbered(ReadOnlySpan<byte> text, ref int start, CsvColumn[] columns, byte[] delimiters, string? timeFormat)
     {
-        var candidates = new List<(CsvTable Table, int Rows)>();
+        var candidates = new List<(CsvLayout Table, int Rows)>();
         foreach (byte delimiter in delimiters)
         {
-            var table = new CsvTable(delimiter, columns, timeFormat);
+            var table = new CsvLayout(delimiter, columns, timeFormat);
             var row = new CsvFields(delimiter);
             ReadOnlySpan<byte> rest = text[start..];
             int rows = 0;
@@ -129,14 +129,14 @@ internal static class CsvLayoutDetector
         }
 
         int maxRows = candidates.Max(candidate => candidate.Rows);
-        CsvTable[] best = [.. candidates.Where(candidate => candidate.Rows == maxRows).Select(candidate => candidate.Table)];
+        CsvLayout[] best = [.. candidates.Where(candidate => candidate.Rows == maxRows).Select(candidate => candidate.Table)];
         return best.Length == 1 || maxRows == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
             $"The delimiter is ambiguous: the rows fit the columns with '{(char)best[0].Delimiter}' and with '{(char)best[1].Delimiter}'. " +
             "Specify delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
     }
 
     // Numbered columns may have a header too: a row of words before the first row of data.
-    private static CsvTable SkipHeader(CsvTable table, ReadOnlySpan<byte> text, ref int start)
+    private static CsvLayout SkipHeader(CsvLayout table, ReadOnlySpan<byte> text, ref int start)
     {
         var row = new CsvFields(table.Delimiter);
         ReadOnlySpan<byte> rest = text[start..];
@@ -159,7 +159,7 @@ internal static class CsvLayoutDetector
     }
 
     /// <summary>Gives a table its header, which sets its width.</summary>
-    public static CsvTable WithHeader(CsvTable table, CsvFields header, ReadOnlySpan<byte> text) => table with
+    public static CsvLayout WithHeader(CsvLayout table, CsvFields header, ReadOnlySpan<byte> text) => table with
     {
         Header = text.TrimEnd("\r\n"u8).ToArray(),
         Width = Math.Max(table.MinWidth, header.FilledCount),
@@ -167,7 +167,7 @@ internal static class CsvLayoutDetector
     };
 
     // Without a header the narrowest row sets the width: an unquoted delimiter in a cell only ever widens a row.
-    private static CsvTable MeasureRows(CsvTable table, ReadOnlySpan<byte> rows)
+    private static CsvLayout MeasureRows(CsvLayout table, ReadOnlySpan<byte> rows)
     {
         var row = new CsvFields(table.Delimiter);
         int? narrowest = null;

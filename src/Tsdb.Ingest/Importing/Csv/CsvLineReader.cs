@@ -38,7 +38,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         ImportRequest request = _request!;
         var columns = CsvColumns.Parse(request.Columns);
         var headers = CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter);
-        CsvTable? table = headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
+        CsvLayout? table = headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         Unit.Begin(request.Precision, byDefault: null);
         headers ??= table is null ? null : new CsvHeaders(table, columns.KeyName);
         if (headers is not null)
@@ -73,7 +73,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         (_request, _records) = (null, null);
     }
 
-    private CsvRowWriter RowsOf(CsvTable table)
+    private CsvRowWriter RowsOf(CsvLayout table)
     {
         if (table.TimeFormat.Unit is { } unit)
         {

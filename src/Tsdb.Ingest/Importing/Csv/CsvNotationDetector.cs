@@ -11,13 +11,13 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// </summary>
 internal sealed class CsvNotationDetector
 {
-    private readonly CsvTable _table;
+    private readonly CsvLayout _table;
     private readonly NotationEvidence _evidence;
     private bool _needsNumbers;
     private bool _needsTimes;
     private LineProtocolPrecision? _unit;
 
-    private CsvNotationDetector(CsvTable table)
+    private CsvNotationDetector(CsvLayout table)
     {
         _table = table;
         _evidence = new NotationEvidence(prefersPoint: table.Delimiter == ',');
@@ -28,7 +28,7 @@ internal sealed class CsvNotationDetector
     /// <param name="rows">The sample after its header.</param>
     /// <param name="stated">The options stated in the request, which need no detection.</param>
     /// <exception cref="MalformedMessageException">A number or a date is ambiguous.</exception>
-    public static CsvTable Detect(CsvTable table, ReadOnlySpan<byte> rows, CsvOptions stated)
+    public static CsvLayout Detect(CsvLayout table, ReadOnlySpan<byte> rows, CsvOptions stated)
     {
         var detector = new CsvNotationDetector(table)
         {

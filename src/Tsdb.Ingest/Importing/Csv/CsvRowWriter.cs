@@ -14,7 +14,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>
 /// <param name="request">The request.</param>
-internal sealed class CsvRowWriter(CsvTable table, CsvTimeReader times, ImportedSeries series, SampleSink sink, ImportRequest request) : ICsvRows
+internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, ImportedSeries series, SampleSink sink, ImportRequest request) : ICsvRows
 {
     private readonly ArrayBufferWriter<byte> _key = new(256);
     private readonly int? _typedIndex = table.Labels.FirstOrDefault(label => label.Name == TypedLine.Column)?.Index;

@@ -9,7 +9,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="first">The detected layout; null for annotated CSV.</param>
 /// <param name="request">The request.</param>
 /// <param name="rowsOf">Creates the writer for described columns.</param>
-internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvTable? first, ImportRequest request, Func<CsvTable, ICsvRows> rowsOf)
+internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvLayout? first, ImportRequest request, Func<CsvLayout, ICsvRows> rowsOf)
 {
     private string[] _names = headers.Names;
     private ICsvRows _rows = first is null ? new RejectedRows("the table has no header") : rowsOf(first);
@@ -35,7 +35,7 @@ internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvTable
         return _rows;
     }
 
-    private CsvTable Described()
+    private CsvLayout Described()
     {
         if (columns.AreNamed && columns.MissingFrom(_names) is [var missing, ..])
         {
@@ -48,7 +48,7 @@ internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvTable
             throw new MalformedMessageException("this table has other columns than the first one; describe the columns by name");
         }
 
-        var table = new CsvTable(headers.Delimiter, resolved, request.Csv.TimeFormat);
+        var table = new CsvLayout(headers.Delimiter, resolved, request.Csv.TimeFormat);
         return table with
         {
             Width = Math.Max(table.MinWidth, Array.FindLastIndex(_names, name => name.Length > 0) + 1),

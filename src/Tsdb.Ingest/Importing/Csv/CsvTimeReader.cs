@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="table">The layout of the rows.</param>
 /// <param name="request">Supplies the time zone and the default time.</param>
 /// <param name="unit">Converts numeric timestamps.</param>
-internal sealed class CsvTimeReader(CsvTable table, ImportRequest request, TimestampUnit unit)
+internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, TimestampUnit unit)
 {
     private const string FormatRemedy = "specify time_format, such as dd.MM.yy HH:mm or yyyyMMdd (tsdb import: --time-format)";
     private const int MinYear = 1677;

@@ -8,7 +8,7 @@ internal interface ICsvRows
     /// <summary>Why the last row was rejected, wholly or in part, as part of a sentence.</summary>
     string Fault { get; }
 
-    /// <inheritdoc cref="CsvTable.Fits"/>
+    /// <inheritdoc cref="CsvLayout.Fits"/>
     bool Fits(CsvFields row);
 
     /// <summary>Returns true if a row that fits looks like data.</summary>

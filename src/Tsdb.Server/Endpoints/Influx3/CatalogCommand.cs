@@ -11,7 +11,7 @@ namespace Tsdb.Server.Endpoints.Influx3;
 /// <summary>Lists catalogs, schemas, tables or their types. It is a query of <c>information_schema</c>, with the same permissions and limits.</summary>
 internal sealed class CatalogCommand(string? database) : FlightCommand
 {
-    private readonly List<TableColumn> _columns = [];
+    private readonly List<ResultColumn> _columns = [];
     private readonly List<string> _sources = [];
     private readonly List<string> _conditions = [];
     private readonly Dictionary<string, BoundValue> _values = [];
@@ -46,7 +46,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
 
     /// <inheritdoc/>
     public override Task DescribeAsync(HttpContext context, TableQueries queries, Func<Schema, Task> respond) =>
-        respond(ArrowSchemas.Of(new TableLayout(_columns), new TableMessages()));
+        respond(ArrowSchemas.Of(new ResultLayout(_columns), new TableMessages()));
 
     /// <inheritdoc/>
     public override Task RunAsync(HttpContext context, TableQueries queries)
@@ -56,7 +56,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
         string text = $"SELECT DISTINCT {columns} FROM information_schema.tables{filter} ORDER BY {columns}";
         return queries.RunSqlAsync(context, new SqlQuery(text, database, _values.GetValueOrDefault), ArrowFormats.Flight, tables =>
         {
-            IEnumerable<TablePart> parts = tables.Read(text).Select(part => part with { Layout = new TableLayout(_columns) });
+            IEnumerable<TablePart> parts = tables.Read(text).Select(part => part with { Layout = new ResultLayout(_columns) });
             return _columns[^1].IsBinary ? parts.SelectMany(part => WithSchemas(part, tables)) : parts;
         });
     }
@@ -75,7 +75,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
             for (int row = 0; row < rows.Count; row++)
             {
                 ColumnVector[] cells = [.. rows.Columns.Select(column => column.Slice(row, 1))];
-                TableLayout table = tables.Describe($"SELECT * FROM {Quoted(cells[1])}.{Quoted(cells[2])}");
+                ResultLayout table = tables.Describe($"SELECT * FROM {Quoted(cells[1])}.{Quoted(cells[2])}");
                 schema.Reset(1, FieldType.Text)[0] = schema.Strings.Add(ArrowSchemas.Serialize(ArrowSchemas.Of(table, new TableMessages())));
                 yield return part with { Rows = [new TableRows(1, [.. cells, schema.Values])], IsLast = false };
             }
@@ -86,7 +86,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
 
     private static string Quoted(ColumnVector name) => $"\"{name[0].AsString().Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    private TableColumn NextColumn(string name, bool isNullable) => new(name, SqlType.Text, ColumnRole.Computed, _columns.Count) { IsNullable = isNullable };
+    private ResultColumn NextColumn(string name, bool isNullable) => new(name, SqlType.Text, ColumnRole.Computed, _columns.Count) { IsNullable = isNullable };
 
     private CatalogCommand Select(string source, string name, bool isNullable = false)
     {

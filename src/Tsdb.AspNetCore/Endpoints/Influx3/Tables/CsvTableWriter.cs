@@ -12,7 +12,7 @@ internal sealed class CsvTableWriter : ITableWriter
     private readonly JsonOutput _output;
     private readonly TableCells[] _columns;
 
-    public CsvTableWriter(HttpResponse response, TableLayout layout)
+    public CsvTableWriter(HttpResponse response, ResultLayout layout)
     {
         _output = new JsonOutput(response);
         _columns = TableCells.Of(layout.Columns);

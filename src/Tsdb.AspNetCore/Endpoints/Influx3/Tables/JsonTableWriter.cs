@@ -3,7 +3,7 @@ using Tsdb.AspNetCore.Json;
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Writes each row as an object without its nulls, in an array or on a line of its own. Not thread-safe.</summary>
-internal sealed class JsonTableWriter(HttpResponse response, TableLayout layout, bool asLines) : ITableWriter
+internal sealed class JsonTableWriter(HttpResponse response, ResultLayout layout, bool asLines) : ITableWriter
 {
     private readonly JsonOutput _output = new(response);
     private readonly TableCells[] _columns = TableCells.Of(layout.Columns);

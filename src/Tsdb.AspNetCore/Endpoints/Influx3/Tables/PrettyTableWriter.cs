@@ -3,7 +3,7 @@ using Tsdb.AspNetCore.Json;
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Draws a table with aligned columns. Their widths need all rows, so a long result is drawn as several tables. Not thread-safe.</summary>
-internal sealed class PrettyTableWriter(HttpResponse response, TableLayout layout) : ITableWriter
+internal sealed class PrettyTableWriter(HttpResponse response, ResultLayout layout) : ITableWriter
 {
     private const int MaxPageBytes = 4 << 20;
     private const int CellBytes = 32; // beside its characters

@@ -7,7 +7,7 @@ using Tsdb.Tables.Batches;
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
 /// <summary>Reads the cells of one column, and formats them as InfluxDB 3's text formats do. Not thread-safe.</summary>
-internal sealed class TableCells(TableColumn column)
+internal sealed class TableCells(ResultColumn column)
 {
     private const int SecondsEnd = 19; // of 2026-01-31T12:00:00
     private const int OffsetBytes = 6;
@@ -17,14 +17,14 @@ internal sealed class TableCells(TableColumn column)
     private ColumnVector _values;
     private bool _isShared;
 
-    public TableColumn Column => column;
+    public ResultColumn Column => column;
 
     public TableCells[] Members { get; } = Of(column.Members);
 
     /// <summary>True for timestamps, dates and durations.</summary>
     public bool IsTemporal { get; } = column.Type.Kind is SqlKind.Timestamp or SqlKind.Date or SqlKind.Duration;
 
-    public static TableCells[] Of(IReadOnlyList<TableColumn> columns) => [.. columns.Select(one => new TableCells(one))];
+    public static TableCells[] Of(IReadOnlyList<ResultColumn> columns) => [.. columns.Select(one => new TableCells(one))];
 
     /// <summary>Moves columns to the next rows.</summary>
     public static void Load(TableCells[] columns, TableRows rows)

@@ -8,7 +8,7 @@ namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 /// <param name="Warnings">The warnings so far.</param>
 /// <param name="Hints">The hints so far.</param>
 /// <param name="IsLast">True if no part follows.</param>
-internal sealed record TablePart(TableLayout? Layout, IEnumerable<TableRows> Rows, IReadOnlyList<string> Warnings, IReadOnlyList<string> Hints, bool IsLast);
+internal sealed record TablePart(ResultLayout? Layout, IEnumerable<TableRows> Rows, IReadOnlyList<string> Warnings, IReadOnlyList<string> Hints, bool IsLast);
 
 /// <summary>Consecutive rows of a table.</summary>
 /// <param name="Count">The number of rows.</param>

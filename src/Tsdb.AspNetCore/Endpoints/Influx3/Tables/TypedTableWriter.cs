@@ -17,7 +17,7 @@ internal sealed class TypedTableWriter : ITableWriter
     /// <param name="response">The response.</param>
     /// <param name="layout">The table.</param>
     /// <param name="messages">Read again at the end.</param>
-    public TypedTableWriter(HttpResponse response, TableLayout layout, TableMessages messages)
+    public TypedTableWriter(HttpResponse response, ResultLayout layout, TableMessages messages)
     {
         _output = new JsonOutput(response);
         _columns = TableCells.Of(layout.Columns);
@@ -66,7 +66,7 @@ internal sealed class TypedTableWriter : ITableWriter
         return _output.EndAsync(cancellationToken);
     }
 
-    private static void WriteColumn(JsonOutput output, TableColumn column)
+    private static void WriteColumn(JsonOutput output, ResultColumn column)
     {
         output.Raw("{\"name\":"u8);
         output.Text(column.Name);
@@ -87,7 +87,7 @@ internal sealed class TypedTableWriter : ITableWriter
         output.Raw(column.Role switch { ColumnRole.Time => ",\"role\":\"time\"}"u8, ColumnRole.Tag => ",\"role\":\"tag\"}"u8, _ => "}"u8 });
     }
 
-    private static string TypeNameOf(TableColumn column) => column.Type.Kind switch
+    private static string TypeNameOf(ResultColumn column) => column.Type.Kind switch
     {
         _ when column.IsStruct => "struct",
         SqlKind.Float64 => "float",

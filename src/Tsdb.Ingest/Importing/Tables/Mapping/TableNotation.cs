@@ -128,7 +128,7 @@ internal sealed class TableNotation
 
     private CsvTimeReader CreateTimeReader(CsvOptions options)
     {
-        var table = new CsvTable((byte)',', [new CsvColumn(CsvColumnKind.Time, "", _timeIndex)], options.TimeFormat) { DateOrder = options.DateOrder };
+        var table = new CsvLayout((byte)',', [new CsvColumn(CsvColumnKind.Time, "", _timeIndex)], options.TimeFormat) { DateOrder = options.DateOrder };
         var unit = new TimestampUnit();
         unit.Begin(table.TimeFormat.Unit ?? _request.Precision, byDefault: null);
         return new CsvTimeReader(table, _request with { Csv = options }, unit) { RequiresZone = true };

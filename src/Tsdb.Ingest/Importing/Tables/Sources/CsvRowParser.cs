@@ -14,7 +14,7 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
     private readonly CsvHeaders _headers;
     private readonly CsvRecordReader _records;
     private readonly Action<long>? _reserveMemory;
-    private CsvTable _table;
+    private CsvLayout _table;
     private string[] _names;
     private string[] _laterHeader;
     private long _line;
@@ -59,7 +59,7 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
     public bool Fits(CsvFields row) => _table.Fits(row);
 
     /// <inheritdoc/>
-    public bool IsData(CsvFields row) => !CsvTable.HasOnlyWords(row);
+    public bool IsData(CsvFields row) => !CsvLayout.HasOnlyWords(row);
 
     /// <inheritdoc/>
     public ImportStatus Write(CsvFields row, long line)

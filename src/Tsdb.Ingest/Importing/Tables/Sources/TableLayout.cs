@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.Importing.Tables.Sources;
 /// <param name="KeyName">The name by which a later header is recognized.</param>
 /// <param name="TitleRows">The rows with several cells above the header.</param>
 /// <param name="Score">How well the delimiter fits: the rows of the right width that have a time, and all of them.</param>
-internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyName, int TitleRows, (int TimedRows, int Rows) Score)
+internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyName, int TitleRows, (int TimedRows, int Rows) Score)
 {
     private const int MaxRecords = 200;
     private const int MaxCells = 50_000;
@@ -61,7 +61,7 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
 
         Shape shape = FindShapeOfRows(records);
         Record? header = FindHeader(records, shape);
-        var csv = new CsvTable(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
+        var csv = new CsvLayout(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
         int rowsStart = start;
         if (header is not null)
         {
@@ -139,7 +139,7 @@ internal sealed record TableLayout(CsvTable Table, string[] Names, string KeyNam
             int at = text.Length - rest.Length;
             if (fields.Take(ref rest) == CsvSplit.Complete && fields.FilledCount > 1)
             {
-                records.Add(new Record(at..(text.Length - rest.Length), fields.ToNames(), fields.FilledCount, !CsvTable.HasOnlyWords(fields)));
+                records.Add(new Record(at..(text.Length - rest.Length), fields.ToNames(), fields.FilledCount, !CsvLayout.HasOnlyWords(fields)));
                 cells += fields.Count;
             }
         }

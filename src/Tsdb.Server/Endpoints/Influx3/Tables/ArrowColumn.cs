@@ -10,7 +10,7 @@ namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
 /// <summary>Collects one column of a record batch in Arrow's memory layout. Reused for each batch. Not thread-safe.</summary>
 /// <remarks>The library's builders allocate for each batch and each string.</remarks>
-internal sealed class ArrowColumn(TableColumn column) : IDisposable
+internal sealed class ArrowColumn(ResultColumn column) : IDisposable
 {
     private const int InitialBytes = 256;
 

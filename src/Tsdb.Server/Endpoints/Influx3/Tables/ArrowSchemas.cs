@@ -15,7 +15,7 @@ internal static class ArrowSchemas
     private const string WarningsKey = "tsdb::warnings";
     private const string HintsKey = "tsdb::hints";
 
-    public static Schema Of(TableLayout layout, TableMessages messages)
+    public static Schema Of(ResultLayout layout, TableMessages messages)
     {
         var metadata = new Dictionary<string, string>();
         if (layout.GroupTags is not null)
@@ -50,7 +50,7 @@ internal static class ArrowSchemas
         return message.ToArray();
     }
 
-    public static IArrowType TypeOf(TableColumn column) => column.Type.Kind switch
+    public static IArrowType TypeOf(ResultColumn column) => column.Type.Kind switch
     {
         _ when column.IsStruct => new StructType([.. column.Members.Select(FieldOf)]),
         SqlKind.Timestamp => new TimestampType(TimeUnit.Nanosecond, column.Type.ZoneName),
@@ -63,7 +63,7 @@ internal static class ArrowSchemas
         _ => column.IsBinary ? BinaryType.Default : StringType.Default,
     };
 
-    private static Field FieldOf(TableColumn column)
+    private static Field FieldOf(ResultColumn column)
     {
         string? kind = column switch
         {

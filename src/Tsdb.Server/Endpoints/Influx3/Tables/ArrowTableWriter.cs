@@ -8,7 +8,7 @@ namespace Tsdb.Server.Endpoints.Influx3.Tables;
 /// <param name="layout">The table.</param>
 /// <param name="messages">Read when the response starts.</param>
 /// <param name="isFlight">True to send each IPC message as a <c>FlightData</c> in a gRPC frame.</param>
-internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout, TableMessages messages, bool isFlight)
+internal sealed class ArrowTableWriter(HttpResponse response, ResultLayout layout, TableMessages messages, bool isFlight)
     : ITableWriter, IDisposable
 {
     // Together they keep a batch below 2 MiB unless one row is larger. By default, gRPC clients reject a message of more than 4 MiB.
@@ -16,7 +16,7 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
     private const int MaxStepCells = 32 << 10;
     private const int MaxStepTextBytes = 512 << 10;
 
-    // By TableColumn.Index, so a struct is replaced by its members.
+    // By ResultColumn.Index, so a struct is replaced by its members.
     private readonly ArrowColumn[] _columns =
         [.. layout.Columns.SelectMany(column => column.IsStruct ? column.Members : [column]).Select(column => new ArrowColumn(column))];
 
@@ -89,7 +89,7 @@ internal sealed class ArrowTableWriter(HttpResponse response, TableLayout layout
         }
     }
 
-    private IArrowArray ArrayOf(TableColumn column) => column.IsStruct
+    private IArrowArray ArrayOf(ResultColumn column) => column.IsStruct
         ? new StructArray(ArrowSchemas.TypeOf(column), _rows, [.. column.Members.Select(ArrayOf)], ArrowBuffer.Empty)
         : _columns[column.Index].ToArray();
 }

@@ -6,7 +6,7 @@ using Tsdb.Sql.Types;
 namespace Tsdb.Sql.Binding;
 
 /// <summary>Names a column without an alias after its expression: <c>avg(cpu.load)</c>. The common forms are DataFusion's.</summary>
-internal sealed class ColumnNames(Relation input)
+internal sealed class ExpressionNames(Relation input)
 {
     private const int MaxLength = 1000;
 

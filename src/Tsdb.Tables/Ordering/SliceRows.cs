@@ -8,7 +8,7 @@ namespace Tsdb.Tables.Ordering;
 /// <param name="fieldCount">The number of fields.</param>
 /// <param name="tags">The tags to return as columns, after the fields.</param>
 /// <param name="memory">Owns the buffers.</param>
-internal sealed class HeldRows(int fieldCount, IReadOnlyList<string> tags, BatchMemory memory)
+internal sealed class SliceRows(int fieldCount, IReadOnlyList<string> tags, BatchMemory memory)
 {
     private const int OrderBytesPerRow = 3 * sizeof(int);
     private const int PieceBytes = 32;

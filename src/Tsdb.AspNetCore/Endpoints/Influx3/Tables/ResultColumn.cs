@@ -2,15 +2,15 @@ using Tsdb.Sql.Types;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
-/// <summary>A column of a <see cref="TableLayout"/>.</summary>
+/// <summary>A column of a <see cref="ResultLayout"/>.</summary>
 /// <param name="Name">The name, which is unique in the table.</param>
 /// <param name="Type">The type. In InfluxQL, single values may have another.</param>
 /// <param name="Role">What it is in its measurement.</param>
 /// <param name="Index">Its index in <see cref="TableRows.Columns"/>.</param>
-internal sealed record TableColumn(string Name, SqlType Type, ColumnRole Role, int Index)
+internal sealed record ResultColumn(string Name, SqlType Type, ColumnRole Role, int Index)
 {
     /// <summary>The members of a struct, which has no type or values of its own; otherwise empty.</summary>
-    public IReadOnlyList<TableColumn> Members { get; init; } = [];
+    public IReadOnlyList<ResultColumn> Members { get; init; } = [];
 
     public bool IsStruct => Members.Count > 0;
 

@@ -4,14 +4,14 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Importing.Csv;
 
 /// <summary>The layout of a CSV file, as <see cref="CsvLayoutDetector"/> found it. Immutable.</summary>
-internal sealed record CsvTable
+internal sealed record CsvLayout
 {
     /// <summary>Describes a table.</summary>
     /// <param name="delimiter">The character between cells.</param>
     /// <param name="columns">The columns that are imported.</param>
     /// <param name="timeFormat">The format of time columns that do not specify one.</param>
     /// <exception cref="MalformedMessageException">The time format is invalid.</exception>
-    public CsvTable(byte delimiter, CsvColumn[] columns, string? timeFormat)
+    public CsvLayout(byte delimiter, CsvColumn[] columns, string? timeFormat)
     {
         Delimiter = delimiter;
         Times = Array.FindAll(columns, column => column.Kind == CsvColumnKind.Time);
