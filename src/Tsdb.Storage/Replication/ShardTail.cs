@@ -144,13 +144,8 @@ internal sealed class ShardTail : IDisposable
     private long ChooseFirstSegment()
     {
         long oldest = WalSegmentName.List(_files, _directory).DefaultIfEmpty(_from.Segment).Min();
-        long unflushed = Math.Max(oldest, _readers.FirstUnflushed);
-        if (CanStartAt(unflushed))
-        {
-            return unflushed;
-        }
-
-        return CanStartAt(oldest) ? oldest : _from.Segment;
+        long[] newestFirst = [Math.Max(oldest, _readers.FirstUnflushed), Math.Max(oldest, _readers.FirstRetained), oldest];
+        return newestFirst.FirstOrDefault(CanStartAt, _from.Segment);
     }
 
     // The segment of the start position is not needed if that position is its end.

@@ -117,7 +117,7 @@ internal sealed class WalFiles(
     public void ReleaseUnheld()
     {
         long firstKept = 0;
-        while (_heldStarts.TryPeek(out long start) && readers.CanRelease(start))
+        while (_heldStarts.TryPeek(out long start) && readers.TryRelease(start))
         {
             firstKept = _heldStarts.Dequeue();
         }

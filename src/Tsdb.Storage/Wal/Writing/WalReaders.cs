@@ -11,6 +11,7 @@ internal sealed class WalReaders(WalPosition durable)
     private readonly List<WalHold> _holds = [];
     private readonly Dictionary<long, SequenceNumber> _baseSequences = []; // the last write before each segment created in this run
     private WalPosition _durable = durable;
+    private long _firstRetained;
     private TaskCompletionSource? _advanced; // null without waiters
 
     /// <summary>Everything before this position is durable.</summary>
@@ -30,6 +31,18 @@ internal sealed class WalReaders(WalPosition durable)
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The start of a generation. Earlier segments may still exist, but can vanish at any time.</summary>
+    public long FirstRetained
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _firstRetained;
+            }
+        }
     }
 
     /// <summary>The last write before the oldest held segment; 0 if unknown, null if there are no holds.</summary>
@@ -54,14 +67,20 @@ internal sealed class WalReaders(WalPosition durable)
     }
 
     /// <summary>
-    /// Returns true if no reader needs the segments before the start of a generation. A reader of an earlier segment needs all of them, because any may hold
-    /// its SERIES records.
+    /// Allows the deletion of the segments before the start of a generation, unless a reader needs them. A reader of an earlier segment needs all of them,
+    /// because any may hold its SERIES records.
     /// </summary>
-    public bool CanRelease(long firstSegmentKept)
+    public bool TryRelease(long firstSegmentKept)
     {
         lock (_gate)
         {
-            return _holds.TrueForAll(hold => hold.Segment >= firstSegmentKept);
+            if (_holds.Exists(hold => hold.Segment < firstSegmentKept))
+            {
+                return false;
+            }
+
+            _firstRetained = Math.Max(_firstRetained, firstSegmentKept);
+            return true;
         }
     }
 
