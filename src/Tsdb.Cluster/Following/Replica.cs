@@ -336,9 +336,17 @@ internal sealed partial class Replica : IAsyncDisposable
     // A full resync of an absent node costs less than a full disk on those that serve.
     private void KeepSizeLimit()
     {
-        if (_source is { Database.Storage.Compaction.Decider.Space.IsWalOversize: true } source)
+        if (_source is not { Database.Storage.Compaction.Decider.Space.HoldsTooMuchWal: true } source)
         {
-            source.Retention.ReleaseAbsent();
+            return;
+        }
+
+        source.Retention.ReleaseAbsent();
+
+        // A new primary also holds its WAL from before the failover. A promoted standby must keep that, to merge the former primary's last writes.
+        if (IsMember && InSync is { Committed: not null })
+        {
+            RetainHistory(null);
         }
     }
 

@@ -166,7 +166,7 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
         return _peerOutOfSyncSince is { } since && time.GetElapsedTime(since) < Replica.HistoryRetention;
     }
 
-    // Under writes, each mapping stands for a second of WAL. After a failover, a peer that is in sync resumes within the last 4.
+    // Under writes, a mapping is added each second. After a failover, a peer that is in sync usually resumes within the last 4, or else runs a full resync.
     private int CountRetainedMappings()
     {
         if (replica.ShedsHistory)
@@ -174,9 +174,9 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
             return 2;
         }
 
-        // The primary's size limit leaves no room for the history, except for what the primary itself retains for a peer.
+        // The primary fills the cluster's size limit with blocks. That leaves no room for a history, beyond what the primary itself retains for a peer.
         SpaceBudget space = _source.Database.Storage.Compaction.Decider.Space;
-        bool hasRoom = !space.Share.IsLimited || (replica.HasOutOfSyncPeer() && !space.IsWalOversize);
+        bool hasRoom = !space.Share.IsLimited || (replica.HasOutOfSyncPeer() && !space.HoldsTooMuchWal);
         return hasRoom ? int.MaxValue : 4;
     }
 

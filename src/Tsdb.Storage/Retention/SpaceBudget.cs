@@ -5,6 +5,7 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Checkpoints;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Retention;
 
@@ -26,8 +27,8 @@ internal sealed class SpaceBudget(
 
     public WalShare Share => share;
 
-    /// <summary>True if there is a limit, and the WAL exceeds its part of it, as it does when flushed generations are held for long.</summary>
-    public bool IsWalOversize => share.IsLimited && WalBytes() > WalShare.MaxGenerations * shards.Length * share.Bytes;
+    /// <summary>True if there is a limit, and the flushed WAL that is held for readers exceeds a quarter of it.</summary>
+    public bool HoldsTooMuchWal => share.IsLimited && shards.Sum(HeldWalBytes) > share.LimitBytes / 4;
 
     /// <summary>The space that the output of the running compaction needs until its inputs are deleted.</summary>
     public long CompactionBytes
@@ -110,11 +111,16 @@ internal sealed class SpaceBudget(
     // The WAL with its checkpoints, and room to write each shard's memtable once more, as a block or a checkpoint. Neither is much larger than its WAL.
     private long HeadBytes()
     {
-        long walBytes = WalBytes();
+        long walBytes = shards.Sum(shard => SizeOf(directory.WalOf(shard.Index)));
         return walBytes + Math.Min(walBytes, shards.Sum(shard => shard.Memtables.OldestFirst.Max(memtable => memtable.ArenaBytes)));
     }
 
-    private long WalBytes() => shards.Sum(shard => SizeOf(directory.WalOf(shard.Index)));
+    private long HeldWalBytes(Shard shard)
+    {
+        string log = directory.WalOf(shard.Index);
+        IEnumerable<long> flushed = WalSegmentName.List(files, log).Where(segment => segment < shard.LogReaders.FirstUnflushed);
+        return flushed.Sum(segment => SizeOf(WalSegmentName.PathOf(log, segment)));
+    }
 
     private long SideFileBytes(BlockMeta block) => _sideFileBytes.GetValue(block, meta =>
     {

@@ -90,7 +90,7 @@ public sealed class WayOutTests
 
         await StopAsync(); // frees the preallocated space
         long walBytes = new DirectoryInfo(_directory["disk"]).GetFiles("*.log", SearchOption.AllDirectories).Sum(segment => segment.Length);
-        Assert.That(walBytes, Is.GreaterThan(16_000_000), "Each member must still have the WAL of a million samples, which is what it can free.");
+        Assert.That(walBytes, Is.GreaterThan(13_000_000), "Each member must still have the WAL of a million samples, which is what it can free.");
         _disk.Fill();
         await StartBothAsync();
 

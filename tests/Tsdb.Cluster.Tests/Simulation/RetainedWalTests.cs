@@ -37,14 +37,16 @@ public sealed class RetainedWalTests
         Assert.That(SegmentsOf(replica).Intersect(first), Is.Empty);
     }
 
-    [Test]
-    public void SizeLimit_WithOrWithoutAnAbsentReplica_BoundsTheWalOfEveryNode([Values] bool isOneAbsent)
+    [TestCase("none")]
+    [TestCase("replica")]
+    [TestCase("primary")]
+    public void SizeLimit_NodeIsAbsent_BoundsTheWalOfTheOthers(string absent)
     {
         _cluster = new SimulatedCluster(3, seed: 1, storage: new StorageOptions { RetentionBytes = LimitBytes });
-        SimulatedServer third = _cluster.Servers[2];
-        if (isOneAbsent)
+        Write(seconds: 3);
+        if (absent != "none")
         {
-            third.Crash(CrashSurvivors.SyncedOnly, seed: 0);
+            _cluster.Servers[absent == "primary" ? 0 : 2].Crash(CrashSurvivors.SyncedOnly, seed: 0);
         }
 
         long peakBytes = 0;
@@ -82,7 +84,7 @@ public sealed class RetainedWalTests
 
     private async Task<bool> WriteAsync(SampleBatch batch)
     {
-        while (await _cluster.Primary.Running!.TryChangeAsync(database => database.WriteAsync(batch).AsTask()) is null)
+        while (_cluster.Primary.Running is not { } primary || await primary.TryChangeAsync(database => database.WriteAsync(batch).AsTask()) is null)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), _cluster.Time);
         }

@@ -5,10 +5,7 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="limitBytes">The size limit of the data directory; <see cref="long.MaxValue"/> for none.</param>
 internal sealed class WalShare(int shardCount, long limitBytes)
 {
-    /// <summary>The unflushed generations that a shard can have.</summary>
-    public const int MaxGenerations = 3;
-
-    // So the WAL stays under half of the limit, which the blocks keep.
+    // A shard has up to 3 generations, so the WAL stays under half of the limit, which the blocks keep.
     private const int Fraction = 8;
 
     // These minimums keep a small limit from causing a flush for every few samples.
