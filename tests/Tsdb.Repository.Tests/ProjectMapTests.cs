@@ -31,7 +31,8 @@ public sealed partial class ProjectMapTests
     {
         HashSet<string> words = [.. Repository.SourceFiles.SelectMany(file => Word().Matches(File.ReadAllText(file))).Select(word => word.Value)];
         string page = File.ReadAllText(Path.Combine(Internals, "architecture.md"));
-        string[] names = [.. QuotedName().Matches(page).SelectMany(name => name.Groups[1].Value.Split('.'))];
+        IEnumerable<string> quoted = QuotedName().Matches(page).Select(name => name.Groups[1].Value);
+        string[] names = [.. quoted.Where(name => !name.EndsWith(".txt", StringComparison.Ordinal)).SelectMany(name => name.Split('.'))];
 
         Assert.That(names, Does.Contain("SqlCursor"));
         Assert.That(names.Except(words), Is.Empty);

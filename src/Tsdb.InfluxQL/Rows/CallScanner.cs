@@ -65,7 +65,7 @@ internal sealed class CallScanner(SelectPlan plan, Grouping grouping, Func<TimeR
         _ => Order.BySeries,
     };
 
-    // Returns the end of each series that suffices for a call; null if it needs all points.
+    // Returns the first or last part of each series that suffices for a call; null if it needs all points.
     private Edge? EdgeOf(CallPlan call)
     {
         if (plan.Windows is null)
@@ -80,7 +80,8 @@ internal sealed class CallScanner(SelectPlan plan, Grouping grouping, Func<TimeR
 
         // A transformation, percentile and integral may give no row for a window that has points, so a limit does not say how many they need.
         bool maySkipWindows = call.Transformations.Count > 0 || call.Reduction?.Name is "percentile" or "integral";
-        if (plan.NeededRows == int.MaxValue || maySkipWindows)
+        bool hasLimit = plan.NeededRows != int.MaxValue;
+        if (!hasLimit || maySkipWindows)
         {
             return null;
         }

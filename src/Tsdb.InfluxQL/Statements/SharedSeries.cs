@@ -14,7 +14,10 @@ namespace Tsdb.InfluxQL.Statements;
 /// belongs to home, the owner of that policy. A series without the label, or with that of a policy without an owner, is shared: either database may have
 /// written it. So home may delete the first kind, and the second only if home is known to be its only writer.
 /// </remarks>
-/// <param name="scope">The statement's scope.</param>
+/// <param name="scope">
+/// The series that the statement sees. Its <c>Database</c> is the value of their database label, which shared series lack. Its <c>Owner</c> is the name under
+/// which the database owns policies, and is empty for the default database.
+/// </param>
 /// <param name="database">The database that the request names, if any.</param>
 /// <param name="context">The statement's context.</param>
 internal sealed class SharedSeries(Scope scope, string? database, StatementContext context)
@@ -72,6 +75,7 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
     /// <summary>Fails for a labeled policy that the database can read, but must not drop or shorten.</summary>
     public void RequireOwn(PolicyEntry policy)
     {
+        // A base policy has no label, and so no series that are only its own.
         string owner = OwnerOf(policy.Label);
         if (policy.IsBase || owner == scope.Owner || OwnsAll(policy.Label))
         {
@@ -163,7 +167,8 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
         }
     }
 
-    // Release 0.5.0 kept the markers of separate databases only in the catalog. If the catalog has lost entries, their series look like shared ones.
+    // A database of the library can be separate: its series have a database label although the others share theirs. Release 0.5.0 recorded that only in the
+    // catalog. If the catalog has lost entries, the series of such a database look like shared ones.
     private void RejectFormerlySeparate(LabelMatcher[][] selectors, TimeRange range)
     {
         if (!context.Store.Schema.MayLackMarkers)

@@ -5,7 +5,8 @@ using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Values;
 
-/// <summary>Arithmetic and comparison of values. Integers wrap around, division by zero gives 0, and operands of the wrong kind give null or false.</summary>
+/// <summary>Arithmetic and comparison of values. Integers wrap around, and operands of the wrong kind give null or false.</summary>
+/// <remarks>Division by zero gives 0, and so does the remainder of an integer. That of a float is NaN.</remarks>
 internal static class Operators
 {
     public static FieldValue Apply(BinaryOperator op, FieldValue left, FieldValue right) => ResultType(op, left.Type, right.Type) switch
@@ -67,7 +68,7 @@ internal static class Operators
         };
     }
 
-    /// <summary>A total order: numbers by value, strings by their bytes, false before true, and other pairs by type.</summary>
+    /// <summary>The sort order: numbers by value, strings by their bytes, false before true, and other pairs by type.</summary>
     public static int Compare(FieldValue left, FieldValue right)
     {
         if (left.IsNumber && right.IsNumber)

@@ -6,8 +6,8 @@ namespace Tsdb.Sql.Windows;
 
 /// <summary>Finds the nth row of any range in constant time, optionally counting only the rows that have a value.</summary>
 /// <remarks>
-/// For the values (a, null, b, null), the rows with a value are (0, 2), and (0, 1, 1, 2, 2) of them precede each row and the end. So the rows from 1
-/// to the end hold entries 1 up to 2 of that list, and the first with a value is row 2.
+/// Take the values (a, null, b, null), of which rows 0 and 2 are not null. One value precedes row 1, and two precede the end. So the range from row 1 to the
+/// end has only the second value, which is in row 2.
 /// </remarks>
 internal sealed class NthRowFinder
 {

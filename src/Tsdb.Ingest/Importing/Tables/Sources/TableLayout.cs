@@ -61,6 +61,8 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
 
         Shape shape = FindShapeOfRows(records);
         Record? header = FindHeader(records, shape);
+
+        // A CSV layout needs a column, although none is described here. A header replaces the width of the rows by its own.
         var csv = new CsvLayout(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
         int rowsStart = start;
         if (header is not null)
@@ -86,14 +88,16 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
         return new TableLayout(csv, names, timeName, titleRows, (timedRows, rows.Count));
     }
 
-    // The rows are the most common shape among the records with a time. A title may have a date too, but rarely in the same column and with as many cells.
+    // The rows are the most common shape, among the records with a time if there are any. A title may have a date too, but rarely in the same
+    // column and with as many cells.
     private static Shape FindShapeOfRows(List<Record> records)
     {
         IEnumerable<KeyValuePair<Shape, int>> counts = FirstTable(records).CountBy(record => new Shape(record.TimeAt, record.Cells.Length));
         return counts.MaxBy(count => (count.Key.HasTime, count.Value, count.Key.CellCount)).Key;
     }
 
-    // The header is above the first row, and has words but no time. Among several such records, the one that names a time column wins, and then the fullest.
+    // The header is above the first row, and has words but no time. Among several such records, the one that names a time column wins, and
+    // then the one with the most names.
     private static Record? FindHeader(List<Record> records, Shape shape)
     {
         // A table of only words has no recognizable row. Its header can then only be the first record.
@@ -109,6 +113,8 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
         for (int row = 1; row < records.Count; row++)
         {
             (Record above, Record current) = (records[row - 1], records[row]);
+
+            // A header has no numbers, and names every cell of its rows.
             bool isBelowHeader = current.HasTime && !above.HasNumber && above.Filled >= current.Filled;
             if (isBelowHeader)
             {
