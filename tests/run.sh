@@ -17,7 +17,7 @@ usage="Usage: tests/run.sh        the linters, the analyzers, and all tests in t
 
 logs=$PWD/artifacts/tests
 status=0
-for file in projects changes build lint execute report; do
+for file in projects changes build precompile lint execute report; do
     # shellcheck source=/dev/null
     source "tests/runner/$file.sh"
 done
@@ -46,15 +46,17 @@ mkdir -p "$logs"
 [ -z "${CI:-}" ] || start_installing
 find_page_tools
 start_linters
+earlier_status=$status status=0 # a failed installation does not keep the tests from running
 phase restore restore
 phase build build
-is_built=$((status == 0))
+is_built=$((status == 0)) status=$((status || earlier_status))
 phase "waiting for linters" finish_background
 if ((!is_built)); then
     echo "$runs" > "$logs/failures" # none has a result, so that "failed" must repeat them all
 elif [ "$form" = stress ]; then
     phase tests stress
 elif [ -n "$runs" ]; then
+    phase "precompiling the server" precompile_server
     phase tests execute_runs
 fi
 

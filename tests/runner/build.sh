@@ -49,7 +49,7 @@ find_page_tools() { [ ! -x "$page/node_modules/.bin/tsc" ] || export WebPage=req
 solution() {
     [ "$analyzed" != all ] || { echo TsdbServer.sln; return; }
     local name paths
-    paths=$(for name in $(cut -f 1 <<< "$runs") $analyzed; do ls {src,tests,tools,bench}/"$name/$name.csproj" 2> /dev/null; done | sort -u)
+    paths=$(for name in $(cut -f 1 <<< "$runs") $analyzed; do grep -o "[^\"]*\\\\$name\\.csproj" TsdbServer.sln; done | tr '\\' / | sort -u)
     printf '{"solution": {"path": "../../TsdbServer.sln", "projects": [%s]}}\n' "$(sed 's/.*/"&"/' <<< "$paths" | paste -sd , -)" > "$logs/selected.slnf"
     echo artifacts/tests/selected.slnf
 }

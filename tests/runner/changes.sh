@@ -1,8 +1,17 @@
 # Selects what a diff affects. Nearly every project is beneath the server, so the slow tests that use sockets run only for their own project.
 
+# Prints the project whose directory has a path, if there is one.
+project_of() {
+    local directory=$1
+    while [[ $directory == */* ]]; do
+        directory=${directory%/*}
+        [ ! -f "$directory/${directory##*/}.csproj" ] || { echo "${directory##*/}"; return; }
+    done
+}
+
 # Prints a project and all that reference it, directly or not.
 dependents_of() {
-    grep -H '<ProjectReference' {src,tests,tools,bench}/*/*.csproj | sed -E 's|^[^:]*/([^/:]*)\.csproj:.*[/\\]([^/\\]*)\.csproj.*|\1 \2|' | awk -v root="$1" '
+    grep -H '<ProjectReference' $(git ls-files --cached --others --exclude-standard '*.csproj') | sed -E 's|^[^:]*/([^/:]*)\.csproj:.*[/\\]([^/\\]*)\.csproj.*|\1 \2|' | awk -v root="$1" '
         { user[NR] = $1; used[NR] = $2 }
         END {
             found[root] = 1
@@ -24,16 +33,19 @@ tests_of() {
 
 # Sets runs, analyzed and linters for the changes since revision $1, including files that git does not track yet.
 select_changed() {
-    local paths project selected=Tsdb.Repository.Tests dependents=''
+    local paths path project selected=Tsdb.Repository.Tests dependents=''
     paths=$(git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard) || exit 2
     if grep -qE '(^|/)Directory\.[A-Za-z]+\.(props|targets)$|^(global\.json|\.editorconfig|BannedSymbols\.txt)$' <<< "$paths"; then
         echo "The build settings have changed, which affects every project."
         exec tests/run.sh
     fi
 
-    analyzed=$(grep -E '^(src|tests|tools|bench)/' <<< "$paths" | cut -d / -f 1,2 | sort -u | while read -r project; do
-        [ ! -f "$project/${project#*/}.csproj" ] || echo "${project#*/}"
-    done)
+    analyzed=$(while read -r path; do project_of "$path"; done <<< "$paths" | sort -u)
+    if grep -q '^tests/data/' <<< "$paths"; then
+        selected+=$'\n'$unit_projects
+        dependents=$process_projects
+    fi
+
     for project in $analyzed; do
         selected+=$'\n'$(tests_of "$project")
         dependents+=$'\n'$(dependents_of "$project")

@@ -52,6 +52,7 @@ stress() {
     for ((round = 0; round < rounds && status == 0; round++)); do
         echo "== Round $((round + 1)) of $rounds, TSDB_SEED=$((first_seed + round))"
         TSDB_SEED=$((first_seed + round)) execute_runs
+        grep -qs '<test-case ' "$logs"/*/*.xml || break
     done
     kill "${busy[@]}"
     wait "${busy[@]}" 2> /dev/null

@@ -28,10 +28,11 @@ scalar_runs() {
     run_of Tsdb.Ingest.Tests 'Tests[.]SeriesKeys' scalar
 }
 
-# Prints a run of each project whose sources have the last name of a pattern, such as Method of Class.Method.
+# Prints a run of each project whose sources have the last name of any alternative of a pattern, such as Method of Class.Method.
 runs_matching() {
-    local project
-    for project in $(grep -rlE --include '*.cs' --exclude-dir obj -- "${1##*.}" tests/Tsdb.*.Tests | cut -d / -f 2 | sort -u); do
+    local project names
+    names=$(tr '|' '\n' <<< "$1" | sed -E 's/[^A-Za-z0-9_]+$//; s/.*[^A-Za-z0-9_]//')
+    for project in $(grep -rlF --include '*.cs' --exclude-dir obj -e "$names" tests/Tsdb.*.Tests | cut -d / -f 2 | sort -u); do
         run_of "$project" "$1"
     done
 }

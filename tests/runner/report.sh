@@ -22,6 +22,7 @@ print_costliest() {
 print_skipped() {
     local suite source
     grep '^  Skipped ' "$logs/all.log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
+    grep -hs '^Skipping ' "$logs"/*.out | sed 's/^/  /'
     while IFS=$'\t' read -r suite source; do
         [ -d "${TSDB_CONFORMANCE_DIR:-../shared/conformance}/$suite" ] || echo "  Missing suite $suite, from $source"
     done < tests/data/third-party.tsv

@@ -31,6 +31,7 @@ public sealed partial class ServerProcess : IAsyncDisposable
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.Remove("TSDB_LONG"); // the server would warn of these as misspelled settings
         start.Environment.Remove("TSDB_SEED");
+        start.Environment.Remove("TSDB_SERVER_DIR");
         start.Environment.TryAdd("TSDB__Otlp__Listen", "none"); // the default OTLP ports cannot be shared by concurrent test servers
         start.Environment.TryAdd("DOTNET_TC_QuickJit", "1"); // halves the CPU time of a start, unless the server is native
         _process = new Process { StartInfo = HostOs.AllowTermination(start), EnableRaisingEvents = true };
