@@ -57,11 +57,14 @@ public sealed class ExampleTests
         using var directory = new TemporaryDirectory();
         await using ServerProcess? server = isRemote || examples.Any(example => example.NeedsServer) ? await ServerProcess.StartAsync(directory["data"]) : null;
         string? url = server?.Client.BaseAddress!.GetLeftPart(UriPartial.Authority);
-        await using ITsdb db = isRemote ? new TsdbClient(url!) : await TimeSeriesDatabase.OpenTemporaryAsync();
+        await using ITsdb db = isRemote ? PatientClientOf(url!) : await TimeSeriesDatabase.OpenTemporaryAsync();
         foreach (Example example in examples)
         {
             using var context = (ExampleContext)_assembly.CreateInstance($"{example.Namespace}.Program")!;
             await context.RunAsync(example, db, url);
         }
     }
+
+    // By default a read waits 5 s for earlier writes, which a new server on a busy machine may exceed.
+    private static TsdbClient PatientClientOf(string url) => new(new TsdbClientOptions { Endpoints = [new Uri(url)], StallTimeout = Eventually.MaxWait });
 }
