@@ -1,7 +1,7 @@
-# Scenario "death": 8 clients repeat excessively expensive queries for 30 s during a write load. Records the ingestion rate, query memory
+# Scenario "death": 8 clients repeat excessively expensive queries for 30 s (--death-seconds) during a write load. Records the ingestion rate, query memory
 # and each response. TsdbServer only, because it reads the server's metrics.
 
-death_seconds=30 death_budget_mib=512
+death_budget_mib=512
 
 metric() { curl -s "$url/metrics" | awk -v name="$1" '$1 ~ "^" name "([{]|$)" { n += $2 } END { printf "%.0f", n }'; }
 
@@ -16,22 +16,24 @@ written_rate() {
 
 measure_death() {
     local before during after held clients=()
+    local warm_up=$((death_seconds / 2)) window=$((death_seconds * 4 / 5)) pause=$((death_seconds / 6))
+    local total=$((warm_up + 2 * window + death_seconds + pause + 4))
     data=$work/run/$server
     mkdir -p "$work/run"
     rm -rf "$data" "$data".* "$out/death-answers.txt"
     query_limits=(--query-max-total-bytes "${death_budget_mib}MiB" --query-max-bytes $((death_budget_mib / 2))MiB)
     start_server || return
     # Advance the timestamps: resent samples would be out of order, and the rate would depend on the position in the data.
-    loadgen send --file "$body_file" --to "$(ours_write_url "$1")" --connections 2 --seconds $((death_seconds + 72)) --advance-seconds $((points * 10)) >/dev/null &
+    loadgen send --file "$body_file" --to "$(ours_write_url "$1")" --connections 2 --seconds "$total" --advance-seconds $((points * 10)) >/dev/null &
     clients+=($!)
     # All clients run in one process, started early: process startup uses more CPU than rejecting a query.
-    loadgen repeat --queries "$here/death.txt" --to "$url" --end "$data_end" --delay 39 --seconds $death_seconds --answers "$out/death-answers.txt" --watch query_memory_bytes >"$data.held" &
+    loadgen repeat --queries "$here/death.txt" --to "$url" --end "$data_end" --delay $((warm_up + window)) --seconds "$death_seconds" --answers "$out/death-answers.txt" --watch query_memory_bytes >"$data.held" &
     clients+=($!)
-    sleep 15 # until the series are created
-    before=$(written_rate 24)
-    during=$(written_rate $((death_seconds - 3)))
-    sleep 5
-    after=$(written_rate 24) # same duration as before, because writes are slower during a memtable flush
+    sleep "$warm_up" # until the series are created
+    before=$(written_rate "$window")
+    during=$(written_rate $((death_seconds * 9 / 10)))
+    sleep "$pause"
+    after=$(written_rate "$window") # same duration as before, because writes are slower during a memtable flush
     record peak_rss_mib "$(peak_rss_mib)"
     wait "${clients[@]}"
     held=$(sed -n 's/^most=//p' "$data.held")

@@ -30,7 +30,7 @@ measure_irregular() {
     "${server}_settle"
     record disk_bytes "$("${server}_block_bytes" | cut -f1)"
     ask_queries compacted
-    if [[ $server == ours && $found == *duckdb* ]]; then
+    if [[ $server == ours && ($found == *duckdb* || -n ${measures_sql:-}) ]]; then
         ask_sql --sql "$here/sql/ours/$scenario.sql" --url "$url" || { kill_server; return 1; }
     fi
     kill_server

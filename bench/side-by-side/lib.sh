@@ -102,8 +102,8 @@ promql_count() {
     echo "$total"
 }
 
-# Appends metric $1 with value $2 for the current run to results.csv.
-record() { printf '%s,%s,%s,%s,%s\n' "$scenario" "$server" "$run" "$1" "$2" >>"$results"; }
+# Appends metric $1 with value $2 for the current run to results.csv. The queries of a cluster are listed as scenario "queries", unless $listed_scenario is set.
+record() { printf '%s,%s,%s,%s,%s\n' "${listed_scenario:-$scenario}" "$server" "$run" "$1" "$2" >>"$results"; }
 field_of() { sed -n "s/^$1=//p" <<<"$sent"; }
 
 # Prints each metric's median and its ratio to TsdbServer.

@@ -47,7 +47,7 @@ measure_scrape() {
     local replay=$!
     until curl -sf -o /dev/null "http://127.0.0.1:$((port + 5))/ready"; do sleep 0.2; done
     if start_server; then
-        record cpu_seconds_per_minute "$(watch_cpu 20)"
+        record cpu_seconds_per_minute "$(watch_cpu $((2 * settle_seconds)))"
         record peak_rss_mib "$(peak_rss_mib)"
         data_end=$((EPOCHSECONDS - 10))
         [[ $server != vm ]] || vm_make_visible

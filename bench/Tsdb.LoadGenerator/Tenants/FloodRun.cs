@@ -7,7 +7,7 @@ namespace Tsdb.LoadGenerator.Tenants;
 /// <summary>
 /// Measures a tenant that writes at full speed and one that runs dashboard queries, while a third is either idle or exceeds its limits tenfold.
 /// </summary>
-internal sealed class FloodRun(ServerProcess server)
+internal sealed class FloodRun(ServerProcess server, TimeSpan measuredTime)
 {
     private const int Excess = 10;
     private const int Hosts = 500; // per tenant with preloaded data
@@ -29,10 +29,10 @@ internal sealed class FloodRun(ServerProcess server)
     private readonly byte[][] _floodBodies = [.. Enumerable.Range(0, Excess).Select(part => HostLines.Of(part * Hosts, Hosts))];
     private readonly ConcurrentDictionary<int, int> _floodStatuses = [];
 
-    public static void Run(string program, int pairs)
+    public static void Run(string program, int pairs, double scale)
     {
         using var server = new ServerProcess(program);
-        var run = new FloodRun(server);
+        var run = new FloodRun(server, MeasuredTime * scale);
         run.WriteHistory();
         run.Measure(isFlooded: true); // warm-up
         Pairs.Compare(pairs, ["M samples/s", "panel p99, ms"], run.Measure);
@@ -51,7 +51,7 @@ internal sealed class FloodRun(ServerProcess server)
 
     private double[] Measure(bool isFlooded)
     {
-        using var stop = new CancellationTokenSource(WarmUpTime + MeasuredTime);
+        using var stop = new CancellationTokenSource(WarmUpTime + measuredTime);
         var clock = Stopwatch.StartNew();
         long samples = 0;
         var panels = new LatencyHistogram();
@@ -76,7 +76,7 @@ internal sealed class FloodRun(ServerProcess server)
             }
         });
         Task.WhenAll(writing, reading, isFlooded ? FloodAsync(stop.Token) : Task.CompletedTask).GetAwaiter().GetResult();
-        return [samples / 1e6 / MeasuredTime.TotalSeconds, panels.Quantile(0.99) / 1e3];
+        return [samples / 1e6 / measuredTime.TotalSeconds, panels.Quantile(0.99) / 1e3];
     }
 
     private Task FloodAsync(CancellationToken stop)

@@ -11,9 +11,10 @@ internal static class ManyTenantsRun
     private const int Rounds = 30;
     private const int Connections = 8;
 
-    public static void Run(string program, int pairs)
+    public static void Run(string program, int pairs, double scale)
     {
-        byte[][] bodies = [.. Enumerable.Range(0, Tenants).Select(tenant => HostLines.Of(tenant * Hosts, Hosts))];
+        int tenants = (int)Math.Ceiling(Tenants * scale);
+        byte[][] bodies = [.. Enumerable.Range(0, tenants).Select(tenant => HostLines.Of(tenant * Hosts, Hosts))];
         Pairs.Compare(pairs, ["M samples/s", "M samples per CPU second", "peak memory, MB", "restart after a kill, s"], areMany =>
         {
             using var server = new ServerProcess(program);
@@ -23,12 +24,12 @@ internal static class ManyTenantsRun
             (double before, var clock) = (server.CpuSeconds, Stopwatch.StartNew());
             server.OnConnectionsAsync(Connections, (number, connection) =>
             {
-                for (int request = number; request < Rounds * Tenants; request += Connections)
+                for (int request = number; request < Rounds * tenants; request += Connections)
                 {
-                    connection.Expect(204, heads[request % Tenants], bodies[request % Tenants]);
+                    connection.Expect(204, heads[request % tenants], bodies[request % tenants]);
                 }
             }).GetAwaiter().GetResult();
-            const double millions = Rounds * Tenants * Hosts * HostLines.Fields / 1e6;
+            double millions = Rounds * tenants * Hosts * HostLines.Fields / 1e6;
             return [millions / clock.Elapsed.TotalSeconds, millions / (server.CpuSeconds - before), server.PeakMegabytes, server.Restart()];
         });
     }

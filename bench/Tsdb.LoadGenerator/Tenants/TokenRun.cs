@@ -14,30 +14,33 @@ internal static class TokenRun
 
     private static readonly byte[][] Bodies = [.. Enumerable.Range(0, Connections).Select(number => HostLines.Of(number * Lines, Lines))];
 
-    public static void Run(string program, int pairs) =>
-        Pairs.Print(["M samples per CPU second"], [.. Enumerable.Range(0, pairs).Select(_ => MeasurePairAsync(program).GetAwaiter().GetResult())]);
+    public static void Run(string program, int pairs, double scale)
+    {
+        int requests = (int)Math.Ceiling(Requests * scale);
+        Pairs.Print(["M samples per CPU second"], [.. Enumerable.Range(0, pairs).Select(_ => MeasurePairAsync(program, requests).GetAwaiter().GetResult())]);
+    }
 
-    private static async Task<(double[], double[])> MeasurePairAsync(string program)
+    private static async Task<(double[], double[])> MeasurePairAsync(string program, int requests)
     {
         using ServerProcess anonymous = new(program), authenticated = new(program);
         string secret = authenticated.AddTenant("default");
-        await Task.WhenAll(MeasureAsync(anonymous, null), MeasureAsync(authenticated, secret));
-        double[] rates = await Task.WhenAll(MeasureAsync(anonymous, null), MeasureAsync(authenticated, secret));
+        await Task.WhenAll(MeasureAsync(anonymous, null, requests), MeasureAsync(authenticated, secret, requests));
+        double[] rates = await Task.WhenAll(MeasureAsync(anonymous, null, requests), MeasureAsync(authenticated, secret, requests));
         return ([rates[0]], [rates[1]]);
     }
 
-    private static async Task<double> MeasureAsync(ServerProcess server, string? secret)
+    private static async Task<double> MeasureAsync(ServerProcess server, string? secret, int requests)
     {
         await Task.Yield(); // starting the threads is slow and must not delay the other server's load
         RequestHead head = server.HeadOf("/write?precision=ms", secret);
         double before = server.CpuSeconds;
         await server.OnConnectionsAsync(Connections, (number, connection) =>
         {
-            for (int i = 0; i < Requests; i++)
+            for (int i = 0; i < requests; i++)
             {
                 connection.Expect(204, head, Bodies[number]);
             }
         });
-        return Connections * Requests * Lines * HostLines.Fields / 1e6 / (server.CpuSeconds - before);
+        return Connections * requests * Lines * HostLines.Fields / 1e6 / (server.CpuSeconds - before);
     }
 }

@@ -12,11 +12,12 @@ internal static class TenantsVerb
         what.AcceptOnlyFromAmong("token", "many", "flood");
         var server = new Option<string>("--server") { Description = "Server executable, started with temporary data directories", Required = true };
         var pairs = new Option<int>("--pairs") { Description = "Number of alternating measurement pairs", DefaultValueFactory = _ => 10 };
-        var command = new Command("tenants", "Compare servers with and without tokens and tenants.") { what, server, pairs };
+        var scale = new Option<double>("--scale") { Description = "Multiplies the requests, the tenants or the duration", DefaultValueFactory = _ => 1 };
+        var command = new Command("tenants", "Compare servers with and without tokens and tenants.") { what, server, pairs, scale };
         command.SetAction(parsed =>
         {
-            Action<string, int> run = parsed.GetValue(what) switch { "token" => TokenRun.Run, "many" => ManyTenantsRun.Run, _ => FloodRun.Run };
-            run(parsed.GetValue(server)!, parsed.GetValue(pairs));
+            Action<string, int, double> run = parsed.GetValue(what) switch { "token" => TokenRun.Run, "many" => ManyTenantsRun.Run, _ => FloodRun.Run };
+            run(parsed.GetValue(server)!, parsed.GetValue(pairs), parsed.GetValue(scale));
         });
         return command;
     }

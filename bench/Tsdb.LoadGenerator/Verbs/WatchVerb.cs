@@ -13,11 +13,12 @@ internal static class WatchVerb
         var queries = new Option<int>("--queries") { Description = "Distinct queries, with 10 series each", DefaultValueFactory = _ => 100 };
         var stalled = new Option<int>("--stalled") { Description = "Additional connections that never read", DefaultValueFactory = _ => 1000 };
         var seconds = new Option<int>("--seconds") { Description = "Duration of the measurement", DefaultValueFactory = _ => 60 };
-        var command = new Command("watch", "Watch live queries from many connections under a write load.") { to, watchers, queries, stalled, seconds };
+        var warmUp = new Option<int>("--warm-up-seconds") { Description = "Wait after the last connection", DefaultValueFactory = _ => 10 };
+        var command = new Command("watch", "Watch live queries from many connections under a write load.") { to, watchers, queries, stalled, seconds, warmUp };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             using var run = new WatchRun(new Uri(parsed.GetValue(to)!), parsed.GetValue(watchers), parsed.GetValue(queries), parsed.GetValue(stalled));
-            await run.RunAsync(parsed.GetValue(seconds), cancellationToken);
+            await run.RunAsync(TimeSpan.FromSeconds(parsed.GetValue(warmUp)), parsed.GetValue(seconds), cancellationToken);
         });
         return command;
     }

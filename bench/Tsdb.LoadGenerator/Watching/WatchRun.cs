@@ -11,8 +11,6 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
     private const int StalledQuerySeries = 1000; // enough to fill all buffers of a stalled connection within seconds
     private const int ReportSeconds = 10;
 
-    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(10);
-
     private readonly HttpClient _client = new() { BaseAddress = server };
     private readonly List<EventWatcher> _connections = [];
     private readonly Lock _gate = new();
@@ -20,7 +18,7 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
     private (long FromMs, long ToMs) _measured; // guarded by _gate: the measured range of steps
 
     /// <summary>Connects, warms up, prints the server's memory periodically, and finally prints latencies and evaluation counts.</summary>
-    public async Task RunAsync(int seconds, CancellationToken cancellationToken)
+    public async Task RunAsync(TimeSpan warmUp, int seconds, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await WriteAsync(cancellationToken);
@@ -38,7 +36,7 @@ internal sealed class WatchRun(Uri server, int watchers, int queries, int stalle
         }
 
         await WriteAsync(cancellationToken);
-        await Task.Delay(WarmUpTime, cancellationToken);
+        await Task.Delay(warmUp, cancellationToken);
         double evaluations = await MeasureAsync(seconds, cancellationToken);
         await Task.Delay(TimeSpan.FromSeconds(2), cancellationToken); // wait for messages in flight
         await stop.CancelAsync();
