@@ -3,7 +3,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Browser.Tests;
 
-/// <summary>Checks transfer size and rendering, and prints timings. Set TSDB_PAGE_ROUNDS to repeat each test for a benchmark (see tests/README.md).</summary>
+/// <summary>Checks transfer size and rendering, and prints timings. Set TSDB_PAGE_ROUNDS to repeat each test (tests/reference/projects.md).</summary>
 public sealed class SpeedTests : WebPageTest
 {
     private static readonly int Rounds = TestSize.Of(quick: 1, full: 7, "TSDB_PAGE_ROUNDS");

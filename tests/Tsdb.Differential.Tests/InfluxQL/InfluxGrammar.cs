@@ -1,6 +1,6 @@
 namespace Tsdb.Differential.Tests.InfluxQL;
 
-/// <summary>The productions of random InfluxQL statements. They avoid the defects of InfluxDB 1.6 that tests/README.md lists.</summary>
+/// <summary>The productions of random InfluxQL statements. They avoid the defects of InfluxDB 1.6 that tests/reference/projects.md lists.</summary>
 /// <remarks>
 /// <c>{name}</c> is a random production of a rule, and <c>{Name}</c> is the same one throughout a statement. In <c>{name:other}</c>, each <c>@</c> stands for
 /// <c>{other}</c>. A rule "of days" replaces its namesake in statements over <c>power</c>. <c>{from}</c> and <c>{to}</c> are times, and <c>{aligned}</c> is

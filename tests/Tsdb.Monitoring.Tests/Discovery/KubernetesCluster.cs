@@ -29,7 +29,7 @@ internal sealed class KubernetesCluster : IAsyncDisposable
     public string Authority => _authority.ExportCertificatePem();
 
     public static string Find(string program) => PeerProcess.TryFind(program, out string? path) ? path
-        : throw new IgnoreException($"{program} was not found on the PATH or in TSDB_PEERS_DIR. See tests/README.md to install it.");
+        : throw new IgnoreException($"{program} was not found on the PATH or in TSDB_PEERS_DIR. See tests/reference/projects.md to install it.");
 
     /// <summary>Writes a file, and returns its path.</summary>
     public string Write(string name, string text)
