@@ -11,7 +11,7 @@ project_of() {
 
 # Prints a project and all that reference it, directly or not.
 dependents_of() {
-    grep -H '<ProjectReference' $(git ls-files --cached --others --exclude-standard '*.csproj') | sed -E 's|^[^:]*/([^/:]*)\.csproj:.*[/\\]([^/\\]*)\.csproj.*|\1 \2|' | awk -v root="$1" '
+    git grep --untracked '<ProjectReference' -- '*.csproj' | sed -E 's|^[^:]*/([^/:]*)\.csproj:.*[/\\]([^/\\]*)\.csproj.*|\1 \2|' | awk -v root="$1" '
         { user[NR] = $1; used[NR] = $2 }
         END {
             found[root] = 1

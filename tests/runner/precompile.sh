@@ -26,7 +26,7 @@ precompile_server() {
     cp -R "$built" "$copy"
 
     # The vectorized code is compiled only for a known instruction set.
-    if (cd "$built" && ls ./*.dll | xargs -P 2 -I {} "$compiler" {} -o "$copy/{}" -r './*.dll' "${references[@]}" --instruction-set native) \
+    if (cd "$built" && printf '%s\0' ./*.dll | xargs -0 -P 2 -I {} "$compiler" {} -o "$copy/{}" -r './*.dll' "${references[@]}" --instruction-set native) \
         > "$logs/precompile.log" 2>&1; then
         export TSDB_SERVER_DIR=$copy
     else
