@@ -17,7 +17,7 @@ usage="Usage: tests/run.sh        the linters, the analyzers, and all tests in t
 
 logs=$PWD/artifacts/tests
 status=0
-for file in projects changes build precompile lint execute report; do
+for file in projects changes build lint execute report; do
     # shellcheck source=/dev/null
     source "tests/runner/$file.sh"
 done
@@ -56,7 +56,6 @@ if ((!is_built)); then
 elif [ "$form" = stress ]; then
     phase tests stress
 elif [ -n "$runs" ]; then
-    phase "precompiling the server" precompile_server
     phase tests execute_runs
 fi
 
