@@ -223,8 +223,8 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         do
         {
             WalPosition[] places = Messages.ToPositions(followed.Current.Places);
+            source.Retention.Retain(replicaId, places); // first: after the acknowledgment, a new primary may release its earlier WAL
             source.InSync?.Acknowledge(replicaId, followed.Current.IsCatchingUp ? null : places);
-            source.Retention.Retain(replicaId, places);
         }
         while (await followed.MoveNext(cancellationToken).ConfigureAwait(false));
     }

@@ -32,6 +32,18 @@ internal sealed class InSyncReplicas(WalSource wal, TimeProvider time) : IWriteQ
     /// <summary>The high watermark: the WAL positions of the last acknowledged write; null before the first of this term.</summary>
     public IReadOnlyList<WalPosition>? Committed => _committed;
 
+    /// <summary>True if the replicas that writes wait for have caught up in this term, even if it has had no write.</summary>
+    public bool HaveResumed
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _canCommit && _awaited.All(replica => _acknowledged.GetValueOrDefault(replica) is [_, ..]);
+            }
+        }
+    }
+
     /// <summary>Why samples are rejected although deletions are accepted; null if they are not.</summary>
     public Shortage? NoRoom { private get; set; }
 

@@ -273,9 +273,9 @@ internal sealed partial class Replica : IAsyncDisposable
         {
             Source.Retention.Clear(); // of this node's last term
         }
-        else if (ShedsHistory && InSync is { Committed: not null })
+        else if (ShedsHistory && InSync is { HaveResumed: true })
         {
-            RetainHistory(null); // the replicas have resumed
+            RetainHistory(null);
         }
 
         return Storage.ShedWalAsync(cancellationToken);
@@ -341,10 +341,13 @@ internal sealed partial class Replica : IAsyncDisposable
             return;
         }
 
-        source.Retention.ReleaseAbsent();
+        foreach (NodeId absent in source.Retention.ReleaseAbsent())
+        {
+            LogReleased(_log, absent);
+        }
 
         // A new primary also holds its WAL from before the failover. A promoted standby must keep that, to merge the former primary's last writes.
-        if (IsMember && InSync is { Committed: not null })
+        if (IsMember && InSync is { HaveResumed: true })
         {
             RetainHistory(null);
         }
@@ -352,6 +355,9 @@ internal sealed partial class Replica : IAsyncDisposable
 
     [LoggerMessage(1, LogLevel.Warning, "Starting a full resync: {Reason}")]
     private static partial void LogResync(ILogger logger, string reason);
+
+    [LoggerMessage(2, LogLevel.Warning, "The size limit leaves no room for the WAL that the absent node {Node} needs, so it will run a full resync")]
+    private static partial void LogReleased(ILogger logger, NodeId node);
 
     [LoggerMessage(4, LogLevel.Error, "This node has lost data, and cannot be the primary until it is repaired from another node: {Reason}")]
     private static partial void LogDataLoss(ILogger logger, string reason);

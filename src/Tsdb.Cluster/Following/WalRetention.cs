@@ -48,9 +48,9 @@ internal sealed class WalRetention(WalSource wal, TimeProvider time)
     /// <summary>Releases the WAL retained for replicas whose retention has expired. Call periodically.</summary>
     public void ReleaseExpired() => ReleaseWhere(follower => time.GetUtcNow() - follower.LastContact > RetentionPeriod);
 
-    /// <summary>Releases the WAL retained for replicas that are down, which then need a full resync.</summary>
+    /// <summary>Releases the WAL retained for replicas that are down, and returns them. They then need a full resync.</summary>
     /// <remarks>A node restarts at the end of a resync. It keeps its WAL, or the resync would repeat forever.</remarks>
-    public void ReleaseAbsent() => ReleaseWhere(follower => follower.Segments is not null && time.GetUtcNow() - follower.LastContact > AbsentAfter);
+    public NodeId[] ReleaseAbsent() => ReleaseWhere(follower => follower.Segments is not null && time.GetUtcNow() - follower.LastContact > AbsentAfter);
 
     /// <summary>Releases the WAL retained for all replicas.</summary>
     public void Clear()
@@ -74,15 +74,18 @@ internal sealed class WalRetention(WalSource wal, TimeProvider time)
         }
     }
 
-    private void ReleaseWhere(Func<Follower, bool> isReleased)
+    private NodeId[] ReleaseWhere(Func<Follower, bool> isReleased)
     {
         lock (_gate)
         {
-            foreach ((NodeId node, Follower follower) in _followers.Where(entry => isReleased(entry.Value)).ToArray())
+            NodeId[] released = [.. from entry in _followers where isReleased(entry.Value) select entry.Key];
+            foreach (NodeId node in released)
             {
-                Release(follower);
+                Release(_followers[node]);
                 _followers.Remove(node);
             }
+
+            return released;
         }
     }
 

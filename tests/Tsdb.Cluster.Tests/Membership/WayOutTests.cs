@@ -10,6 +10,8 @@ namespace Tsdb.Cluster.Tests.Membership;
 /// <summary>Two members with real Raft logs, sockets and disks.</summary>
 public sealed class WayOutTests
 {
+    private const long BulkWalBytes = 6_500_000; // at least, on each member
+
     private readonly List<TestMember> _members = [];
     private TemporaryDirectory _directory = null!;
     private SmallDisk? _disk;
@@ -74,14 +76,7 @@ public sealed class WayOutTests
     {
         _disk = SmallDisk.TryMount(_directory["disk"], mebibytes: 64) ?? throw new IgnoreException("Needs the permission to mount a tmpfs.");
         await FormAsync();
-        var random = new Random(1);
-        for (int series = 0; series < 10; series++)
-        {
-            (SampleBatch batch, LabelSet labels) = (new(), LabelSet.OfMetric("bulk", ("i", $"{series}")));
-            Enumerable.Range(0, 100_000).ToList().ForEach(i => batch.Add(labels, i, random.NextDouble()));
-            await AtPrimaryAsync(async primary => await primary.Database!.WriteAsync(batch));
-        }
-
+        await WriteBulkAsync();
         foreach (TestMember one in _members.Where(_ => isFlushed))
         {
             _ = one.Database!.Storage.Log.Hold(from: null); // as for a replica that is behind
@@ -89,8 +84,7 @@ public sealed class WayOutTests
         }
 
         await StopAsync(); // frees the preallocated space
-        long walBytes = new DirectoryInfo(_directory["disk"]).GetFiles("*.log", SearchOption.AllDirectories).Sum(segment => segment.Length);
-        Assert.That(walBytes, Is.GreaterThan(13_000_000), "Each member must still have the WAL of a million samples, which is what it can free.");
+        Assert.That(Math.Min(WalBytes(0), WalBytes(1)), Is.GreaterThan(BulkWalBytes), "There must be WAL to free.");
         _disk.Fill();
         await StartBothAsync();
 
@@ -98,6 +92,22 @@ public sealed class WayOutTests
 
         await AtPrimaryAsync(primary => primary.WriteAsync("m", 2));
         await AssertSamplesAsync(1, 2);
+    }
+
+    [Test]
+    public async Task AllDisksFull_NewPrimaryHasAcknowledgedNoWrite_FreesTheWalFromBeforeItsTerm()
+    {
+        // So large that it still counts as full without the WAL, and no further failover occurs.
+        _disk = SmallDisk.TryMount(_directory["disk"], mebibytes: 256) ?? throw new IgnoreException("Needs the permission to mount a tmpfs.");
+        await FormAsync();
+        await WriteBulkAsync();
+        await _members[0].Member.Commands.ChangeAsync(address: null, leaves: false, CancellationToken.None);
+        await Eventually.HoldsAsync(() => Task.FromResult(_members[1].AcceptsWrites), Eventually.MaxWait, () => "The drained member is still the primary.");
+        await Task.WhenAll(_members.Select(one => one.Database!.Storage.CompactAsync(CancellationToken.None)));
+        Assert.That(WalBytes(1), Is.GreaterThan(BulkWalBytes), "There must be WAL to free.");
+
+        _disk.Fill();
+        await Eventually.HoldsAsync(() => Task.FromResult(WalBytes(1) < 1_000_000), Eventually.MaxWait, () => $"The primary retains {WalBytes(1)} bytes.");
     }
 
     private static int[] NewPorts() => [PeerProcess.FreePortPair(), PeerProcess.FreePortPair()];
@@ -112,6 +122,21 @@ public sealed class WayOutTests
         _members.Add(await StartAsync(1, _members[0].Node.CreateToken()));
         await AtPrimaryAsync(primary => primary.WriteAsync("m", 1));
     }
+
+    private async Task WriteBulkAsync()
+    {
+        var random = new Random(1);
+        for (int series = 0; series < 10; series++)
+        {
+            (SampleBatch batch, LabelSet labels) = (new(), LabelSet.OfMetric("bulk", ("i", $"{series}")));
+            Enumerable.Range(0, 100_000).ToList().ForEach(i => batch.Add(labels, i, random.NextDouble()));
+            await AtPrimaryAsync(async primary => await primary.Database!.WriteAsync(batch));
+        }
+    }
+
+    private long WalBytes(int index) =>
+        new DirectoryInfo(Path.Combine(_directory["disk"], $"{index}", "wal")).GetFiles("*.log", SearchOption.AllDirectories)
+            .Sum(segment => segment.Exists ? segment.Length : 0); // the member may just have deleted it
 
     private async Task StartBothAsync() => _members.AddRange(await Task.WhenAll(StartAsync(0), StartAsync(1)));
 
