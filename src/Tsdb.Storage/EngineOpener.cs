@@ -177,6 +177,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var decider = new RetentionDecider(logged, grace, options.RetentionSettings, published, space, appender, sequence, services.Time, _log)
         {
             ReadCommitted = options.ReadCommittedRetention,
+            AreSettingsLost = losses.IsLost(StateFileTable.Settings.Name),
         };
         var compaction = new CompactionWorker(
             published, shards, removable, deleted, tombstones, obsolete, retention, grace, decider, options.RetentionBytes, sequence,

@@ -37,6 +37,9 @@ internal sealed class RetentionDecider(
     /// <summary>Returns true if a cluster member counts its disk as full, which it does before writes fail.</summary>
     public Func<bool> IsDiskFull { private get; set; } = () => false;
 
+    /// <summary>True if the settings that came with the data are lost. Outside a cluster, this node's own may then be outdated.</summary>
+    public bool AreSettingsLost { private get; init; }
+
     public bool HasSizeLimit => _own.MaxBytes < long.MaxValue;
 
     /// <summary>True while a full disk stops writes or flushes.</summary>
@@ -71,7 +74,8 @@ internal sealed class RetentionDecider(
         SequenceNumber through = sequence.Last; // before the refresh, which then shows every extension that these writes relied on
         RetentionDecision draft = Draft(History.Policy, hasPolicies: true);
         _hadLimits |= draft.HasLimits;
-        if (!IsDue(draft))
+        bool needsOperator = AreSettingsLost && appender.Replicas is null && !isOrdered;
+        if (needsOperator || !IsDue(draft))
         {
             return;
         }

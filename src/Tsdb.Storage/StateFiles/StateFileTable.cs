@@ -39,13 +39,13 @@ internal static class StateFileTable
     };
 
     /// <summary>Node-local, since each node records the settings of its cluster beside its own flags.</summary>
-    public static StateFile Settings { get; } = new(SettingsFile.Name, LossPolicy.Rebuild, (bytes, path) => SettingsFile.Decode(bytes, path))
+    public static StateFile Settings { get; } = new(SettingsFile.Name, LossPolicy.Report, (bytes, path) => SettingsFile.Decode(bytes, path))
     {
         IsCopied = true,
         IsNodeLocal = true,
         ForSnapshot = SettingsFile.ToCopy,
         ForBackup = SettingsFile.ToCopy,
-        Advice = "Outside a cluster, only the server's own settings apply: check its retention",
+        Advice = "Outside a cluster, retention deletes nothing until tsdb repair has run: check the server's retention settings first",
     };
 
     public static StateFile Catalog { get; } =

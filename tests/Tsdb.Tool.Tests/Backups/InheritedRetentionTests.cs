@@ -47,6 +47,34 @@ public sealed class InheritedRetentionTests : IDisposable
     }
 
     [Test]
+    public async Task Server_SettingsLost_DeletesNothingUntilTheLossIsAcknowledged([Values] bool isMissing)
+    {
+        await using (ServerProcess original = await ServerProcess.StartAsync(_root["data"], "--storage-retention", "1y", "--storage-retention-grace", "0s"))
+        {
+            await WriteHistoryAsync(original);
+            await PostAsync(original, "tsdb/compact");
+        }
+
+        string settings = Path.Combine(_root["data"], "SETTINGS");
+        File.Delete(settings);
+        await (isMissing ? Task.CompletedTask : File.WriteAllTextAsync(settings, "{}"));
+
+        Assert.That(await CompactWithStaleFlagsAsync(), Is.Not.Empty);
+        Assert.That(await CompactWithStaleFlagsAsync(), Is.Not.Empty, "The first start has written the file again.");
+
+        Assert.That(await ModelServer.RunAsync(RepairVerb.Create(), _root["data"]), Is.Zero);
+        Assert.That(await CompactWithStaleFlagsAsync(), Is.Empty);
+
+        // Returns the remaining blocks.
+        async Task<string[]> CompactWithStaleFlagsAsync()
+        {
+            await using ServerProcess stale = await ServerProcess.StartAsync(_root["data"], "--storage-retention", "12h", "--storage-retention-grace", "0s");
+            await PostAsync(stale, "tsdb/compact");
+            return Directory.GetDirectories(Path.Combine(_root["data"], "blocks"));
+        }
+    }
+
+    [Test]
     public async Task Standby_PromotedOrRestored_KeepsTheHistory()
     {
         string address = PeerProcess.FreeClusterAddress();
