@@ -23,7 +23,9 @@ public sealed class ParquetTypeTests
         write("counter", octets=pa.array([7, 2**53 + 1, 2**64 - 1], pa.uint64()))
         write("late", octets=pa.array([None] * 40_000 + [7, 2**53 + 1], pa.int64()), other=[1.5] * 40_002)
         write("continued", octets=pa.array([7], pa.uint64()), state=["1.50"])
-        write("ledger", amount=pa.array([Decimal("1.5"), Decimal("0.1234567890123456789")], pa.decimal128(38, 30)), level=[float("nan"), 1.0])
+        for name in "ledger", "rounded":
+            write(name, amount=pa.array([Decimal("1.5"), Decimal("0.1234567890123456789")], pa.decimal128(38, 30)))
+        write("gaps", level=[float("nan"), 1.0], other=[1.5, 2.5])
         write("single", level=pa.array([21.1], pa.float32()))
         write("twins", **{"a b": [[1]], "a_b": [[2]], "v": [1.5]})
         write("unread", v=[1.5], Text=pa.array([b"\xff"]).view(pa.string()))
@@ -63,6 +65,8 @@ public sealed class ParquetTypeTests
     [TestCase("counter", "", "SELECT octets FROM counter ORDER BY time", "7 9007199254740993 18446744073709551615")]
     [TestCase("late", "", "SELECT octets FROM late WHERE octets > 0 ORDER BY time", "7 9007199254740993")]
     [TestCase("ledger", "amount:string", "SELECT amount FROM ledger ORDER BY time", "1.5 0.1234567890123456789")]
+    [TestCase("rounded", "amount:float", "SELECT amount FROM rounded ORDER BY time", "1.5 0.12345678901234568")]
+    [TestCase("gaps", "level:float", "SELECT count(level), count(*) FROM gaps", "1,2")]
     [TestCase("single", "", "SELECT level FROM single", "21.100000381469727")]
     [TestCase("unread", "3:ignore", "SELECT v FROM unread", "1.5")]
     public async Task Import_Table_IsReadExactlyBySql(string name, string columns, string sql, string expected)
@@ -86,22 +90,19 @@ public sealed class ParquetTypeTests
         Assert.That(await StoredAsync("continued"), Does.Contain("octets=7i").And.Contain("state=1.5 "));
     }
 
-    [Test]
-    public async Task Import_ValuesThatAFloatFieldCannotHold_AreReportedOnceByColumn()
+    [TestCase("ledger", true, "\"amount\" has more digits than a float; keep them with --columns amount:string")]
+    [TestCase("ledger", false, "the decimal 0.1234567890123456789 in the column \"amount\" would be rounded")]
+    [TestCase("gaps", true, "\"level\" has NaN, which a field cannot hold; make it null with --columns level:float")]
+    public async Task Import_ValueThatWouldChange_FailsAndNamesItsColumn(string name, bool isTable, string expected)
     {
-        var notes = new List<string>();
         await using var target = new HttpTarget(_server.Client, _server.Client.BaseAddress!, connections: 1, new SendStats()) { OwnsClient = false };
-        var import = new LineImport(target, specifiedUnit: null, linesPerRequest: 10, notes.Add)
-        {
-            Parameters = new Dictionary<string, string> { ["db"] = "noted", ["measurement"] = "noted" },
-        };
-        await using FileStream file = File.OpenRead(_directory["ledger.parquet"]);
+        Dictionary<string, string> parameters = isTable ? new() { ["db"] = "changed", ["measurement"] = "changed" } : [];
+        var import = new LineImport(target, specifiedUnit: null, linesPerRequest: 10, _ => { }) { Parameters = parameters };
+        await using FileStream file = File.OpenRead(_directory[$"{name}.parquet"]);
 
-        await import.ReadAsync(file, file.Name, progress: null, CancellationToken.None);
-        await import.CompleteAsync();
+        IOException? failure = await Assert.CatchAsync<IOException>(() => import.ReadAsync(file, file.Name, progress: null, CancellationToken.None));
 
-        Assert.That(notes, Has.One.Contains("\"amount\" has decimals with more digits").And.One.Contains("\"level\" has NaN"));
-        Assert.That(await StoredAsync("noted"), Does.Contain("amount=1.5 0\n").And.Contain("amount=0.12345678901234568"));
+        Assert.That(failure!.Message, Does.Contain(expected));
     }
 
     [Test]
@@ -132,7 +133,7 @@ public sealed class ParquetTypeTests
         await ParquetSerializer.SerializeAsync(rows, file, new ParquetOptions { CompressionMethod = codec });
 
         var footer = ParquetFooter.Read(file);
-        var reader = new ColumnReader(file, footer.RowGroups.Single(), rowsBefore: 0, Assert.Fail, CancellationToken.None);
+        var reader = new ColumnReader(file, footer.RowGroups.Single(), rowsBefore: 0, CancellationToken.None);
 
         Assert.That(reader.ReadValues(footer.Columns[0]), Is.EqualTo(rows.Select(row => (double)row.Count)));
         Assert.That(reader.ReadValues(footer.Columns[1]), Is.EqualTo(rows.Select(row => (double?)row.Price)));

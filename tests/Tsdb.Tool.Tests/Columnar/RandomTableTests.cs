@@ -103,10 +103,10 @@ public sealed partial class RandomTableTests
         var footer = ParquetFooter.Read(file);
         foreach (RowGroupChunks group in footer.RowGroups)
         {
-            var reader = new ColumnReader(file, group, rowsBefore: 0, _ => { }, CancellationToken.None);
+            var reader = new ColumnReader(file, group, rowsBefore: 0, CancellationToken.None);
             foreach (ParquetColumn column in footer.Columns.Where(column => column.Kind != ColumnKind.Unsupported))
             {
-                _ = column.Kind == ColumnKind.Map ? reader.ReadMap(column) : (object)ColumnCells.Read(reader, column)(0);
+                _ = column.Kind == ColumnKind.Map ? reader.ReadMap(column) : (object)ColumnCells.Read(reader, column, column.Name, hasStatedRole: true)(0);
             }
         }
     }

@@ -237,10 +237,22 @@ def as_metrics(table, names, options):
             for name in names for (time, series), value in zip(rows, table[name].to_pylist()) if value is not None]
 
 
+def is_rounded(column):
+    """True if a fraction has more digits than the shortest text of its float."""
+    is_fraction = pa.types.is_decimal(column.type) and column.type.scale > 0
+    return is_fraction and any(value is not None and decimal.Decimal(repr(float(value))) != value for value in column.to_pylist())
+
+
+def needs_role(column):
+    """True if a table takes the column only as its user says: with NaN as null, or with its decimals rounded."""
+    has_nan = pa.types.is_floating(column.type) and any(value is not None and math.isnan(value) for value in column.to_pylist())
+    return has_nan or is_rounded(column)
+
+
 def is_metric(column):
     if pa.types.is_integer(column.type) or (pa.types.is_decimal(column.type) and column.type.scale == 0):
         return all(value is None or float(value) == value for value in column.to_pylist())
-    return pa.types.is_boolean(column.type) or pa.types.is_floating(column.type) or pa.types.is_decimal(column.type)
+    return pa.types.is_boolean(column.type) or pa.types.is_floating(column.type) or (pa.types.is_decimal(column.type) and not is_rounded(column))
 
 
 def generate(directory, seed):
@@ -252,6 +264,7 @@ def generate(directory, seed):
     fields = ["n"] + [name for name in table.column_names if name.endswith("_state")]
     metrics = [name for name in fields if is_metric(table[name])] + ["faulty"] * (fault == "infinity")
     table_roles = ["time:time", "tags:ignore"] + ["skipped:ignore"] * ("skipped" in table.column_names)
+    table_roles += [f"{name}:float" for name in fields if needs_role(table[name])]
     metric_roles = ["time:time", "host:label", "tags:label"] + [f"{name}:metric:m{seed}_{name}" for name in metrics]
     expected = {
         "fault": fault,

@@ -20,7 +20,12 @@ internal static class ColumnCells
     };
 
     /// <summary>Returns a function from the index of a row to its cell. The column must not be a map, or unsupported.</summary>
-    public static Func<int, TableCell> Read(ColumnReader reader, ParquetColumn column)
+    /// <param name="reader">The row group.</param>
+    /// <param name="column">The column.</param>
+    /// <param name="key">Its name in <c>--columns</c>.</param>
+    /// <param name="hasStatedRole">True if the user has chosen its role, and with it what becomes of the values that a float field cannot hold.</param>
+    /// <exception cref="InvalidDataException">A value cannot be read, or would not be stored exactly.</exception>
+    public static Func<int, TableCell> Read(ColumnReader reader, ParquetColumn column, string key, bool hasStatedRole)
     {
         switch (column.Kind)
         {
@@ -29,12 +34,18 @@ internal static class ColumnCells
                 return row => Cell(times[row] is { } timeNs ? Format(timeNs, column.Type) : null, CellKind.Text);
             case ColumnKind.Real when column.Type.Form == ValueForm.Decimal:
                 DecimalNumber?[] decimals = reader.ReadDecimals(column);
+                if (!hasStatedRole && column.Type.Scale > 0 && Array.Find(decimals, number => number?.ExactText is not null) is { } rounded)
+                {
+                    throw new InvalidDataException($"the decimal {rounded} in the column \"{column.Name}\" has more digits than a float; " +
+                        $"keep them with --columns {key}:string, or round them with --columns {key}:float");
+                }
+
                 return row => Cell(decimals[row]?.ToString(), CellKind.Number);
             case ColumnKind.Real:
                 double?[] numbers = reader.ReadValues(column);
-                if (Array.Exists(numbers, number => number is double.NaN))
+                if (!hasStatedRole && Array.Exists(numbers, number => number is double.NaN))
                 {
-                    reader.Note(column, "has NaN, which a numeric field stores as null; the role metric keeps it");
+                    throw new InvalidDataException($"the column \"{column.Name}\" has NaN, which a field cannot hold; make it null with --columns {key}:float");
                 }
 
                 return row => Cell(numbers[row]?.ToString(CultureInfo.InvariantCulture), CellKind.Number);

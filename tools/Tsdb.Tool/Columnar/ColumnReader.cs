@@ -13,9 +13,8 @@ namespace Tsdb.Tool.Columnar;
 /// <param name="file">The file.</param>
 /// <param name="group">The row group.</param>
 /// <param name="rowsBefore">The rows before it, for messages.</param>
-/// <param name="note">Receives notices for the user, which repeat in each row group.</param>
 /// <param name="cancellationToken">Cancels the reads.</param>
-internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsBefore, Action<string> note, CancellationToken cancellationToken)
+internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsBefore, CancellationToken cancellationToken)
 {
     private const long MaxValues = 50_000_000; // at about 40 bytes each in memory
     private const int MaxDecimalBytes = 128; // more is not within the range of a double
@@ -24,9 +23,6 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
     private long _valueCount;
 
     public long RowCount => group.RowCount;
-
-    /// <summary>Tells the user something about a column.</summary>
-    public void Note(ParquetColumn column, string predicate) => note($"the column \"{column.Name}\" {predicate}");
 
     /// <summary>Reads timestamps in nanoseconds, none of which may be missing or out of range.</summary>
     /// <param name="column">A column of timestamps, dates or integers.</param>
@@ -55,25 +51,17 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
         return ReadRows<Int128?>(column, bytes => ToInteger(column, bytes) * unitNs);
     }
 
-    /// <summary>Reads numbers; true is 1. An integer that a double cannot hold is an error, while a fraction becomes the nearest double.</summary>
+    /// <summary>Reads numbers; true is 1. An integer or a decimal that a double would round is an error.</summary>
     public double?[] ReadValues(ParquetColumn column) => column.Type switch
     {
         { Form: ValueForm.Half or ValueForm.Float } => ReadRows<double?>(column, bytes => ToDouble(bytes)),
-        { Form: ValueForm.Decimal, Scale: > 0 } => Array.ConvertAll(ReadDecimals(column), number => number?.Nearest),
+        { Form: ValueForm.Decimal, Scale: > 0 } => Array.ConvertAll(ReadDecimals(column), number => WithoutRounding(column, number)),
         { Form: ValueForm.Decimal } => ReadRows<double?>(column, bytes => WithoutRounding(column, ToUnscaled(column, bytes))),
         _ => ReadRows<double?>(column, bytes => WithoutRounding(column, ToInteger(column, bytes))),
     };
 
-    public DecimalNumber?[] ReadDecimals(ParquetColumn column)
-    {
-        DecimalNumber?[] numbers = ReadRows<DecimalNumber?>(column, bytes => DecimalNumber.Of(ToUnscaled(column, bytes), column.Type.Scale));
-        if (column.Type.Scale > 0 && Array.Exists(numbers, number => number?.ExactText is not null))
-        {
-            Note(column, "has decimals with more digits than a 64-bit float; unless it is stored as strings, they are rounded to the nearest float");
-        }
-
-        return numbers;
-    }
+    public DecimalNumber?[] ReadDecimals(ParquetColumn column) =>
+        ReadRows<DecimalNumber?>(column, bytes => DecimalNumber.Of(ToUnscaled(column, bytes), column.Type.Scale));
 
     /// <summary>Reads strings, UUIDs, integers or Booleans as text.</summary>
     public string?[] ReadTexts(ParquetColumn column) => ReadRows(column, bytes => ToText(column, bytes));
@@ -132,6 +120,10 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
             ? value
             : throw new InvalidDataException($"the integer {integer} in the column \"{column.Name}\" would be rounded; cast the column to DOUBLE");
     }
+
+    private static double? WithoutRounding(ParquetColumn column, DecimalNumber? number) => number?.ExactText is { } text
+        ? throw new InvalidDataException($"the decimal {text} in the column \"{column.Name}\" would be rounded; cast the column to DOUBLE")
+        : number?.Nearest;
 
     private static string ToText(ParquetColumn column, ReadOnlySpan<byte> bytes) => column.Type.Form switch
     {

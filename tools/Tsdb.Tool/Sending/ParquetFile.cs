@@ -18,7 +18,6 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
     private const int ChunkBytes = 4 << 20;
 
     private readonly Dictionary<string, string> _destination = ImportParameters.DestinationOf(parameters);
-    private readonly HashSet<string> _notes = [];
 
     /// <summary>Reads the rows.</summary>
     /// <param name="file">The file.</param>
@@ -70,16 +69,8 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         long rowsBefore = 0;
         foreach (RowGroupChunks group in footer.RowGroups)
         {
-            yield return new ColumnReader(file, group, rowsBefore, NoteOnce, cancellationToken);
+            yield return new ColumnReader(file, group, rowsBefore, cancellationToken);
             rowsBefore += group.RowCount;
-        }
-    }
-
-    private void NoteOnce(string message)
-    {
-        if (_notes.Add(message))
-        {
-            note($"{name}: {message}");
         }
     }
 

@@ -17,10 +17,10 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
     {
         TableRequest request = table.CreateRequest();
         string[] keys = ColumnNames.KeysOf(_names);
-        bool[] areIgnored = FindIgnored(request.Columns, keys);
+        ColumnRole?[] stated = FindStatedRoles(request.Columns, keys);
         IEnumerable<string> unreadable =
             from column in columns.Index()
-            where column.Item.Kind is ColumnKind.Map or ColumnKind.Unsupported && !areIgnored[column.Index]
+            where column.Item.Kind is ColumnKind.Map or ColumnKind.Unsupported && stated[column.Index] != ColumnRole.Ignore
             select $"{keys[column.Index]}:ignore";
         if (string.Join(',', unreadable) is { Length: > 0 } remedy)
         {
@@ -33,28 +33,28 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
             Columns = [.. partitions.Keys.Select(key => new TableColumn(key, ColumnRole.Tag)), .. request.Columns],
             DeclaredRole = declared.GetValueOrDefault,
         };
-        return table.ReadAsync(
-            request, new TableSource(ReadRows(areIgnored).ToAsyncEnumerable()), again: ReadRows(areIgnored).ToAsyncEnumerable(), cancellationToken);
+        IEnumerable<TableRow> rows = ReadRows(keys, stated);
+        return table.ReadAsync(request, new TableSource(rows.ToAsyncEnumerable()), again: rows.ToAsyncEnumerable(), cancellationToken);
     }
 
     // As in the mapping, the last role that is stated for a column counts.
-    private bool[] FindIgnored(IEnumerable<TableColumn> stated, string[] keys)
+    private ColumnRole?[] FindStatedRoles(IEnumerable<TableColumn> stated, string[] keys)
     {
-        bool[] areIgnored = new bool[keys.Length];
+        var roles = new ColumnRole?[keys.Length];
         foreach (TableColumn column in stated)
         {
             if (ColumnNames.Find(column.Key, keys, _names) is { } index)
             {
-                areIgnored[index] = column.Role == ColumnRole.Ignore;
+                roles[index] = column.Role;
             }
         }
 
-        return areIgnored;
+        return roles;
     }
 
-    private IEnumerable<TableRow> ReadRows(bool[] areIgnored)
+    private IEnumerable<TableRow> ReadRows(string[] keys, ColumnRole?[] stated)
     {
-        if (!areIgnored.AsSpan(0, columns.Count).Contains(false))
+        if (stated.Take(columns.Count).All(role => role == ColumnRole.Ignore))
         {
             throw new InvalidDataException("it has no column that is not ignored");
         }
@@ -63,11 +63,15 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
         long number = 0;
         foreach (ColumnReader group in groups)
         {
-            Func<int, TableCell>[] cells = [.. columns.Select((column, index) => areIgnored[index] ? _ => TableCell.Empty : ColumnCells.Read(group, column))];
+            Func<int, TableCell>[] cells = [.. Enumerable.Range(0, columns.Count).Select(index => ReadColumn(group, index))];
             for (int row = 0; row < group.RowCount; row++)
             {
                 yield return new TableRow(++number, _names, [.. cells.Select(cellAt => cellAt(row)), .. constants]);
             }
         }
+
+        Func<int, TableCell> ReadColumn(ColumnReader group, int index) => stated[index] == ColumnRole.Ignore
+            ? _ => TableCell.Empty
+            : ColumnCells.Read(group, columns[index], keys[index], hasStatedRole: stated[index] is not null);
     }
 }
