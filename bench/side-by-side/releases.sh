@@ -6,14 +6,17 @@ set -uo pipefail
 
 # shellcheck source=/dev/null
 source "$(dirname "${BASH_SOURCE[0]}")/scenarios.sh"
+# shellcheck source=/dev/null
+source "$here/printed.sh"
 
-max_pairs=6 max_seconds=1680 # the last pair and the report end within 30 min
+max_pairs=6 max_seconds=1780
 read -r version commit < <(tail -1 "$root/tests/releases.txt")
 out=$work/releases url=http://127.0.0.1:$port found=ours settle_seconds=1 rounds=5 measures_sql=1
 irregular_wait_seconds[ours]=1
 TSDB_PEERS_DIR=${TSDB_PEERS_DIR:-$HOME/.cache/tsdb-peers/usr/bin} # of tests/get-clients.sh
 duckdb_find || log "Python with pyarrow and DuckDB is missing, so the figures of SQL and Flight will be."
 declare -A servers_of=([previous]=${TSDB_OLD_SERVER_DIR:-$work/$version/server} [current]=$server_dir)
+declare -A source_of=([previous]=$work/$version/source [current]=$root)
 declare -A overhead_of=([previous]=$work/$version/overhead [current]=$work/overhead)
 
 row_of() { grep "^$1 |" "$here/releases.txt"; }
@@ -25,6 +28,8 @@ build() {
     [[ -d $old/source ]] || { mkdir -p "$old/part" && git -C "$root" archive "$commit" | tar -x -C "$old/part" && mv "$old/part" "$old/source"; } || exit 1
     [[ -x ${servers_of[previous]}/Tsdb.Server ]] || publish "$old/source/src/Tsdb.Server" "${servers_of[previous]}" -r linux-x64
     ours_find || { log "see $work/publish.log"; exit 1; }
+    build_tests "${source_of[previous]}"
+    build_tests "${source_of[current]}"
     [[ " $scenarios " == *" overhead "* ]] || return 0
     [[ -f $old/overhead/Tsdb.Overhead.dll ]] || publish "$old/source/bench/Tsdb.Overhead" "${overhead_of[previous]}"
     publish "$root/bench/Tsdb.Overhead" "${overhead_of[current]}"
@@ -48,7 +53,13 @@ measure_pair() (
     trap 'kill_server; kill_nodes' EXIT
     for build in "${builds[@]}"; do
         server_dir=${servers_of[$build]} results=$out/$build.csv
-        if [[ $scenario == overhead ]]; then measure_overhead; else measure_scenario; fi
+        if [[ $scenario == overhead ]]; then
+            measure_overhead
+        elif tests_of "$scenario" >/dev/null; then
+            measure_printed "${source_of[$build]}"
+        else
+            measure_scenario
+        fi
     done
 )
 
@@ -57,13 +68,15 @@ judge() { awk -v scenarios="$scenarios" -f "$here/releases.awk" "$here/releases.
 # Most figures that look worse in one pair are noise, so their scenarios are repeated until they no longer do.
 compare() {
     local scenario suspects=$scenarios started
+    local -A took
     SECONDS=0
     for ((run = 1; run <= max_pairs; run++)); do
         for scenario in $suspects; do
-            ((run == 1 || SECONDS < max_seconds)) || return 0
+            ((run == 1 || SECONDS + ${took[$scenario]:-0} < max_seconds)) || continue
             started=$SECONDS
             measure_pair "$scenario" >>"$out/log" 2>&1
-            log "pair $run of $scenario: $((SECONDS - started)) s"
+            took[$scenario]=$((SECONDS - started))
+            log "pair $run of $scenario: ${took[$scenario]} s"
         done
         suspects=$(judge | awk '$NF == "WORSE" || $NF == "MISSING" { print $1 }' | uniq)
     done
