@@ -7,10 +7,21 @@ phase() {
     printf '%6d s  %s\n' $((SECONDS - started)) "$1" >> "$logs/phases"
 }
 
-# Prints the 20 fixtures that took longest, including their setup. They run concurrently, so a time includes the wait for a CPU.
+# Prints the 20 fixtures whose setup and tests took longest. They run concurrently, so a time includes the wait for a CPU.
+# NUnit's own duration of a fixture also includes the time in which one of its tests waits to run alone.
 print_slowest() {
-    cat "$logs"/*/*.xml 2> /dev/null | grep '<test-suite type="TestFixture"' | sed -E 's/.* fullname="([^"]*)".* duration="([^"]*)".*/\2 \1/; s/&quot;/"/g' \
-        | sort -rn | awk 'NR == 1 { print "The slowest fixtures:" } NR <= 20 { seconds = $1; $1 = ""; printf "%6.0f s %s\n", seconds, $0 }'
+    cat "$logs"/*/*.xml 2> /dev/null | awk '
+        function attribute(name,    text) { text = substr($0, index($0, " " name "=\"") + length(name) + 3); return substr(text, 1, index(text, "\"") - 1) }
+        function start(    time) { split(substr(attribute("start-time"), 12), time, ":"); return time[1] * 3600 + time[2] * 60 + time[3] }
+        /<test-suite type="TestFixture"/ { name[++n] = attribute("fullname"); began = start() }
+        /<test-case .* label="Explicit"/ { next }
+        /<test-case / {
+            waited = (start() - began + 86400) % 86400
+            if (!(n in setup) || waited < setup[n]) setup[n] = waited
+            tests[n] += attribute("duration")
+        }
+        END { for (n in setup) printf "%6.0f s  %s\n", setup[n] + tests[n], name[n] }' \
+        | sed 's/&quot;/"/g' | sort -rn | awk 'NR == 1 { print "The slowest fixtures:" } NR <= 20'
 }
 
 # Prints the 10 runs that used the most CPU time, with the processes that they started. On few cores, their sum decides the duration.
