@@ -1,0 +1,2 @@
+// Each test has its own database, so the fixtures can use all cores.
+[assembly: Parallelizable(ParallelScope.Fixtures)]
