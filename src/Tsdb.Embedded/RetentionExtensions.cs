@@ -16,7 +16,7 @@ public static class RetentionExtensions
 
     /// <summary>Ends the grace period for all tenants, so that the hidden data is deleted like any expired data. This cannot be undone.</summary>
     /// <exception cref="InvalidOperationException">The database is a tenant view.</exception>
-    /// <exception cref="UnavailableException">A block could not be written; it will be retried.</exception>
+    /// <exception cref="UnavailableException">A block could not be written, and will be retried; or the file <c>SETTINGS</c> is lost.</exception>
     public static Task ApplyRetentionAsync(this TimeSeriesDatabase database, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(database);

@@ -140,15 +140,25 @@ internal sealed class CompactionWorker : IAsyncDisposable
         cancellationToken);
 
     /// <summary>Ends the grace periods, and reclaims the disk space that the next background round would, unthrottled.</summary>
-    /// <exception cref="UnavailableException">A block could not be written or the engine is closing.</exception>
-    public Task EndGraceAsync(CancellationToken cancellationToken) => RunUnthrottledAsync(
-        stop =>
+    /// <exception cref="UnavailableException">A block could not be written, the engine is closing, or retention is suspended.</exception>
+    public async Task EndGraceAsync(CancellationToken cancellationToken)
+    {
+        if (Decider.IsSuspended)
         {
-            Drop(stop);
-            Reclaim(_planner.NextToReclaim, stop);
-        },
-        cancellationToken,
-        endsGrace: true);
+            throw new UnavailableException(
+                "Retention deletes nothing, because the file SETTINGS was lost. Check the retention settings, stop the server, and run tsdb repair.",
+                retryAfter: TimeSpan.FromMinutes(1));
+        }
+
+        await RunUnthrottledAsync(
+            stop =>
+            {
+                Drop(stop);
+                Reclaim(_planner.NextToReclaim, stop);
+            },
+            cancellationToken,
+            endsGrace: true).ConfigureAwait(false);
+    }
 
     /// <summary>Runs work while no block is compacted or removed and no tombstone is dropped. A compaction in flight finishes first, unthrottled.</summary>
     /// <param name="work">Receives an action that commits a replacement, and a token that is also canceled when the engine closes.</param>

@@ -37,8 +37,11 @@ internal sealed class RetentionDecider(
     /// <summary>Returns true if a cluster member counts its disk as full, which it does before writes fail.</summary>
     public Func<bool> IsDiskFull { private get; set; } = () => false;
 
-    /// <summary>True if the settings that came with the data are lost. Outside a cluster, this node's own may then be outdated.</summary>
+    /// <summary>True if the settings that came with the data are lost, and no operator has acknowledged that.</summary>
     public bool AreSettingsLost { private get; init; }
+
+    /// <summary>True if nothing may be removed, because this node's settings may be outdated and no cluster supplies others.</summary>
+    public bool IsSuspended => AreSettingsLost && appender.Replicas is null;
 
     public bool HasSizeLimit => _own.MaxBytes < long.MaxValue;
 
@@ -74,8 +77,7 @@ internal sealed class RetentionDecider(
         SequenceNumber through = sequence.Last; // before the refresh, which then shows every extension that these writes relied on
         RetentionDecision draft = Draft(History.Policy, hasPolicies: true);
         _hadLimits |= draft.HasLimits;
-        bool needsOperator = AreSettingsLost && appender.Replicas is null && !isOrdered;
-        if (needsOperator || !IsDue(draft))
+        if (IsSuspended || !IsDue(draft))
         {
             return;
         }

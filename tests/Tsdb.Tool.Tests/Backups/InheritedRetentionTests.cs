@@ -63,13 +63,15 @@ public sealed class InheritedRetentionTests : IDisposable
         Assert.That(await CompactWithStaleFlagsAsync(), Is.Not.Empty, "The first start has written the file again.");
 
         Assert.That(await ModelServer.RunAsync(RepairVerb.Create(), _root["data"]), Is.Zero);
-        Assert.That(await CompactWithStaleFlagsAsync(), Is.Empty);
+        Assert.That(await CompactWithStaleFlagsAsync(isAcknowledged: true), Is.Empty);
 
         // Returns the remaining blocks.
-        async Task<string[]> CompactWithStaleFlagsAsync()
+        async Task<string[]> CompactWithStaleFlagsAsync(bool isAcknowledged = false)
         {
             await using ServerProcess stale = await ServerProcess.StartAsync(_root["data"], "--storage-retention", "12h", "--storage-retention-grace", "0s");
             await PostAsync(stale, "tsdb/compact");
+            using HttpResponseMessage applied = await stale.Client.PostAsync("/api/v1/admin/retention/apply", null);
+            Assert.That(await applied.Content.ReadAsStringAsync(), isAcknowledged ? Is.Empty : Does.Contain("run tsdb repair"));
             return Directory.GetDirectories(Path.Combine(_root["data"], "blocks"));
         }
     }
