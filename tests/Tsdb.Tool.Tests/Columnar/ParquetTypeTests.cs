@@ -25,6 +25,7 @@ public sealed class ParquetTypeTests
         write("continued", octets=pa.array([7], pa.uint64()), state=["1.50"])
         for name in "ledger", "rounded":
             write(name, amount=pa.array([Decimal("1.5"), Decimal("0.1234567890123456789")], pa.decimal128(38, 30)))
+        write("last", dict(row_group_size=10_000), amount=pa.array([1] * 60_000 + [10**25 + 1], pa.decimal128(38, 0)))
         write("gaps", level=[float("nan"), 1.0], other=[1.5, 2.5])
         write("single", level=pa.array([21.1], pa.float32()))
         write("twins", **{"a b": [[1]], "a_b": [[2]], "v": [1.5]})
@@ -90,10 +91,11 @@ public sealed class ParquetTypeTests
         Assert.That(await StoredAsync("continued"), Does.Contain("octets=7i").And.Contain("state=1.5 "));
     }
 
-    [TestCase("ledger", true, "\"amount\" has more digits than a float; keep them with --columns amount:string")]
+    [TestCase("ledger", true, "\"amount\" has more digits than a numeric field; keep them with --columns amount:string")]
     [TestCase("ledger", false, "the decimal 0.1234567890123456789 in the column \"amount\" would be rounded")]
+    [TestCase("last", true, "the decimal 10000000000000000000000001 in the column \"amount\"")]
     [TestCase("gaps", true, "\"level\" has NaN, which a field cannot hold; make it null with --columns level:float")]
-    public async Task Import_ValueThatWouldChange_FailsAndNamesItsColumn(string name, bool isTable, string expected)
+    public async Task Import_ValueThatWouldChange_NamesItsColumnAndStoresNothing(string name, bool isTable, string expected)
     {
         await using var target = new HttpTarget(_server.Client, _server.Client.BaseAddress!, connections: 1, new SendStats()) { OwnsClient = false };
         Dictionary<string, string> parameters = isTable ? new() { ["db"] = "changed", ["measurement"] = "changed" } : [];
@@ -102,7 +104,9 @@ public sealed class ParquetTypeTests
 
         IOException? failure = await Assert.CatchAsync<IOException>(() => import.ReadAsync(file, file.Name, progress: null, CancellationToken.None));
 
+        await import.CompleteAsync();
         Assert.That(failure!.Message, Does.Contain(expected));
+        Assert.That(await _server.Client.GetStringAsync("/api/v1/label/db/values"), Does.Not.Contain("changed"));
     }
 
     [Test]

@@ -106,7 +106,7 @@ public sealed partial class RandomTableTests
             var reader = new ColumnReader(file, group, rowsBefore: 0, CancellationToken.None);
             foreach (ParquetColumn column in footer.Columns.Where(column => column.Kind != ColumnKind.Unsupported))
             {
-                _ = column.Kind == ColumnKind.Map ? reader.ReadMap(column) : (object)ColumnCells.Read(reader, column, column.Name, hasStatedRole: true)(0);
+                _ = column.Kind == ColumnKind.Map ? reader.ReadMap(column) : (object)ColumnCells.Read(reader, column)(0);
             }
         }
     }

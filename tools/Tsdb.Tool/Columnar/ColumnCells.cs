@@ -19,13 +19,30 @@ internal static class ColumnCells
         _ => null,
     };
 
-    /// <summary>Returns a function from the index of a row to its cell. The column must not be a map, or unsupported.</summary>
+    /// <summary>Checks that the field of <see cref="RoleOf"/> can hold every number of a column.</summary>
     /// <param name="reader">The row group.</param>
     /// <param name="column">The column.</param>
     /// <param name="key">Its name in <c>--columns</c>.</param>
-    /// <param name="hasStatedRole">True if the user has chosen its role, and with it what becomes of the values that a float field cannot hold.</param>
-    /// <exception cref="InvalidDataException">A value cannot be read, or would not be stored exactly.</exception>
-    public static Func<int, TableCell> Read(ColumnReader reader, ParquetColumn column, string key, bool hasStatedRole)
+    /// <exception cref="InvalidDataException">It cannot, or the column cannot be read.</exception>
+    public static void RequireExact(ColumnReader reader, ParquetColumn column, string key)
+    {
+        if (column is { Kind: ColumnKind.Real, Type.Form: ValueForm.Half or ValueForm.Float } && reader.ReadValues(column).Contains(double.NaN))
+        {
+            throw new InvalidDataException($"the column \"{column.Name}\" has NaN, which a field cannot hold; make it null with --columns {key}:float");
+        }
+
+        if (column is { Kind: ColumnKind.Real, Type: { Form: ValueForm.Decimal, Precision: > DecimalNumber.SafeDigits } }
+            && Array.Find(reader.ReadDecimals(column), number => IsTooLong(number?.ExactText, column.Type.Scale)) is { } tooLong)
+        {
+            throw new InvalidDataException($"the decimal {tooLong} in the column \"{column.Name}\" has more digits than a numeric field; " +
+                $"keep them with --columns {key}:string, or round them with --columns {key}:float");
+        }
+
+        static bool IsTooLong(string? digits, int scale) => digits is not null && (scale > 0 || !long.TryParse(digits, CultureInfo.InvariantCulture, out _));
+    }
+
+    /// <summary>Returns a function from the index of a row to its cell. The column must not be a map, or unsupported.</summary>
+    public static Func<int, TableCell> Read(ColumnReader reader, ParquetColumn column)
     {
         switch (column.Kind)
         {
@@ -34,20 +51,9 @@ internal static class ColumnCells
                 return row => Cell(times[row] is { } timeNs ? Format(timeNs, column.Type) : null, CellKind.Text);
             case ColumnKind.Real when column.Type.Form == ValueForm.Decimal:
                 DecimalNumber?[] decimals = reader.ReadDecimals(column);
-                if (!hasStatedRole && column.Type.Scale > 0 && Array.Find(decimals, number => number?.ExactText is not null) is { } rounded)
-                {
-                    throw new InvalidDataException($"the decimal {rounded} in the column \"{column.Name}\" has more digits than a float; " +
-                        $"keep them with --columns {key}:string, or round them with --columns {key}:float");
-                }
-
                 return row => Cell(decimals[row]?.ToString(), CellKind.Number);
             case ColumnKind.Real:
                 double?[] numbers = reader.ReadValues(column);
-                if (!hasStatedRole && Array.Exists(numbers, number => number is double.NaN))
-                {
-                    throw new InvalidDataException($"the column \"{column.Name}\" has NaN, which a field cannot hold; make it null with --columns {key}:float");
-                }
-
                 return row => Cell(numbers[row]?.ToString(CultureInfo.InvariantCulture), CellKind.Number);
             default:
                 string?[] texts = reader.ReadTexts(column);

@@ -64,7 +64,7 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         }
     }
 
-    private IEnumerable<ColumnReader> GroupsOf(Stream file, ParquetFooter footer, CancellationToken cancellationToken)
+    private static IEnumerable<ColumnReader> GroupsOf(Stream file, ParquetFooter footer, CancellationToken cancellationToken)
     {
         long rowsBefore = 0;
         foreach (RowGroupChunks group in footer.RowGroups)

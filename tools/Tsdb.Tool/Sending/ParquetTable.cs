@@ -7,12 +7,12 @@ namespace Tsdb.Tool.Sending;
 /// <summary>Reads a Parquet file as a table.</summary>
 /// <param name="columns">The file's columns.</param>
 /// <param name="partitions">The Hive partitions in its path, which are further columns.</param>
-/// <param name="groups">Its row groups, which are enumerated twice.</param>
+/// <param name="groups">Its row groups, which are enumerated several times.</param>
 internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<string, string> partitions, IEnumerable<ColumnReader> groups)
 {
     private readonly string[] _names = [.. columns.Select(column => column.Name), .. partitions.Keys];
 
-    /// <exception cref="InvalidDataException">A column that is not ignored cannot be read.</exception>
+    /// <exception cref="InvalidDataException">A column that is not ignored cannot be read, or a value would not be stored exactly.</exception>
     public IAsyncEnumerable<TextChunk> ReadAsync(TableFile table, CancellationToken cancellationToken)
     {
         TableRequest request = table.CreateRequest();
@@ -27,13 +27,14 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
             throw new InvalidDataException($"it has columns of types that a row cannot hold; skip them with --columns {remedy}");
         }
 
+        RequireExactValues(keys, stated);
         Dictionary<string, ColumnRole?> declared = keys.Zip(columns.Select(ColumnCells.RoleOf)).ToDictionary();
         request = request with
         {
             Columns = [.. partitions.Keys.Select(key => new TableColumn(key, ColumnRole.Tag)), .. request.Columns],
             DeclaredRole = declared.GetValueOrDefault,
         };
-        IEnumerable<TableRow> rows = ReadRows(keys, stated);
+        IEnumerable<TableRow> rows = ReadRows(stated);
         return table.ReadAsync(request, new TableSource(rows.ToAsyncEnumerable()), again: rows.ToAsyncEnumerable(), cancellationToken);
     }
 
@@ -52,7 +53,19 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
         return roles;
     }
 
-    private IEnumerable<TableRow> ReadRows(string[] keys, ColumnRole?[] stated)
+    // Before any row is sent: the remedy may be another type, which must not meet the values of a partial import.
+    private void RequireExactValues(string[] keys, ColumnRole?[] stated)
+    {
+        foreach (ColumnReader group in groups)
+        {
+            foreach ((int index, ParquetColumn column) in columns.Index().Where(column => stated[column.Index] is null))
+            {
+                ColumnCells.RequireExact(group, column, keys[index]);
+            }
+        }
+    }
+
+    private IEnumerable<TableRow> ReadRows(ColumnRole?[] stated)
     {
         if (stated.Take(columns.Count).All(role => role == ColumnRole.Ignore))
         {
@@ -70,8 +83,7 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
             }
         }
 
-        Func<int, TableCell> ReadColumn(ColumnReader group, int index) => stated[index] == ColumnRole.Ignore
-            ? _ => TableCell.Empty
-            : ColumnCells.Read(group, columns[index], keys[index], hasStatedRole: stated[index] is not null);
+        Func<int, TableCell> ReadColumn(ColumnReader group, int index) =>
+            stated[index] == ColumnRole.Ignore ? _ => TableCell.Empty : ColumnCells.Read(group, columns[index]);
     }
 }
