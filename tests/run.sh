@@ -43,6 +43,7 @@ esac
 
 rm -rf "$logs"
 mkdir -p "$logs"
+trap 'echo "$runs" > "$logs/failures"; exit 130' INT # an interrupted run has no result, so "failed" repeats it
 [ -z "${CI:-}" ] || start_installing
 find_page_tools
 start_linters

@@ -9,6 +9,16 @@ project_of() {
     done
 }
 
+# Prints the projects that compile or embed one of some paths from another directory.
+linkers_of() {
+    local project pattern path
+    git grep --untracked -E '<(Compile|EmbeddedResource) Include="[.][.]/[.][.]/' -- '*.csproj' \
+        | sed -E 's|^[^:]*/([^/:]*)\.csproj:[^"]*"[.][.]/[.][.]/([^"]*)".*|\1 \2|' | while read -r project pattern; do
+        # shellcheck disable=SC2053 # the pattern has wildcards
+        while read -r path; do [[ $path != $pattern ]] || echo "$project"; done <<< "$1"
+    done
+}
+
 # Prints a project and all that reference it, directly or not.
 dependents_of() {
     git grep --untracked '<ProjectReference' -- '*.csproj' | sed -E 's|^[^:]*/([^/:]*)\.csproj:.*[/\\]([^/\\]*)\.csproj.*|\1 \2|' | awk -v root="$1" '
@@ -34,13 +44,14 @@ tests_of() {
 # Sets runs, analyzed and linters for the changes since revision $1, including files that git does not track yet.
 select_changed() {
     local paths path project selected=Tsdb.Repository.Tests dependents=''
-    paths=$(git diff --name-only --no-renames "$1" -- && git ls-files --others --exclude-standard) || exit 2
+    paths=$({ git diff -z --name-only --no-renames "$1" -- && git ls-files -z --others --exclude-standard; } | tr '\0' '\n') || exit 2
     if grep -qE '(^|/)Directory\.[A-Za-z]+\.(props|targets)$|^(global\.json|\.editorconfig|BannedSymbols\.txt)$' <<< "$paths"; then
         echo "The build settings have changed, which affects every project."
         exec tests/run.sh
     fi
 
-    analyzed=$(while read -r path; do project_of "$path"; done <<< "$paths" | sort -u)
+    analyzed=$(while read -r path; do project_of "$path"; done <<< "$paths"; linkers_of "$paths")
+    analyzed=$(sort -u <<< "$analyzed")
     if grep -q '^tests/data/' <<< "$paths"; then
         selected+=$'\n'$unit_projects
         dependents=$process_projects

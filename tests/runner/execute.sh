@@ -28,10 +28,10 @@ execute_run() {
     return 1
 }
 
-# Prints a selection of the methods that have failed in NUnit's report.
+# Prints a selection of the methods that have failed in NUnit's report, and of the fixtures whose teardown has.
 select_failures() {
-    grep '<test-case .* result="Failed"' "$1" | sed -E "s/.* methodname=\"([^\"]*)\" classname=\"([^\"]*)\".*/(class == '\2' and method == '\1')/" \
-        | sort -u | paste -sd '|' -
+    sed -nE -e "s/.*<test-case .* methodname=\"([^\"]*)\" classname=\"([^\"]*)\".* result=\"Failed\".*/(class == '\2' and method == '\1')/p" \
+        -e "s/.*<test-suite .* classname=\"([^\"]*)\".* site=\"TearDown\".*/(class == '\1')/p" "$1" | sort -u | paste -sd '|' -
 }
 
 execute_runs() {

@@ -11,7 +11,7 @@ is_listed() { grep -qxF -- "$1" <<< "$2"; }
 # run_of PROJECT [PATTERN [MODE]]
 run_of() {
     local selection=all
-    [ -z "${2:-}" ] || selection="test =~ '$2'"
+    [ -z "${2:-}" ] || selection="test =~ '$(sed "s/[\\']/\\\\&/g" <<< "$2")'" # NUnit's strings have escapes of their own
     printf '%s\t%s\t%s\n' "$1" "${3:-vector}" "$selection"
 }
 

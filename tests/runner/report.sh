@@ -42,7 +42,7 @@ print_skipped() {
 
 # Repeats each failure with the start of its message.
 print_failures() {
-    grep -A 2 '^  Failed ' "$logs/all.log" | cut -c 1-500
+    grep -A 2 -E '^(  Failed |TearDown failed for test fixture)' "$logs/all.log" | cut -c 1-500
     sed -n '/^The test running when the crash occurred/,/^$/{/^Tsdb/s/^/  Hung or crashed: /p}' "$logs/all.log"
 }
 
