@@ -29,17 +29,18 @@ END {
 # Returns how many times worse the current value of figure f is.
 function ratio(f, previous, current) { return is_higher_better[f] ? previous / current : current / previous }
 
-function compare(f,    run, previous, current, best_previous, best_current, pairs, ratios, i, best, median) {
+function compare(f,    run, previous, current, best_previous, best_current, pairs, ratios, i, best, median, lacks_run) {
     for (run = 1; run <= runs; run++) {
         previous = value["previous", scenario[f], figure[f], run]
         current = value["current", scenario[f], figure[f], run]
+        lacks_run = lacks_run || (previous > 0 && current <= 0) # a build that fails now and then must not pass by its other runs
         if (previous <= 0 || current <= 0) continue
         if (!pairs || ratio(f, best_previous, previous) < 1) best_previous = previous
         if (!pairs || ratio(f, best_current, current) < 1) best_current = current
         for (i = ++pairs; i > 1 && ratios[i - 1] > ratio(f, previous, current); i--) ratios[i] = ratios[i - 1]
         ratios[i] = ratio(f, previous, current)
     }
-    if (!pairs) {
+    if (!pairs || lacks_run) {
         printf "%-14s %-38s MISSING\n", scenario[f], figure[f]
         return
     }
