@@ -55,8 +55,8 @@ solution() {
 }
 
 restore() {
-    # Only a restore without the AOT analyzers checks the lock files, which lack them.
-    [ "$analyzed" != all ] || run dotnet restore TsdbServer.sln --verbosity quiet
+    # Only a restore without the AOT analyzers checks the lock files, which lack them. Its output is kept apart, or every project would be recompiled.
+    [ "$analyzed" != all ] || run dotnet restore TsdbServer.sln --verbosity quiet -p:RestoreOutputPath=obj/locked
     run dotnet restore "$(solution)" --verbosity quiet "${build_options[@]}"
 }
 
