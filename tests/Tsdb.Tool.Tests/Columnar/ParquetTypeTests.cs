@@ -109,6 +109,16 @@ public sealed class ParquetTypeTests
         Assert.That(await _server.Client.GetStringAsync("/api/v1/label/db/values"), Does.Not.Contain("changed"));
     }
 
+    [TestCase("ledger", "amount:field")]
+    [TestCase("gaps", "level:field")]
+    public async Task Import_RoleThatStatesNoType_DoesNotAllowAValueToChange(string name, string columns)
+    {
+        IOException? failure = await Assert.CatchAsync<IOException>(
+            () => ImportAsync(_directory[$"{name}.parquet"], "--db", "untyped", "--measurement", name, "--columns", columns));
+
+        Assert.That(failure!.Message, Does.Contain(columns.Replace(":field", ":float", StringComparison.Ordinal)));
+    }
+
     [Test]
     public async Task Import_OutputOfAJob_SkipsItsMarkersAndEmptyParts()
     {

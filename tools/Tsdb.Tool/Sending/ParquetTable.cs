@@ -58,7 +58,7 @@ internal sealed class ParquetTable(List<ParquetColumn> columns, Dictionary<strin
     {
         foreach (ColumnReader group in groups)
         {
-            foreach ((int index, ParquetColumn column) in columns.Index().Where(column => stated[column.Index] is null))
+            foreach ((int index, ParquetColumn column) in columns.Index().Where(column => stated[column.Index] is null or ColumnRole.Field))
             {
                 ColumnCells.RequireExact(group, column, keys[index]);
             }
