@@ -14,6 +14,8 @@ internal sealed class RecordingSource(ISeriesSource source, TenantId tenant, IRe
     public static ISeriesSource Of(ISeriesSource source, TenantId tenant, TimeSeriesDatabaseOptions options) =>
         options.Query.Reads is { } reads ? new RecordingSource(source, tenant, reads) : source;
 
+    IReadPoint? ISeriesSource.TakeReadPoint() => source.TakeReadPoint();
+
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         if (!selection.LabelsOnly)

@@ -43,7 +43,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             {
                 results.Add(results is [.., { Error: not null }]
                     ? new InfluxStatementResult { Exception = new StatementException(NotExecuted) }
-                    : Execute(statement, Begin(request, parameters), parameters, deadline));
+                    : Execute(statement, request, parameters, deadline));
             }
 
             return new InfluxResult(results, request.Budget);
@@ -67,7 +67,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         TsdbException? error = null;
         foreach ((int id, Statement statement) in script.Statements.Index())
         {
-            StatementContext context = Begin(request, parameters);
+            using StatementSnapshot? snapshot = SnapshotFor(statement);
+            StatementContext context = Begin(request, parameters, snapshot);
             using IEnumerator<InfluxSeries> pieces = Deferred(statement, context).GetEnumerator();
             for (bool hasMore = true; hasMore;)
             {
@@ -80,6 +81,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
                     }
                 });
                 hasMore &= error is null;
+                snapshot?.Release();
                 yield return new ResultPart(id, ResultOf(statement, context, part, error), IsLast: !hasMore);
             }
 
@@ -107,7 +109,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         return schedule.Run(store.Schema, new PolicyReader(planning), (job, lastNs) =>
         {
             using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
-            StatementContext context = Open(parameters, deadline.Token);
+            using var snapshot = new StatementSnapshot(store.Series);
+            StatementContext context = Open(parameters, deadline.Token) with { Snapshot = snapshot };
             using QueryBudget budget = context.Budget;
             long written = 0;
             TsdbException? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
@@ -121,7 +124,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     public IEnumerable<ReadOnlyMemory<byte>> ExportLines(
         string? database, TimeRange range, InfluxQueryParameters parameters, LineExport.Supplement supplement, CancellationToken cancellationToken)
     {
-        StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false };
+        using var snapshot = new StatementSnapshot(store.Series);
+        StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false, Snapshot = snapshot };
         using QueryBudget budget = context.Budget;
         foreach (ReadOnlyMemory<byte> lines in new LineExport(context, supplement).Export(database, range))
         {
@@ -159,10 +163,12 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
 
     private TimeSpan TimeoutOf(InfluxQueryParameters parameters) => parameters.Timeout < limits.Timeout ? parameters.Timeout.Value : limits.Timeout;
 
+    private StatementSnapshot? SnapshotFor(Statement statement) => statement is SelectStatement ? new StatementSnapshot(store.Series) : null;
+
     // Returns the context of the request's next statement.
-    private StatementContext Begin(StatementContext request, InfluxQueryParameters parameters)
+    private StatementContext Begin(StatementContext request, InfluxQueryParameters parameters, StatementSnapshot? snapshot)
     {
-        StatementContext context = request with { Notes = new() { AllowsPartial = parameters.AllowsPartial } };
+        StatementContext context = request with { Notes = new() { AllowsPartial = parameters.AllowsPartial }, Snapshot = snapshot };
         if (store.Schema.LossWarning is { } warning)
         {
             context.Notes.Warn(warning);
@@ -185,8 +191,10 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         };
     }
 
-    private InfluxStatementResult Execute(Statement statement, StatementContext context, InfluxQueryParameters parameters, Deadline deadline)
+    private InfluxStatementResult Execute(Statement statement, StatementContext request, InfluxQueryParameters parameters, Deadline deadline)
     {
+        using StatementSnapshot? snapshot = SnapshotFor(statement);
+        StatementContext context = Begin(request, parameters, snapshot);
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
         TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters, isStreamed: false)]);

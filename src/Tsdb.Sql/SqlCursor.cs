@@ -10,7 +10,7 @@ using Tsdb.Tables.Values;
 namespace Tsdb.Sql;
 
 /// <summary>A running query. It computes each batch on the calling thread, which it blocks. Not thread-safe.</summary>
-/// <param name="context">The query's context, whose budget the cursor owns.</param>
+/// <param name="context">The query's context, whose budget and snapshot the cursor owns.</param>
 /// <param name="deadline">The deadline of the query, which it owns too.</param>
 /// <param name="isTimedPerBatch">True if the deadline restarts with each batch.</param>
 internal sealed class SqlCursor(StatementContext context, Deadline deadline, bool isTimedPerBatch) : IDisposable
@@ -46,6 +46,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         bool hasBatch = false;
         Guard(() => hasBatch = (_batches ??= _run().GetEnumerator()).MoveNext());
+        context.Snapshot?.Release();
         return hasBatch;
     }
 
@@ -56,6 +57,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             _isDisposed = true;
             using (deadline)
             using (Budget)
+            using (context.Snapshot)
             {
                 _batches?.Dispose();
             }

@@ -68,6 +68,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
 
     private StatementContext ContextOf(SqlRequest request, CancellationToken stop)
     {
+        var snapshot = new StatementSnapshot(store.Series);
         var budget = new QueryBudget(limits.MaxSamplesPerQuery, (request.Memory ?? limits.Memory).Open(limits.MaxBytesPerQuery), stop, request.GiveWay);
         string? database = request.Database is "" ? null : request.Database;
         return new StatementContext(store, database, request.RetentionPolicy, Timestamps.FromDateTimeOffset(time.GetUtcNow()), budget, stop)
@@ -76,6 +77,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
             MaxBuckets = maxBuckets,
             Notes = new() { AllowsPartial = request.AllowsPartial },
             Progress = request.Progress,
+            Snapshot = snapshot,
             RequireAdmin = () => throw new InvalidOperationException("SQL is read-only."),
         };
     }

@@ -139,7 +139,13 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var unlimited = new RetentionPolicy(null, [], clock);
         var stored = new EngineSeriesSource(shards, published.Samples, new SampleMasks([deleted]), unlimited, published.Rollups);
         var retained = new EngineSeriesSource(shards, published.Samples, removable, unlimited, published.Rollups);
-        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups) { Changes = changes, Retained = retained };
+        (var epochs, var joint) = (new WriteEpochs(), new JointWrites(shards, sequence));
+        var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups)
+        {
+            Changes = changes,
+            Retained = retained,
+            Epochs = epochs,
+        };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadCorruption));
@@ -160,7 +166,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
         };
         var synthetic = new SyntheticFilter(published.Samples, new SampleMasks([deleted]));
-        var appender = new EngineAppender(shards, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply) { Admission = admission };
+        var appender = new EngineAppender(shards, epochs, joint, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply)
+        {
+            Admission = admission,
+        };
         _state.Start(appender, new StateOverflow(files, directory.Path));
         metrics.ObserveRejectedWrites(() => admission?.Rejections ?? 0);
         var space = new SpaceBudget(services.Files, directory, published, shards, share, () => OwnEntries.StateOf(files, directory));
@@ -207,7 +216,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             tiering,
             deleter,
             snapshots,
-            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered },
+            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered, Joint = joint },
             new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones, detector => options.ScrubBytesPerSecond > 0
                 ? new BackgroundScrub(published, compaction, detector, options.ScrubBytesPerSecond, options.ScrubInterval, services.Time, metrics, _log)
                 : null),

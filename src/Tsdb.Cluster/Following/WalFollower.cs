@@ -223,10 +223,7 @@ internal sealed partial class WalFollower(
             await database.SyncAsync(cancellationToken).ConfigureAwait(false); // makes the deletion's WAL marker durable
         }
 
-        foreach (Records records in step.Records)
-        {
-            applier.Apply((int)records.Shard, records.Bytes.Span);
-        }
+        applier.Apply(step.Records.Select(records => new ShardRecords((int)records.Shard, records.Bytes.Memory)));
     }
 
     // Retries indefinitely: the local disk may be full, or slower than the primary's.

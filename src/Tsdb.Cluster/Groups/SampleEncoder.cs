@@ -12,6 +12,9 @@ namespace Tsdb.Cluster.Groups;
 /// <remarks>A series is a handle whose shard is 0 for an index of the message's labels, or else 1 + the WAL shard of the receiver's own slot.</remarks>
 internal sealed class SampleEncoder
 {
+    /// <summary>The most floats that may be added to a full message, to complete their row.</summary>
+    public const int MaxRowSamples = 4096;
+
     private const int MaxBytes = 448 << 10; // of labels and histograms; gRPC pools a buffer of the next power of 2 for each call in flight
 
     private readonly List<ShardColumns> _runs = [];
@@ -21,8 +24,8 @@ internal sealed class SampleEncoder
     private int _otherBytes; // of histograms and start zeros
     private bool _isLarge; // stored, because IsFull is read for each sample
 
-    /// <summary>True if the message must be taken before more is added.</summary>
-    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord || _isLarge;
+    /// <summary>True if the message must be taken before another row is added.</summary>
+    public bool IsFull => _count >= WalFormat.MaxSamplesPerRecord - MaxRowSamples || _isLarge;
 
     public bool IsEmpty => _count == 0;
 

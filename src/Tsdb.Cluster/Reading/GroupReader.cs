@@ -152,6 +152,12 @@ internal sealed class GroupReader(GroupContext context)
         }
     }
 
+    private static ISeriesCursor SelectWholeRows(ISeriesSource source, SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        using IReadPoint? point = selection is { AsWritten: true, LabelsOnly: false } ? source.TakeReadPoint() : null;
+        return source.Select(selection with { ReadPoint = point }, cancellationToken);
+    }
+
     private async Task StreamAsync(TenantStore tenant, ShardRead request, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken stop)
     {
         IEnumerator<ShardReadPart>? pages = null;
@@ -180,7 +186,7 @@ internal sealed class GroupReader(GroupContext context)
 
         IEnumerable<ShardReadPart> ReadPages(Action<CancellationToken>? giveWay, CancellationToken token)
         {
-            using ISeriesCursor cursor = SourceOf(tenant, request).Select(selection with { GiveWay = giveWay }, token);
+            using ISeriesCursor cursor = SelectWholeRows(SourceOf(tenant, request), selection with { GiveWay = giveWay }, token);
             foreach ((SeriesPage page, bool isLast) in SeriesPages.Read(cursor, selection.LabelsOnly ? null : new NeededSamples(selection, request.IsTyped).Of))
             {
                 hasMore = !isLast; // saves a wait for a slot only to find the end

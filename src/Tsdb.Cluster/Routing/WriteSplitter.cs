@@ -77,13 +77,31 @@ internal sealed class WriteSplitter
                 _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
                 if (_encoder.IsFull)
                 {
-                    next = i + 1;
+                    next = i + 1 + CompleteRow(pending, sample, samples[(i + 1)..], owner);
                     return false;
                 }
             }
         }
 
         return true;
+    }
+
+    // The owner applies each message at once, so the fields of a row must be in one. They are adjacent, with one virtual shard and time.
+    private int CompleteRow(PendingWrite pending, in RoutedSample last, ReadOnlySpan<RoutedSample> rest, KnownOwner? owner)
+    {
+        int count = 0;
+        foreach (ref readonly RoutedSample sample in rest[..Math.Min(rest.Length, SampleEncoder.MaxRowSamples)])
+        {
+            if (sample.Route.Shard != last.Route.Shard || sample.TimestampNs != last.TimestampNs)
+            {
+                break;
+            }
+
+            _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
+            count++;
+        }
+
+        return count;
     }
 
     private (ShardWrite Message, uint[] Labeled) Take(KnownOwner? owner)

@@ -29,6 +29,7 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         string[] databases = [.. (database is null ? _schema.StoredDatabases() : [database]).Where(LineSyntax.IsContextName)];
         Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(scope => _schema.WithUnlisted(scope)).ToArray())];
         IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, PoliciesOf(own[^1])));
+        bool keepsSnapshot = scopes.SelectMany(own => own).SelectMany(scope => scope.Schema.Measurements.Values).Any(NeedsSeveralPasses);
         yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
@@ -56,11 +57,20 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
                         yield return heading;
                     }
 
+                    if (!keepsSnapshot)
+                    {
+                        context.Snapshot?.Release();
+                    }
+
                     yield return lines;
                 }
             }
         }
     }
+
+    // Each pass writes some fields of a row, so all passes must see the same rows.
+    private static bool NeedsSeveralPasses(IReadOnlyDictionary<string, FieldEntry> fields) =>
+        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || IsShadowed(field));
 
     private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
 

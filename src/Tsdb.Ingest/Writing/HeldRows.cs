@@ -200,6 +200,7 @@ internal sealed class HeldRows(IAppender engine, Action<long>? reserveMemory = n
             }
         }
 
+        batch.MaySplitRows = true;
         engine.Append(batch);
     }
 

@@ -18,6 +18,9 @@ public interface ISeriesSource
     /// <summary>Reports changes to the samples; null if the source does not track them, so that results cannot be cached.</summary>
     internal ISourceChanges? Changes => null;
 
+    /// <summary>Returns the present moment, for <see cref="SeriesSelection.ReadPoint"/> in any namespace of the same engine; null if it is remote.</summary>
+    internal IReadPoint? TakeReadPoint() => null;
+
     /// <summary>Collects the distinct label names of the matching series that have data in the range, sorted bytewise.</summary>
     IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken);
 

@@ -69,6 +69,9 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// </summary>
     public ReadingNotes? Notes { get; init; }
 
+    /// <summary>Set to hide the samples that were appended after a moment.</summary>
+    internal IReadPoint? ReadPoint { get; init; }
+
     /// <summary>True if <see cref="LatestOnly"/> also applies to histograms.</summary>
     internal bool LatestHistogramOnly { get; init; }
 

@@ -32,6 +32,9 @@ public sealed class WriteBatch
     /// <summary>True if the samples are copies from another shard group, which has received them from clients.</summary>
     internal bool IsMoved { get; set; }
 
+    /// <summary>True if the fields of a row may be in several shards or columns, as strings are. The engine then takes care to apply all or none.</summary>
+    internal bool MaySplitRows { get; set; }
+
     /// <summary>Adds one float sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
@@ -65,6 +68,7 @@ public sealed class WriteBatch
             }
 
             _shards[shard].Add(series[start..end], timestampNs, values[start..end]);
+            MaySplitRows |= start > 0;
             start = end;
         }
 
@@ -105,6 +109,7 @@ public sealed class WriteBatch
         }
 
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
+        MaySplitRows = true;
         Count++;
     }
 
@@ -145,7 +150,7 @@ public sealed class WriteBatch
             shard.Clear();
         }
 
-        Count = 0;
+        (Count, MaySplitRows) = (0, false);
     }
 
     /// <summary>Empties the columns and releases those that have grown large.</summary>

@@ -27,7 +27,12 @@ internal sealed class HiddenTimes
             return left ?? right;
         }
 
-        TimeRange[] all = [.. left._ranges, .. right._ranges];
+        return Of([.. left._ranges, .. right._ranges]);
+    }
+
+    /// <summary>Hides at least one range, in any order. Takes ownership of the array.</summary>
+    public static HiddenTimes Of(TimeRange[] all)
+    {
         Array.Sort(all, static (a, b) => a.MinTimeNs.CompareTo(b.MinTimeNs));
         int last = 0;
         foreach (TimeRange range in all.AsSpan(1))

@@ -23,6 +23,7 @@ internal sealed class ShardTail : IDisposable
     private long _endBytes; // the length of the segment once it has a successor; 0 until then
     private long _previousBytes; // the length of the previous segment; 0 if unknown
     private int _markerBytes;
+    private ulong _nextSequence; // of the record at the position, if that exceeded the limit of the last read; otherwise 0
     private bool _hasStarted;
 
     /// <summary>Creates a reader, and retains the WAL until it is disposed.</summary>
@@ -51,8 +52,11 @@ internal sealed class ShardTail : IDisposable
     /// <summary>True if the marker is a restart marker.</summary>
     public bool IsRestart { get; private set; }
 
-    // Only a marker stops the reader before the first record of a segment.
-    private WalPosition Boundary => Marker is not null && _position.OffsetBytes == WalFormat.SegmentHeaderBytes && _previousBytes > 0
+    /// <summary>True if the last read stopped at a durable record because of its sequence number.</summary>
+    public bool IsAtLimit => _nextSequence > 0;
+
+    // Only a marker or a limit stops the reader before the first record of a segment.
+    private WalPosition Boundary => (Marker is not null || IsAtLimit) && _position.OffsetBytes == WalFormat.SegmentHeaderBytes && _previousBytes > 0
         ? new WalPosition(_position.Segment - 1, _previousBytes)
         : _position;
 
@@ -66,15 +70,34 @@ internal sealed class ShardTail : IDisposable
     /// <summary>Completes when there may be more to read.</summary>
     public Task WaitAsync() => _readers.WaitBeyondAsync(Position);
 
-    /// <summary>Reads the next records; empty at the durable end of the WAL or at a marker.</summary>
+    /// <summary>Returns the highest sequence number in about the next bytes; the maximum if the durable end or a marker comes first.</summary>
+    /// <exception cref="WalGoneException">The WAL segment was deleted or is corrupt.</exception>
+    public ulong SequenceAhead(int bytes)
+    {
+        if (Marker is not null || !TryFindEnd(out long endBytes) || (_endBytes == 0 && endBytes - _position.OffsetBytes <= bytes))
+        {
+            return ulong.MaxValue;
+        }
+
+        ulong highest = 0;
+        int length = Fill((int)Math.Min(bytes, endBytes - _position.OffsetBytes));
+        for (int at = 0; at + WalFormat.RecordHeaderBytes <= length && WalRecordHeader.TryRead(_buffer.AsSpan(at), out WalRecordHeader header);)
+        {
+            (highest, at) = (Math.Max(highest, header.Sequence), at + header.TotalBytes);
+        }
+
+        return highest;
+    }
+
+    /// <summary>Reads the next records; empty at the durable end of the WAL, at a marker, or at a record after a sequence number.</summary>
     /// <returns>Whole records, valid until the next call.</returns>
     /// <exception cref="WalGoneException">The WAL segment was deleted or is corrupt.</exception>
-    public ReadOnlyMemory<byte> Read()
+    public ReadOnlyMemory<byte> Read(ulong lastSequence)
     {
-        while (Marker is null && TryFindEnd(out long endBytes))
+        while (Marker is null && _nextSequence <= lastSequence && TryFindEnd(out long endBytes))
         {
             int length = ReadWindow(endBytes);
-            int kept = FilterRecords(length, out int consumed);
+            int kept = FilterRecords(length, lastSequence, out int consumed);
             _position = _position with { OffsetBytes = _position.OffsetBytes + consumed };
             if (kept > 0)
             {
@@ -214,10 +237,10 @@ internal sealed class ShardTail : IDisposable
     }
 
     // Moves the selected records to the front of the buffer. Returns their length, and the number of bytes consumed.
-    private int FilterRecords(int length, out int consumed)
+    private int FilterRecords(int length, ulong lastSequence, out int consumed)
     {
         int kept = 0;
-        consumed = 0;
+        (consumed, _nextSequence) = (0, 0);
         while (length - consumed >= WalFormat.RecordHeaderBytes)
         {
             Span<byte> record = _buffer.AsSpan(consumed, length - consumed);
@@ -235,6 +258,12 @@ internal sealed class ShardTail : IDisposable
             if (!WalRecordHeader.IsIntact(record, _position.Segment))
             {
                 throw Corrupt(consumed);
+            }
+
+            if (header.Sequence > lastSequence)
+            {
+                _nextSequence = header.Sequence;
+                break;
             }
 
             bool isBeforeStart = _position with { OffsetBytes = _position.OffsetBytes + consumed } < _from;
@@ -256,7 +285,7 @@ internal sealed class ShardTail : IDisposable
             consumed += record.Length;
         }
 
-        return consumed > 0 || Marker is not null ? kept : throw Corrupt(0);
+        return consumed > 0 || Marker is not null || IsAtLimit ? kept : throw Corrupt(0);
     }
 
     private WalGoneException Corrupt(int atBytes) =>

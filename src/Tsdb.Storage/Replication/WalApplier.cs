@@ -37,18 +37,40 @@ internal sealed class WalApplier
     /// <summary>Receives the state records; null to skip them.</summary>
     public StateLog? State { get; init; }
 
-    /// <summary>Appends the samples of a run of records. They are visible, but not yet durable, when this returns.</summary>
-    /// <param name="shard">The source shard.</param>
-    /// <param name="records">Whole records.</param>
+    /// <summary>Appends the samples of a part, each write in one batch. They are visible, but not yet durable, when this returns.</summary>
+    /// <param name="part">Whole records, with one run for each source shard that has any.</param>
     /// <exception cref="CorruptionException">The records are corrupt, or refer to an undefined series.</exception>
     /// <exception cref="WalGoneException">A local series was evicted: reopen the feed at the same position.</exception>
     /// <exception cref="UnavailableException">The storage is rejecting writes; the call can be retried with the same records.</exception>
-    public void Apply(int shard, ReadOnlySpan<byte> records)
+    public void Apply(IEnumerable<ShardRecords> part)
     {
         _batch.ClearSamples(); // left by a failed attempt
-        _decoder.Read(shard, records);
+        var runs = new PriorityQueue<ShardRecords, ulong>(part.Select(run => (run, FirstRecordOf(run.Bytes.Span).Sequence)));
+        ulong write = 0;
+        while (runs.TryDequeue(out ShardRecords run, out ulong sequence))
+        {
+            if (sequence > write && _batch.Count >= BatchSamples)
+            {
+                Flush();
+            }
+
+            write = Math.Max(write, sequence); // state records have no number
+            int length = FirstRecordOf(run.Bytes.Span).LengthBytes;
+            _decoder.Read(run.Shard, run.Bytes.Span[..length]);
+            if (run.Bytes[length..] is { IsEmpty: false } rest)
+            {
+                runs.Enqueue(run with { Bytes = rest }, FirstRecordOf(rest.Span).Sequence);
+            }
+        }
+
         Flush();
     }
+
+    // Bytes that do not start with a whole record count as one, which the decoder rejects.
+    private static (ulong Sequence, int LengthBytes) FirstRecordOf(ReadOnlySpan<byte> records) =>
+        records.Length >= WalFormat.RecordHeaderBytes && WalRecordHeader.TryRead(records, out WalRecordHeader header)
+            ? (header.Sequence, Math.Min(header.TotalBytes, records.Length))
+            : (0, records.Length);
 
     private void BeginRecord(TenantId tenant)
     {
@@ -56,14 +78,6 @@ internal sealed class WalApplier
         {
             Flush();
             _batch.IsMoved = !_batch.IsMoved;
-        }
-    }
-
-    private void FlushFull()
-    {
-        if (_batch.Count >= BatchSamples)
-        {
-            Flush();
         }
     }
 
@@ -103,8 +117,6 @@ internal sealed class WalApplier
             {
                 applier._batch.Add(_series[slots[i]], timestampsNs[i], values[i]);
             }
-
-            applier.FlushFull();
         }
 
         public void OnOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns opaque)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
@@ -14,14 +15,16 @@ namespace Tsdb.Storage.Replication;
 /// The writes of one shard keep their order. A deletion is a barrier across shards: each shard's WAL has a marker for it, and the feed emits it once every
 /// shard has reached a marker. A crash may leave the marker in only some shards, so the next startup appends a restart marker to all. The start position must
 /// be on the same side of each marker in every shard.
+/// <para>A part ends at the same sequence number in all shards, so the records that share a number are in one part.</para>
 /// </remarks>
 internal sealed class WalFeed : IDisposable
 {
-    private const int PartBytes = 1 << 20; // a part ends once it has this size; each shard adds at most this much
+    private const int PartBytes = 1 << 20; // exceeded to complete a write
+    private const int MaxPartBytes = 16 << 20; // half of a message between nodes; a larger write is divided
 
     private readonly ShardTail[] _tails;
     private readonly TombstoneStore _tombstones;
-    private int _first; // the shard that the next part starts with
+    private readonly ArrayBufferWriter<byte> _part = new();
 
     /// <summary>Creates a feed, and retains the WAL until it is disposed.</summary>
     /// <param name="files">The file system.</param>
@@ -39,36 +42,59 @@ internal sealed class WalFeed : IDisposable
     /// <summary>The position of the next record in each shard.</summary>
     public WalPosition[] Positions => Array.ConvertAll(_tails, tail => tail.Position);
 
+    /// <summary>Set to withhold the records of a joint write, and all later ones, until it is durable in every shard.</summary>
+    public JointWrites? Joint { private get; init; }
+
     /// <summary>Completes when there may be more to read.</summary>
-    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Marker is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
+    public Task WaitAsync() => Joint is not null && Array.Exists(_tails, tail => tail.IsAtLimit)
+        ? Joint.SyncFirstAsync()
+        : Task.WhenAny(_tails.Where(tail => tail.Marker is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
 
     /// <summary>Reads the next part; null at the durable end.</summary>
     /// <exception cref="WalGoneException">The WAL no longer contains the next part.</exception>
     /// <exception cref="IOException">The next deletion could not be made durable.</exception>
     public WalPart? TryRead()
     {
-        // Read all shards into one part, so that a write that spans shards needs one acknowledgment.
-        var records = new List<ShardRecords>(_tails.Length);
-        int length = 0;
-        for (int i = 0; i < _tails.Length && length < PartBytes; i++)
+        ulong durable = Joint?.DurableThrough.Value ?? ulong.MaxValue;
+        while (true)
         {
-            int shard = _first;
-            _first = (_first + 1) % _tails.Length;
-            ReadOnlyMemory<byte> read = _tails[shard].Read();
-            if (!read.IsEmpty)
+            ulong limit = Math.Min(durable, _tails.Min(tail => tail.SequenceAhead(PartBytes / _tails.Length)));
+            if (ReadThrough(limit) is [_, ..] records)
             {
-                records.Add(new ShardRecords(shard, read));
-                length += read.Length;
+                return new WalPart(records, Deletion: null, Positions);
+            }
+
+            if (limit == durable)
+            {
+                return Array.TrueForAll(_tails, tail => tail.Marker is not null) ? SkipMarker() : null;
             }
         }
-
-        return records.Count > 0
-            ? new WalPart(records, Deletion: null, Positions)
-            : Array.TrueForAll(_tails, tail => tail.Marker is not null) ? SkipMarker() : null;
     }
 
     /// <inheritdoc/>
     public void Dispose() => Array.ForEach(_tails, tail => tail.Dispose());
+
+    // Reads all shards into one part, so that a write that spans shards needs one acknowledgment.
+    private ShardRecords[] ReadThrough(ulong sequence)
+    {
+        _part.ResetWrittenCount();
+        var runs = new List<(int Shard, Range Bytes)>(_tails.Length);
+        foreach ((int shard, ShardTail tail) in _tails.Index())
+        {
+            int start = _part.WrittenCount;
+            while (_part.WrittenCount < MaxPartBytes && tail.Read(sequence) is { IsEmpty: false } read)
+            {
+                _part.Write(read.Span);
+            }
+
+            if (_part.WrittenCount > start)
+            {
+                runs.Add((shard, start.._part.WrittenCount));
+            }
+        }
+
+        return [.. runs.Select(run => new ShardRecords(run.Shard, _part.WrittenMemory[run.Bytes]))];
+    }
 
     private WalPart? SkipMarker()
     {

@@ -30,6 +30,9 @@ internal sealed class WalSource(
     /// <summary>The result of WAL recovery at startup.</summary>
     public required RecoveredWal Recovered { get; init; }
 
+    /// <summary>The writes whose records a replica must get together.</summary>
+    public required JointWrites Joint { private get; init; }
+
     /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
 
@@ -59,6 +62,13 @@ internal sealed class WalSource(
     /// <param name="from">The start position in each shard.</param>
     /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
     public WalFeed Read(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from);
+
+    /// <summary>Like <see cref="Read"/>, for a replica that serves queries: from now on, no row is spread over several parts.</summary>
+    public WalFeed ReadWholeRows(IReadOnlyList<WalPosition> from)
+    {
+        Joint.Enable();
+        return new WalFeed(files, directory, shards, tombstones, from) { Joint = Joint };
+    }
 
     /// <summary>Retains the WAL from the given positions until the holds are disposed. Segments that are already deleted are not reported.</summary>
     /// <param name="from">A position in each shard; null retains the whole WAL.</param>

@@ -34,7 +34,13 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <summary>The source that also has the samples in the grace period of a shortened retention. Whatever copies samples between nodes reads it.</summary>
     public EngineSeriesSource Retained { get => field ?? this; init; }
 
+    /// <summary>The epochs of the shards' writes; null if this source gives no read points.</summary>
+    public WriteEpochs? Epochs { private get; init; }
+
     private IReadOnlyCollection<Block>? Omitted { get; init; }
+
+    /// <inheritdoc/>
+    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs);
 
     /// <summary>Returns a source that reads as if some blocks did not exist.</summary>
     public EngineSeriesSource Without(IReadOnlyCollection<Block> omitted) => new(shards, blocks, masks, retention, rollups) { Omitted = omitted };
@@ -176,7 +182,9 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     {
         range = retention.Clamp(selection.Range);
         blocks.WarnOfExcluded(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
-        var snapshot = SourceSnapshot.Take(shards, blocks, masks, range, Omitted);
+        SourceSnapshot snapshot = selection.ReadPoint is ReadPoint point
+            ? SourceSnapshot.Take(point, masks, range)
+            : SourceSnapshot.Take(shards, blocks, masks, range, Omitted);
         try
         {
             blocks.WarnOfExcluded(range, selection.Notes); // after: taking the snapshot may exclude a block

@@ -26,6 +26,7 @@ internal sealed class SourceSnapshot : IDisposable
     private RollupIndex[] _rollupIndexes = [];
     private ISeriesMask?[] _rollupMasks = [];
     private ISeriesMask?[]? _masks; // by source; null when nothing is hidden
+    private LaterSamples[]? _later; // by shard; null to read the active memtables as they grow
     private int _users = 1; // counted atomically
 
     private SourceSnapshot()
@@ -73,17 +74,20 @@ internal sealed class SourceSnapshot : IDisposable
             block.Release();
         }
 
-        snapshot.Tier = snapshot._blocks.Find(block => block.IsTiered)?.Tier;
-        try
+        return snapshot.Complete(masks);
+    }
+
+    /// <summary>Acquires the sources of a read point that may have samples in a range. The snapshot may outlive the read point.</summary>
+    public static SourceSnapshot Take(ReadPoint point, SampleMasks masks, TimeRange range)
+    {
+        var snapshot = new SourceSnapshot
         {
-            snapshot.Mask(masks);
-            return snapshot;
-        }
-        catch
-        {
-            snapshot.Dispose();
-            throw;
-        }
+            _later = Array.ConvertAll(point.Later, later => later.Share()), // throws if the read point is disposed
+            Memtables = Array.ConvertAll(point.Memtables, held => held.FindAll(memtable => memtable.TryAcquire())),
+            Series = point.Series,
+        };
+        snapshot._blocks.AddRange(point.Blocks.Where(block => block.Meta.Range.Overlaps(range) && block.TryAcquire()));
+        return snapshot.Complete(masks);
     }
 
     /// <summary>Creates a snapshot of a standalone memtable that belongs to no shard.</summary>
@@ -275,13 +279,20 @@ internal sealed class SourceSnapshot : IDisposable
             {
                 mayHaveOpaque |= memtables[age].HasOpaque;
                 long rank = _blocks.Count + (age * ShardMemtable.RankCount);
-                if (toDecode)
+                switch (LaterIn(source, age), toDecode)
                 {
-                    memtables[age].CollectColumns(series, range, rank, into);
-                }
-                else
-                {
-                    memtables[age].CollectChunks(series, range, rank, into);
+                    case (null, true):
+                        memtables[age].CollectColumns(series, range, rank, into);
+                        break;
+                    case (null, false):
+                        memtables[age].CollectChunks(series, range, rank, into);
+                        break;
+                    case ({ } later, true):
+                        later.CollectColumns(series, range, rank, into);
+                        break;
+                    case ({ } later, false):
+                        later.CollectChunks(series, range, rank, into);
+                        break;
                 }
             }
         }
@@ -313,7 +324,14 @@ internal sealed class SourceSnapshot : IDisposable
             List<ShardMemtable> memtables = Memtables[source];
             for (int age = 0; age < memtables.Count; age++)
             {
-                memtables[age].CollectOpaque(series, range, _blocks.Count + age, into);
+                if (LaterIn(source, age) is { } later)
+                {
+                    later.CollectOpaque(series, range, _blocks.Count + age, into);
+                }
+                else
+                {
+                    memtables[age].CollectOpaque(series, range, _blocks.Count + age, into);
+                }
             }
         }
 
@@ -331,6 +349,7 @@ internal sealed class SourceSnapshot : IDisposable
             return false;
         }
 
+        Array.ForEach(_later ?? [], later => later.Release());
         foreach (List<ShardMemtable> memtables in Memtables)
         {
             memtables.ForEach(memtable => memtable.Release());
@@ -342,6 +361,23 @@ internal sealed class SourceSnapshot : IDisposable
         _rollups.Clear();
         Memtables = [];
         return true;
+    }
+
+    private LaterSamples? LaterIn(int shard, int age) => age == Memtables[shard].Count - 1 ? _later?[shard] : null;
+
+    private SourceSnapshot Complete(SampleMasks masks)
+    {
+        Tier = _blocks.Find(block => block.IsTiered)?.Tier;
+        try
+        {
+            Mask(masks);
+            return this;
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     private bool CollectTiered(int source, in TieredRow row, SampleKind kind, List<ChunkSlice> into, MissingChunks? missing, TierReader? tier) =>

@@ -18,6 +18,9 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     ISourceChanges? ISeriesSource.Changes => only is null ? stored.Changes : null; // a cache would ask for the retention of the wrong tenant
 
     /// <inheritdoc/>
+    IReadPoint? ISeriesSource.TakeReadPoint() => stored.TakeReadPoint();
+
+    /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         SeriesNamespace labels = LabelsOf(selection);

@@ -54,15 +54,18 @@ internal sealed class MeasurementTable(
     }
 
     /// <summary>Returns one selection of some fields of the same namespace. It may also match other series.</summary>
-    public SeriesSelection SelectionOf(StoredField[] fields, ScanRequest request) => context.Selection(
+    public SeriesSelection SelectionOf(StoredField[] fields, ScanRequest request)
+    {
+        LabelMatcher[] all =
         [
             LabelMatcher.OneOf(LabelNames.MetricName, fields.Select(field => field.Entry.MetricName).Distinct()),
             LabelMatcher.OneOf(SchemaNames.FieldLabel, fields.Select(field => field.FieldLabel).Distinct()),
             .. measurement.Scope.Matchers(),
             .. matchers,
             .. request.Groups is { } groups ? MatchersOf(groups) : [],
-        ],
-        request.Range.Intersect(readable));
+        ];
+        return context.Selection(all, request.Range.Intersect(readable)) with { ReadPoint = context.Snapshot?.Point };
+    }
 
     /// <summary>Returns the series of a stored one; null if the conditions exclude it.</summary>
     /// <param name="labels">The stored labels.</param>

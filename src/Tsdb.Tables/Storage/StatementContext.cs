@@ -38,6 +38,9 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
 
     public QueryProgress? Progress { get; init; }
 
+    /// <summary>The moment as of which scans read; null for a statement that returns no rows.</summary>
+    public StatementSnapshot? Snapshot { get; init; }
+
     /// <summary>Called before a change whose effect needs the admin permission. Throws if the request lacks it.</summary>
     public required Action RequireAdmin { get; init; }
 

@@ -41,7 +41,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     public void Connect(EngineHarness source)
     {
         _feed?.Dispose();
-        _feed = source.Engine.Log.Read(Positions);
+        _feed = source.Engine.Log.ReadWholeRows(Positions);
         _applier = new WalApplier(Bed.Engine.UnreplicatedAppender, source.Engine.Appender.ShardCount);
     }
 
@@ -55,11 +55,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
                 await Bed.Engine.DeleteLocalAsync([deletion.Matchers], deletion.Range, deletion.Shards, CancellationToken.None);
             }
 
-            foreach (ShardRecords records in part.Records)
-            {
-                _applier!.Apply(records.Shard, records.Bytes.Span);
-            }
-
+            _applier!.Apply(part.Records);
             Positions = part.Positions;
         }
     }

@@ -325,10 +325,7 @@ public sealed class FollowingTests
                 await copy.Engine.DeleteAsync([deletion.Matchers], deletion.Range, CancellationToken.None);
             }
 
-            foreach (ShardRecords records in part.Records)
-            {
-                applier.Apply(records.Shard, records.Bytes.Span);
-            }
+            applier.Apply(part.Records);
         }
     }
 

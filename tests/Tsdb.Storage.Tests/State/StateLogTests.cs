@@ -94,7 +94,7 @@ public sealed partial class StateLogTests
         var applier = new WalApplier(replica.Engine.UnreplicatedAppender, 2) { State = replica.Engine.Stored.State };
         while (feed.TryRead() is { } part)
         {
-            part.Records.ToList().ForEach(records => applier.Apply(records.Shard, records.Bytes.Span));
+            applier.Apply(part.Records);
         }
 
         Assert.That(new[] { resharded, snapshot, replica }.Select(Describe), Is.All.EqualTo(Describe(primary)));

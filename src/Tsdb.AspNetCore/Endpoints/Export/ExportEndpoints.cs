@@ -170,7 +170,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         ISeriesSource source = host.For(context).RecordedSource;
         OpenDatabase open = host.For(context).Open;
-        SeriesSelection[] selections = [.. selectors.Within(scope).Select(matchers => SelectionOf([.. matchers], range, query))];
+        using IReadPoint? point = source.TakeReadPoint(); // the fields of a row are far apart in the output
+        SeriesSelection[] selections = [.. selectors.Within(scope).Select(matchers => SelectionOf([.. matchers], range, query) with { ReadPoint = point })];
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
         TypedValues? typed = HasTyped(parameters) ? new TypedValues(open) : null;
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));

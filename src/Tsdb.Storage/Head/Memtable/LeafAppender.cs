@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Head.Memtable;
 /// so a sample may briefly be in both leaves, but is never missing.
 /// </para>
 /// </remarks>
-internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, PieceAllocator pieces)
+internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, PieceAllocator pieces, AdditionLog additions, byte part)
 {
     /// <summary>The maximum number of samples in a leaf, so that an insertion copies at most 512 bytes.</summary>
     public const int MaxSamples = 32;
@@ -34,6 +34,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         floor = floor == 0 ? list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf) : floor;
         if (floor == 0 || list.At(floor)->Series != slot)
         {
+            additions.Add(slot, part, timestampNs);
             *recent = LinkLeaf(slot, 0, 0, NewBlock(0, new LeafSample(timestampNs, value)), long.MinValue);
             return AppendStatus.Late;
         }
@@ -41,6 +42,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         ChunkNode* node = list.At(floor);
         if (node->State.Kind == NodeKind.Chunk)
         {
+            additions.Add(slot, part, timestampNs);
             *recent = LinkLeaf(slot, floor, floor, NewBlock(0, new LeafSample(timestampNs, value)), node->StartNs);
             return AppendStatus.Late;
         }
@@ -100,6 +102,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
             return samples[position].TrySetValue(value) ? AppendStatus.Overwritten : AppendStatus.Duplicate;
         }
 
+        additions.Add(leaf->Series, part, timestampNs);
         var sample = new LeafSample(timestampNs, value);
         if (state.Count < MaxSamples)
         {

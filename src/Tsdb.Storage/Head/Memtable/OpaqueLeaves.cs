@@ -25,11 +25,11 @@ internal sealed unsafe class OpaqueLeaves
     private NativeArena.Cursor _cursor;
     private (ulong Hash, double Address)[]? _recentTexts; // by hash; address 0 for none
 
-    public OpaqueLeaves(NativeArena arena, PieceAllocator pieces)
+    public OpaqueLeaves(NativeArena arena, PieceAllocator pieces, AdditionLog additions)
     {
         _arena = arena;
         _list = new SkipList(arena);
-        _leaves = new LeafAppender(arena, _list, pieces);
+        _leaves = new LeafAppender(arena, _list, pieces, additions, AdditionLog.OpaqueLeaves);
     }
 
     public int SeriesCount => _list.SeriesCount;

@@ -34,4 +34,8 @@ internal struct SeriesHot
     /// <summary>True if the newest sample was overwritten in a leaf or deleted, so that writing it again is not a duplicate.</summary>
     [FieldOffset(61)]
     public bool IsNewestReplaced;
+
+    /// <summary>Identifies the epoch in which the <see cref="AdditionLog"/> last listed this lane; 0 if it never has.</summary>
+    [FieldOffset(62)]
+    public ushort AdditionStamp;
 }

@@ -64,12 +64,18 @@ internal sealed unsafe class ShardMemtable
         _pieces = new PieceAllocator(_arena, _holders);
         _inOrder = new ChunkLane(_arena, _pieces);
         _lanes[0] = _inOrder;
-        _leaves = new LeafAppender(_arena, _inOrder.List, _pieces);
+        _leaves = new LeafAppender(_arena, _inOrder.List, _pieces, Additions, AdditionLog.FloatLeaves);
         _decoded = new DecodedColumns(this, _lanes, _leaves, limit.MinBytes / 4);
     }
 
     /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
     public bool IsFull => ArenaBytes >= _limit.For(SeriesCount);
+
+    /// <summary>The samples that were added while readers watched.</summary>
+    public AdditionLog Additions { get; } = new();
+
+    /// <summary>True when a slow reader keeps so much of <see cref="Additions"/> alive that the memtable should be rotated, which ends that log.</summary>
+    public bool HasLongAdditionLog => Additions.RetainedBytes >= _limit.For(SeriesCount) / 4;
 
     /// <summary>The number of series with samples. One with both floats and opaque values counts twice.</summary>
     public int SeriesCount => _inOrder.List.SeriesCount + (Volatile.Read(ref _opaque)?.SeriesCount ?? 0);
@@ -115,7 +121,8 @@ internal sealed unsafe class ShardMemtable
             for (int i = 0; i < group.Length; i++)
             {
                 long timestampNs = timestampsNs[start + i];
-                if (timestampNs <= _maxTimeNs && timestampNs >= _minTimeNs && _inOrder.TryContinue(hot[i], timestampNs, values[start + i]))
+                if (timestampNs <= _maxTimeNs && timestampNs >= _minTimeNs && Additions.Covers(hot[i])
+                    && _inOrder.TryContinue(hot[i], timestampNs, values[start + i]))
                 {
                     Volatile.Write(ref _sampleCount, _sampleCount + 1);
                 }
@@ -310,6 +317,7 @@ internal sealed unsafe class ShardMemtable
             return AppendLate(hot, slot, timestampNs, value);
         }
 
+        Additions.AddToLane(hot, slot, lane: 0, timestampNs);
         _inOrder.Append(hot, slot, timestampNs, value);
         Volatile.Write(ref _sampleCount, _sampleCount + 1);
         return AppendStatus.Appended;
@@ -331,7 +339,9 @@ internal sealed unsafe class ShardMemtable
                 }
 
                 lane ??= CreateLane(i);
-                lane.Append(lane.GetOrAdd(slot), slot, timestampNs, value);
+                late = lane.GetOrAdd(slot);
+                Additions.AddToLane(late, slot, i, timestampNs);
+                lane.Append(late, slot, timestampNs, value);
                 Volatile.Write(ref _sampleCount, _sampleCount + 1);
                 return replacesNewest ? AppendStatus.Overwritten : AppendStatus.Late;
             }
@@ -366,7 +376,7 @@ internal sealed unsafe class ShardMemtable
 
     private OpaqueLeaves CreateOpaqueLeaves()
     {
-        var opaque = new OpaqueLeaves(_arena, _pieces);
+        var opaque = new OpaqueLeaves(_arena, _pieces, Additions);
         Volatile.Write(ref _opaque, opaque);
         return opaque;
     }

@@ -11,13 +11,15 @@ namespace Tsdb.Storage.Head.Shards;
 /// <summary>The engine's <see cref="IAppender"/>: routes each series to its shard and splits batches by shard.</summary>
 /// <remarks>Accepts the series of all tenants, with their labels in stored form (<see cref="SeriesNamespace"/>).</remarks>
 /// <param name="shards">All shards.</param>
+/// <param name="epochs">Orders the batches for readers.</param>
+/// <param name="joint">Keeps the records of a batch together for replicas.</param>
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admit">Called before each series outside the default namespace.</param>
 /// <param name="changes">Records the time range of each batch.</param>
 /// <param name="filterSynthetic">Removes the synthetic samples that conflict with others. Called with the shard's lock held.</param>
 internal sealed class EngineAppender(
-    Shard[] shards, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic)
-    : IAppender, IStateWal
+    Shard[] shards, WriteEpochs epochs, JointWrites joint, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes,
+    Action<Shard, ShardColumns> filterSynthetic) : IAppender, IStateWal
 {
     private int _writesInFlight;
 
@@ -40,7 +42,7 @@ internal sealed class EngineAppender(
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, oldestAcceptedNs, admit, changes, filterSynthetic);
+    public EngineAppender Unreplicated => new(shards, epochs, joint, oldestAcceptedNs, admit, changes, filterSynthetic);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -139,14 +141,8 @@ internal sealed class EngineAppender(
         BeginWrite();
         try
         {
-            for (int i = 0; i < shards.Length; i++)
-            {
-                ShardColumns columns = batch.Shards[i];
-                if (!columns.IsEmpty)
-                {
-                    shards[i].Append(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, columns, filterSynthetic);
-                }
-            }
+            Admit(batch);
+            Apply(batch);
         }
         finally
         {
@@ -224,6 +220,58 @@ internal sealed class EngineAppender(
 
     /// <summary>An admitted write or deletion is in the WAL, or has failed.</summary>
     public void EndWrite() => Interlocked.Decrement(ref _writesInFlight);
+
+    // True if a row may be spread over several WAL records.
+    private static bool NeedsJointWrite(WriteBatch batch) => batch.MaySplitRows || batch.Count > WalFormat.MaxSamplesPerRecord;
+
+    private void Admit(WriteBatch batch)
+    {
+        foreach (Shard shard in shards)
+        {
+            if (batch.Shards[shard.Index] is { IsEmpty: false } columns)
+            {
+                shard.WaitForRoom();
+                if (batch.MaySplitRows)
+                {
+                    shard.Admit(columns);
+                }
+            }
+        }
+    }
+
+    private void Apply(WriteBatch batch)
+    {
+        WriteEpochs.Epoch epoch = epochs.Enter();
+        try
+        {
+            var terms = new BatchTerms(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, epoch.Number, IsAdmitted: batch.MaySplitRows);
+            if (joint.IsEnabled && NeedsJointWrite(batch))
+            {
+                AppendJointly(batch, terms);
+            }
+            else
+            {
+                AppendParts(batch, terms);
+            }
+        }
+        finally
+        {
+            epoch.Leave();
+        }
+    }
+
+    private void AppendJointly(WriteBatch batch, BatchTerms terms) => joint.Run(batch, sequence => AppendParts(batch, terms with { Sequence = sequence }));
+
+    private void AppendParts(WriteBatch batch, in BatchTerms terms)
+    {
+        foreach (Shard shard in shards)
+        {
+            if (batch.Shards[shard.Index] is { IsEmpty: false } columns)
+            {
+                shard.Append(terms, columns, filterSynthetic);
+            }
+        }
+    }
 
     private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
 

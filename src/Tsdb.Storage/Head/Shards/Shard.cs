@@ -41,6 +41,7 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
+    private bool _isClosed; // guarded by _gate
 
     /// <summary>Creates a shard from its recovered state.</summary>
     public Shard(int index, RecoveredShard recovered, WalWriter wal, SequenceCounter sequence, ShardServices services)
@@ -141,23 +142,47 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
+    /// <summary>Blocks while the disk is behind. Call before <see cref="Append"/>, which never waits for the disk, because readers may wait for it.</summary>
+    /// <exception cref="UnavailableException">The WAL is not writable, or a flush takes too long.</exception>
+    public void WaitForRoom()
+    {
+        _generation.WaitForFlush();
+        _wal.ThrowIfUnavailable();
+    }
+
+    /// <summary>Makes the checks of <see cref="Append"/> in advance, so that no shard rejects its part of a batch after another has applied one.</summary>
+    /// <exception cref="UnavailableException">As for <see cref="Append"/>.</exception>
+    public void Admit(ShardColumns columns)
+    {
+        lock (_gate)
+        {
+            ThrowIfNoRoom();
+            _seriesLog.Keep(_series, columns.Series);
+            _seriesLog.Keep(_series, columns.Histograms is { } opaque ? opaque.Series : []);
+        }
+    }
+
     /// <summary>Logs and applies the samples, and stores the WAL position to wait for in the columns.</summary>
     /// <exception cref="UnavailableException">
     /// Nothing was applied: too many memtables await a flush, the WAL is not writable, or a handle refers to an evicted series.
     /// </exception>
     /// <exception cref="ArgumentException">Nothing was applied: a handle does not belong to this shard.</exception>
-    public void Append(TenantId tenant, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
+    public void Append(in BatchTerms terms, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
     {
-        _generation.WaitForFlush();
         lock (_gate)
         {
-            MakeRoom();
+            if (!terms.IsAdmitted || _isClosed)
+            {
+                ThrowIfNoRoom();
+            }
+
+            RotateIfDue();
             if (columns.Synthetic.Count > 0)
             {
                 filterSynthetic(this, columns);
             }
 
-            SequenceNumber sequence = _sequence.Next();
+            (TenantId tenant, SequenceNumber sequence) = (terms.Tenant, terms.Sequence ?? _sequence.Next());
             long seriesStart = _wal.Position;
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } opaque)
@@ -170,6 +195,7 @@ internal sealed class Shard : IAsyncDisposable
             _activeMin = _activeMin.Value == 0 ? sequence : _activeMin;
             _activeMax = sequence;
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
+            _memtables.Active.Additions.Begin(terms.Epoch);
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
             AppendOpaque(tenant, sequence, columns.Histograms);
             Appended = (Appended.Floats + columns.Count, Appended.Others + (columns.Histograms?.Count ?? 0));
@@ -182,11 +208,17 @@ internal sealed class Shard : IAsyncDisposable
     /// <exception cref="UnavailableException">As for <see cref="Append"/>.</exception>
     public long AppendState(ReadOnlySpan<byte> batch, bool needsRoom)
     {
+        if (needsRoom)
+        {
+            _wal.ThrowIfUnavailable();
+        }
+
         lock (_gate)
         {
             if (needsRoom)
             {
-                MakeRoom();
+                ThrowIfNoRoom();
+                RotateIfDue();
             }
 
             _wal.AppendState(batch);
@@ -201,6 +233,9 @@ internal sealed class Shard : IAsyncDisposable
 
     /// <summary>The current end of the WAL, for <see cref="WaitAsync"/>.</summary>
     public long LogPosition => _wal.Position;
+
+    /// <summary>The <see cref="LogPosition"/> up to which the WAL is durable.</summary>
+    public long SyncedPosition => _wal.SyncedPosition;
 
     /// <summary>As <see cref="WalWriter.Error"/>.</summary>
     public WalOutage? WalError => _wal.Error;
@@ -332,6 +367,7 @@ internal sealed class Shard : IAsyncDisposable
         await _wal.DisposeAsync().ConfigureAwait(false);
         lock (_gate)
         {
+            _isClosed = true;
             foreach (ShardMemtable memtable in _memtables.OldestFirst)
             {
                 memtable.Release();
@@ -339,18 +375,29 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
-    private void MakeRoom()
+    private void ThrowIfNoRoom()
     {
-        _wal.ThrowIfUnavailable();
-        bool canFreeze = _memtables.Frozen.Length < MaxFrozenMemtables;
-        if (_memtables.Active.IsFull && !canFreeze)
+        if (_wal.Outage is { } outage)
+        {
+            throw outage.ToException();
+        }
+
+        if (_memtables.Active.IsFull && _memtables.Frozen.Length >= MaxFrozenMemtables)
         {
             throw new UnavailableException(
                 $"The write rate exceeds disk throughput: {MaxFrozenMemtables} memtables of this shard are waiting to be flushed.", RetryWhileFlushing);
         }
+    }
 
-        if (_memtables.Active.IsFull || (_generation.IsFull(_wal.Position, _memtables) && canFreeze && _activeMin.Value > 0)
-            || (_eviction.IsRotationDue && _memtables.Frozen.IsEmpty))
+    private void RotateIfDue()
+    {
+        if (_memtables.Frozen.Length >= MaxFrozenMemtables)
+        {
+            return;
+        }
+
+        bool hasLongLog = _generation.IsFull(_wal.Position, _memtables) || _memtables.Active.HasLongAdditionLog;
+        if (_memtables.Active.IsFull || (hasLongLog && _activeMin.Value > 0) || (_eviction.IsRotationDue && _memtables.Frozen.IsEmpty))
         {
             Rotate();
         }

@@ -36,6 +36,9 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     /// <summary>The position after the last append.</summary>
     public long Position => Volatile.Read(ref _position);
 
+    /// <summary>The position up to which the records are durable.</summary>
+    public long SyncedPosition => Volatile.Read(ref _synced);
+
     /// <summary>The reason why writes are rejected; null while they are accepted.</summary>
     public WalOutage? Outage => _outage;
 

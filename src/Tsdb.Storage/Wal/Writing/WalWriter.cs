@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Wal.Writing;
 /// The write-ahead log of one shard. Appends encode into memory, a flusher thread writes and fsyncs, and callers wait on a position for durability.
 /// </summary>
 /// <remarks>
-/// <para>Appends, <see cref="StartGeneration"/>, <see cref="StartSegment"/> and <see cref="ThrowIfUnavailable"/> are called under the shard's lock;
+/// <para>Appends, <see cref="StartGeneration"/> and <see cref="StartSegment"/> are called under the shard's lock;
 /// everything else from any thread.</para>
 /// <para>A full disk pauses the WAL: pending records are kept and retried at every tick, waiters get an
 /// <see cref="Model.Errors.UnavailableException"/>, and appends are rejected until a retry succeeds. Any other failure is permanent.</para>
@@ -38,6 +38,9 @@ internal sealed class WalWriter : IAsyncDisposable
 
     /// <summary>The position after the last append; 0 before the first. Positions increase monotonically and are valid only for this writer.</summary>
     public long Position => _queue.Position;
+
+    /// <summary>The position up to which the records are durable, and so visible to <see cref="Readers"/>.</summary>
+    public long SyncedPosition => _queue.SyncedPosition;
 
     /// <summary>Coordinates the readers that tail the WAL.</summary>
     public WalReaders Readers { get; }

@@ -1,0 +1,163 @@
+using System.Runtime.InteropServices;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Threads;
+
+namespace Tsdb.Storage.Head.Memtable;
+
+/// <summary>Reads an active memtable without the samples of the epochs from one on. Safe for concurrent use.</summary>
+/// <remarks>
+/// The log is read after the chunks, so it lists every later sample in them. A sample is hidden only in the lane or the leaves that it went to, so the value
+/// that it overwrote in another lane stays visible. A value that is replaced within a leaf shows at once.
+/// </remarks>
+internal sealed class LaterSamples
+{
+    private const int None = -1;
+
+    private readonly ShardMemtable _memtable;
+    private readonly long _start;
+    private readonly ReferenceCount _holders = new();
+    private readonly Lock _gate = new(); // guards the fields below
+    private readonly Dictionary<uint, int> _lastBySlot = [];
+    private readonly List<Addition> _additions = [];
+    private AdditionLog.Page _page;
+    private long _next;
+    private bool _isInHiddenEpoch;
+
+    /// <summary>Starts watching a memtable that the caller holds. The caller has the first reference.</summary>
+    public LaterSamples(ShardMemtable memtable)
+    {
+        _memtable = memtable;
+        (_page, _start) = memtable.Additions.Watch();
+        _next = _start;
+    }
+
+    /// <summary>The first hidden epoch. It must begin after this object is created, and be set before any read.</summary>
+    public long FirstEpoch { private get; set; }
+
+    private bool IsUnchanged => _memtable.Additions.Count == _start;
+
+    /// <summary>Adds a reference to one that the caller has.</summary>
+    public LaterSamples Share()
+    {
+        ObjectDisposedException.ThrowIf(!_holders.TryAcquire(), this);
+        return this;
+    }
+
+    public void Release()
+    {
+        if (_holders.Release())
+        {
+            _memtable.Additions.Unwatch(_start);
+        }
+    }
+
+    /// <summary>Like <see cref="ShardMemtable.CollectChunks"/>.</summary>
+    public void CollectChunks(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
+    {
+        int first = into.Count;
+        _memtable.CollectChunks(slot, range, rank, into);
+        if (Find(slot) is not { } hidden)
+        {
+            return;
+        }
+
+        for (int part = 0; part <= AdditionLog.FloatLeaves; part++)
+        {
+            Hide(hidden[part], range, rank + part, into, first);
+        }
+    }
+
+    /// <summary>Like <see cref="ShardMemtable.CollectColumns"/>.</summary>
+    public void CollectColumns(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
+    {
+        int first = into.Count;
+        _memtable.CollectColumns(slot, range, rank, into);
+        if (Find(slot) is not null)
+        {
+            // A decoded column no longer tells the lanes apart.
+            into.RemoveRange(first, into.Count - first);
+            CollectChunks(slot, range, rank, into);
+        }
+    }
+
+    /// <summary>Like <see cref="ShardMemtable.CollectOpaque"/>.</summary>
+    public void CollectOpaque(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
+    {
+        int first = into.Count;
+        _memtable.CollectOpaque(slot, range, rank, into);
+        Hide(Find(slot)?[AdditionLog.OpaqueLeaves], range, rank, into, first);
+    }
+
+    private static void Hide(List<TimeRange>? hidden, TimeRange range, long rank, List<ChunkSlice> chunks, int first)
+    {
+        if (hidden is not null)
+        {
+            MaskedChunks.Hide(HiddenTimes.Of([.. hidden]), range, chunks, first, chunk => chunk.Rank == rank);
+        }
+    }
+
+    // Returns the hidden times of a series by part; null if it has not changed.
+    private List<TimeRange>?[]? Find(uint slot)
+    {
+        if (IsUnchanged)
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            ReadLog();
+            return _lastBySlot.TryGetValue(slot, out int last) ? HiddenTimesFrom(last) : null;
+        }
+    }
+
+    // An entry of a lane lasts until the next one. That may be of a visible epoch, if its writer came to this shard late.
+    private List<TimeRange>?[] HiddenTimesFrom(int last)
+    {
+        var hidden = new List<TimeRange>?[AdditionLog.OpaqueLeaves + 1];
+        Span<long> laneEndsNs = stackalloc long[AdditionLog.FloatLeaves];
+        laneEndsNs.Fill(long.MaxValue);
+        for (int index = last; index != None; index = _additions[index].Previous)
+        {
+            (long timeNs, _, byte part, bool isHidden) = _additions[index];
+            long endNs = timeNs;
+            if (part < AdditionLog.FloatLeaves)
+            {
+                (endNs, laneEndsNs[part]) = (laneEndsNs[part], timeNs - 1);
+            }
+
+            if (isHidden)
+            {
+                (hidden[part] ??= []).Add(new TimeRange(timeNs, endNs));
+            }
+        }
+
+        return hidden;
+    }
+
+    private void ReadLog()
+    {
+        for (long count = _memtable.Additions.Count; _next < count; _next++)
+        {
+            while (_next >= _page.End)
+            {
+                _page = _page.Next!;
+            }
+
+            AdditionLog.Entry entry = _page.Entries[_next - _page.Start];
+            if (entry.Part == AdditionLog.EpochStart)
+            {
+                _isInHiddenEpoch = entry.TimeNs >= FirstEpoch;
+                continue;
+            }
+
+            ref int last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastBySlot, entry.Slot, out bool exists);
+            _additions.Add(new Addition(entry.TimeNs, exists ? last : None, entry.Part, _isInHiddenEpoch));
+            last = _additions.Count - 1;
+        }
+    }
+
+    /// <summary>An entry of the log, with the index of the previous one of its series.</summary>
+    private readonly record struct Addition(long TimeNs, int Previous, byte Part, bool IsHidden);
+}
