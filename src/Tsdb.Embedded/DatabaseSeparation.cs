@@ -14,18 +14,13 @@ namespace Tsdb.Embedded;
 /// <remarks>Only records do this. Releases up to 0.4.0 rejected them there, so no program of that time sees a name change its meaning.</remarks>
 internal static partial class DatabaseSeparation
 {
-    /// <summary>Separates a database durably, unless it is separate or the default one. Blocks only for a new one.</summary>
+    /// <summary>Separates a shared database durably, unless another thread has.</summary>
     /// <exception cref="TsdbRecordException">It cannot be separated.</exception>
     public static void Ensure(OpenDatabase open, string database)
     {
-        if (database == SchemaNames.DefaultDatabase || open.IsLabel(database))
-        {
-            return;
-        }
-
         lock (open.Tenant.Definitions) // a running deletion from the shared series does not exclude this database yet
         {
-            if (!open.IsLabel(database))
+            if (open.Databases.Resolve(database).IsShared)
             {
                 Separate(open, database);
             }

@@ -22,6 +22,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         (Storage, Data, Queries, Options, Telemetry) = (storage, data, queries, options, telemetry);
         Tenant = storage.Tenant(TenantId.Default);
+        Databases = CreateResolver();
         var metrics = new IngestMetrics(telemetry.Meter);
         options.Relabeling?.Merges.Observe(telemetry.Meter);
         RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol) with { Ha = options.Ha };
@@ -42,7 +43,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
             Points = WritePointsAsync,
-            Locate = LocateAsync,
+            Databases = Databases,
         };
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
@@ -58,11 +59,12 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         (Storage, Options, Telemetry, Rejections) = (root.Storage, root.Options, root.Telemetry, root.Rejections);
         (Tenant, Data, Queries) = (tenant, data, queries);
+        Databases = CreateResolver();
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         RemoteWrite = new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) };
         Otlp = new OtlpWriter(root.Otlp, target);
-        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync, Locate = LocateAsync };
+        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases };
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
     }
@@ -73,8 +75,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>The tenant's data: <see cref="Tenant"/> itself, unless it is spread over a cluster.</summary>
     public ITenantData Data { get; }
 
-    /// <summary>Whether the series of every database carry its name in a label.</summary>
-    public bool DatabasesAreLabels => Options.AddDatabaseLabel ?? Data.Databases.AreLabels;
+    /// <summary>Resolves the names of the tenant's databases.</summary>
+    public DatabaseResolver Databases { get; }
 
     public TimeSeriesDatabaseOptions Options { get; }
 
@@ -143,32 +145,25 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>Creates writers with their own series caches over other data of the default tenant. The result owns nothing and is not disposed.</summary>
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
 
-    /// <summary>Returns true if the series of a database carry its name in a label. Otherwise the name refers to the shared series.</summary>
-    public bool IsLabel(string database) => DatabasesAreLabels || Data.Schema.ReadCached(database).IsSeparate;
-
-    /// <summary>Returns a matcher for the series of the databases that are not labels.</summary>
-    public LabelMatcher SharedSeries() => Data.Schema.SeparateDatabases is { Count: > 0 } separate
-        ? LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, separate)
-        : new(Model.Matching.MatchType.Matches, SchemaNames.DatabaseLabel, ".*");
-
     /// <summary>Writes the lines of records, with nanosecond timestamps, to a database, which it creates if necessary. Does not wait for fsync.</summary>
     /// <exception cref="TsdbRecordException">The database cannot have its own series; nothing was written.</exception>
     public WriteReport WriteLinesTo(string database, ReadOnlySpan<byte> text)
     {
-        DatabaseSeparation.Ensure(this, database);
-        string? label = DatabasesAreLabels || database != SchemaNames.DefaultDatabase ? database : null;
-        WriteReport report = WriteLines(text, LineProtocolPrecision.Nanoseconds, label);
-        if (label is not null && report.WrittenLines > 0 && !Data.Databases.Contains(label))
+        ResolvedDatabase resolved = Databases.Resolve(database, DatabaseRoute.Records);
+        WriteReport report = WriteLines(text, Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved });
+        if (report.WrittenLines > 0)
         {
-            Data.Databases.AddAsync(label).AsTask().GetAwaiter().GetResult();
+            Databases.RegisterAsync(resolved.Name).AsTask().GetAwaiter().GetResult();
         }
 
         return report;
     }
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision, string? databaseLabel = null)
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision) => WriteLines(text, Options.Request(precision));
+
+    private WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolRequest request)
     {
-        WriteReport report = LineProtocol.Write(text, Options.Request(precision) with { DatabaseLabel = databaseLabel });
+        WriteReport report = LineProtocol.Write(text, request);
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return Rejections.Log(report);
     }
@@ -197,64 +192,17 @@ internal sealed class OpenDatabase : IAsyncDisposable
     // The database comes first, so that it is replicated with the points.
     private async ValueTask<WriteReport> WritePointsAsync(PipeReader lines, LineProtocolRequest request, CancellationToken cancellationToken)
     {
-        if (request.DatabaseLabel is { Length: > 0 } database)
-        {
-            await Data.Databases.AddAsync(database).ConfigureAwait(false);
-        }
-
-        if (!IsLabel(request.DatabaseLabel ?? ""))
-        {
-            request = request with { DatabaseLabel = null, Writer = request.DatabaseLabel is "" ? null : request.DatabaseLabel };
-        }
-
+        await Databases.RegisterAsync(request.Database.Name).ConfigureAwait(false);
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask<ImportRequest> LocateAsync(ImportRequest request, CancellationToken cancellationToken) => request with
-    {
-        IsDatabaseLabel = IsLabel,
-        Destination = await FindDestinationAsync(request.Database, request.RetentionPolicy, registers: true, cancellationToken).ConfigureAwait(false)
-            ?? request.Destination,
-    };
-
-    /// <summary>Returns where a line with these parameters would go, and registers that database on request; null if both are absent.</summary>
-    public async ValueTask<Destination?> FindDestinationAsync(string? database, string? policy, bool registers, CancellationToken cancellationToken)
-    {
-        if (string.IsNullOrEmpty(database) && string.IsNullOrEmpty(policy))
-        {
-            return null;
-        }
-
-        string name = database is null or SchemaNames.DefaultDatabase ? "" : database;
-        (string label, string? unlabeled) = IsLabel(name) ? (name, null) : ("", name);
-        long generation = await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
-        var context = new LineContext();
-        LineProtocolRequest line = Options.Request(LineProtocolPrecision.Nanoseconds);
-        context.Begin(line with { DatabaseLabel = label, UnlabeledDatabase = unlabeled, RetentionPolicy = policy }, LinesTo(Data));
-        CacheScope scope = context.CurrentScope();
-        if (context.LacksPolicy)
-        {
-            throw new MalformedMessageException("The database has no default retention policy: name one with the parameter rp.");
-        }
-
-        if (registers)
-        {
-            if (name.Length > 0)
-            {
-                await Data.Databases.TryAddAsync(name).ConfigureAwait(false); // beyond the limit, a database is stored but not listed
-            }
-
-            LineContext.DeclareFirstPolicy(Data.Schema, label);
-            await Data.Schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
-        }
-
-        return new Destination(scope.Database, scope.Policy);
-    }
+    private DatabaseResolver CreateResolver() =>
+        new(Data.Schema, Data.Databases, Options.AddDatabaseLabel) { Separator = name => DatabaseSeparation.Ensure(this, name) };
 
     private DivertedLines CommentsOf(LineProtocolRequest request) => new(
-        (lines, destination, stop) => Import.WriteAsync(
+        (lines, database, stop) => Import.WriteAsync(
             lines,
-            new() { Format = ImportFormat.JsonLines, Destination = destination, ExtraLabels = request.ExtraTags.All, Durability = request.Durability },
+            new() { Format = ImportFormat.JsonLines, Resolved = database, ExtraLabels = request.ExtraTags.All, Durability = request.Durability },
             stop),
         Options.LineProtocol.MaxReportedErrors,
         request.ReserveMemory);

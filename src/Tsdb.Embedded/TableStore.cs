@@ -23,19 +23,17 @@ internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocol
 
     public ISchemaCatalog Schema => data.Schema;
 
-    public bool DatabasesAreLabels => options.AddDatabaseLabel ?? data.Databases.AreLabels;
-
     public bool ListsWrittenDatabases => options.ListsWrittenDatabases;
 
     public bool EnforcesDurations => options.Storage.EnforceRetentionPolicies;
 
-    public IReadOnlyCollection<string> Databases => data.Databases.All;
+    public DatabaseResolver Databases => field ??= new(data.Schema, data.Databases, options.AddDatabaseLabel);
 
     public long OldestAcceptedNs => data.Appender.OldestAcceptedTimestampNs;
 
     public async ValueTask AddDatabaseAsync(string name)
     {
-        if (!await data.Databases.TryAddAsync(name).ConfigureAwait(false))
+        if (!await Databases.TryRegisterAsync(name).ConfigureAwait(false))
         {
             throw new StatementException(DatabaseNames.LimitMessage);
         }
@@ -48,11 +46,9 @@ internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocol
 
     public async ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken)
     {
-        bool isLabel = DatabasesAreLabels || Schema.ReadCached(database).IsSeparate;
         LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with
         {
-            DatabaseLabel = isLabel ? database : null,
-            UnlabeledDatabase = isLabel ? null : database,
+            Database = Databases.Resolve(database),
             RetentionPolicy = policy,
             IsDerived = true,
         };

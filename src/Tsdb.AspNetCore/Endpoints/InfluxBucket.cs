@@ -1,6 +1,5 @@
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.AspNetCore.Endpoints;
 
@@ -25,33 +24,9 @@ internal readonly record struct InfluxBucket(string Database, string? Policy)
             return new InfluxBucket(database ?? "", policy);
         }
 
-        InfluxBucket bucket = await ResolveAsync(name, open, context.RequestAborted);
-        return (database is null || database == name || database == bucket.Database) && (policy ?? bucket.Policy) == (bucket.Policy ?? policy)
-            ? bucket with { Policy = bucket.Policy ?? policy }
+        (string split, string? named) = await open.Databases.SplitBucketAsync(name, context.RequestAborted);
+        return (database is null || database == name || database == split) && (policy ?? named) == (named ?? policy)
+            ? new InfluxBucket(split, named ?? policy)
             : throw RequestException.InvalidParameter("bucket", "it contradicts db or rp");
-    }
-
-    /// <summary>Splits <c>database/policy</c>, as InfluxDB 1.8 does, if the policy is empty or exists. Any other bucket is a database.</summary>
-    /// <remarks>
-    /// Buckets such as <c>home/kitchen</c> and <c>home/garage</c> must not overwrite each other. A name that is already listed stays whole too, so that the
-    /// series which release 0.2.0 stored under it continue.
-    /// </remarks>
-    /// <param name="name">The bucket.</param>
-    /// <param name="open">The tenant's data.</param>
-    /// <param name="cancellationToken">Cancels the wait for a sharded cluster's schema.</param>
-    public static async ValueTask<InfluxBucket> ResolveAsync(string name, OpenDatabase open, CancellationToken cancellationToken)
-    {
-        await open.Data.Schema.BeginWriteAsync(cancellationToken); // the writers' copy can be read without blocking
-        int slash = name.IndexOf('/', StringComparison.Ordinal);
-        if (slash <= 0 || open.Data.Databases.Contains(name))
-        {
-            return new InfluxBucket(name, null);
-        }
-
-        (string database, string policy) = (name[..slash], name[(slash + 1)..]);
-        DatabaseSchema schema = open.Data.Schema.ReadCached(open.IsLabel(database) ? database : "");
-        return policy.Length == 0 ? new InfluxBucket(database, null)
-            : schema.FindPolicy(open.IsLabel(database) ? "" : PolicyEntry.OwnerFor(database), policy) is not null ? new InfluxBucket(database, policy)
-            : new InfluxBucket(name, null);
     }
 }

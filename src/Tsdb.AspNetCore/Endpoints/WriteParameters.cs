@@ -1,9 +1,9 @@
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.AspNetCore.Endpoints;
 
@@ -40,7 +40,8 @@ internal static class WriteParameters
 
         IEnumerable<Label> extra = ExtraLabelParameter.Read(context.Request).UnionBy(inPath ?? [], label => label.Name);
         (string name, string? policy) = await InfluxBucket.ReadAsync(context, database);
-        Destination? place = await database.FindDestinationAsync(name, policy, !HttpMethods.IsDelete(context.Request.Method), context.RequestAborted);
-        return new RequestLabels(extra, place?.Database ?? "", place?.Policy ?? "", namesPolicy: policy is not null);
+        bool registers = !HttpMethods.IsDelete(context.Request.Method);
+        ResolvedDatabase? resolved = await database.Databases.ResolveSamplesAsync(name, policy, registers, context.RequestAborted);
+        return new RequestLabels(extra, resolved?.Label ?? "", resolved?.PolicyLabel ?? "", namesPolicy: policy is not null);
     }
 }

@@ -111,7 +111,7 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
             return true;
         }
 
-        IEnumerable<string> sharers = context.Store.Databases.Except(context.Store.Schema.SeparateDatabases);
+        IEnumerable<string> sharers = context.Store.Databases.Listed.Except(context.Store.Schema.SeparateDatabases);
         return sharers.DefaultIfEmpty(SchemaNames.DefaultDatabase).SequenceEqual([database]);
     }
 
@@ -176,7 +176,7 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
             return;
         }
 
-        foreach (string name in context.Store.Databases)
+        foreach (string name in context.Store.Databases.Listed)
         {
             LabelMatcher ofDatabase = LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name]);
             if (selectors.Any(selector => _schema.HasSample([.. selector, ofDatabase], range)))

@@ -11,6 +11,7 @@ using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Metadata;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Importing;
@@ -73,8 +74,8 @@ public sealed class ImportWriter
     /// <summary>Writes the typed points of annotated CSV. Without it, such a file needs <see cref="ImportRequest.Columns"/>.</summary>
     internal PointWriter? Points { get; init; }
 
-    /// <summary>Adds to a request what depends on the database: <see cref="ImportRequest.Destination"/>, and whether databases are labels.</summary>
-    internal Func<ImportRequest, CancellationToken, ValueTask<ImportRequest>>? Locate { get; init; }
+    /// <summary>Resolves the database and policy of a request; null if the target has none.</summary>
+    internal DatabaseResolver? Databases { get; init; }
 
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
@@ -114,11 +115,14 @@ public sealed class ImportWriter
             {
                 request = request with { IsAnnotated = true };
             }
-            else if (Locate is not null)
+            else if (Databases is not null)
             {
-                request = await Locate(request, cancellationToken).ConfigureAwait(false);
+                ResolvedDatabase? named = await Databases.ResolveSamplesAsync(request.Database, request.RetentionPolicy, registers: true, cancellationToken)
+                    .ConfigureAwait(false);
+                request = request with { Resolved = named ?? request.Resolved };
             }
 
+            request = request with { Databases = Databases };
             request = request with { Points = Points is null ? null : PointBuffer.For(Points, request, _options.MaxReportedErrors) };
             if (request is not { KeepsDuplicates: true, IsAnnotated: false })
             {

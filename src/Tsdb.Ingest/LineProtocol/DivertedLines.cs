@@ -1,31 +1,32 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>Lines of a request that the writer of another format stores. Errors are reported by the lines of the request. Not thread-safe.</summary>
-/// <param name="write">Writes lines to a destination.</param>
+/// <param name="write">Writes lines to a database.</param>
 /// <param name="maxErrors">The most errors of a report.</param>
 /// <param name="reserveMemory">Called with the number of bytes by which the buffer grows; null for no budget.</param>
 internal sealed class DivertedLines(
-    Func<PipeReader, Destination?, CancellationToken, ValueTask<WriteReport>> write, int maxErrors, Action<long>? reserveMemory)
+    Func<PipeReader, ResolvedDatabase?, CancellationToken, ValueTask<WriteReport>> write, int maxErrors, Action<long>? reserveMemory)
 {
     private const int BatchBytes = 1 << 20;
 
     private readonly ArrayBufferWriter<byte> _text = new();
-    private readonly List<(Destination? Destination, int Start, List<long> SourceLines)> _runs = [];
+    private readonly List<(ResolvedDatabase? Database, int Start, List<long> SourceLines)> _runs = [];
     private WriteReport _report = new();
 
     public bool IsFull => _text.WrittenCount >= BatchBytes;
 
     public long ValuesWritten => _report.WrittenSamples + _report.WrittenStrings;
 
-    /// <summary>Adds a line, without its line feed. Without a destination, it goes to that of the request.</summary>
-    public void Add(ReadOnlySpan<byte> line, long sourceLine, Destination? destination = null)
+    /// <summary>Adds a line, without its line feed. Without a database, it goes to that of the request.</summary>
+    public void Add(ReadOnlySpan<byte> line, long sourceLine, ResolvedDatabase? database = null)
     {
-        if (_runs.Count == 0 || _runs[^1].Destination != destination)
+        if (_runs.Count == 0 || _runs[^1].Database != database)
         {
-            _runs.Add((destination, _text.WrittenCount, []));
+            _runs.Add((database, _text.WrittenCount, []));
         }
 
         int capacity = _text.Capacity;
@@ -42,9 +43,9 @@ internal sealed class DivertedLines(
     {
         for (int i = 0; i < _runs.Count; i++)
         {
-            (Destination? destination, int start, List<long> sourceLines) = _runs[i];
+            (ResolvedDatabase? database, int start, List<long> sourceLines) = _runs[i];
             var lines = new ReadOnlySequence<byte>(_text.WrittenMemory[start..(i + 1 < _runs.Count ? _runs[i + 1].Start : _text.WrittenCount)]);
-            WriteReport part = await write(PipeReader.Create(lines), destination, cancellationToken).ConfigureAwait(false);
+            WriteReport part = await write(PipeReader.Create(lines), database, cancellationToken).ConfigureAwait(false);
             _report = Plus(part with { Errors = [.. part.Errors.Select(error => error with { Line = sourceLines.ElementAtOrDefault((int)error.Line - 1) })] });
         }
 

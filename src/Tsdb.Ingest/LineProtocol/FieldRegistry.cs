@@ -53,7 +53,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         if (!_registered.TryGetValue(digest, out var known) || !known.Coverage.Contains(timestampNs))
         {
             string database = mapper.Scope.Database;
-            LineContext.DeclareFirstPolicy(_catalog, database);
+            ResolvedDatabase.OfLabel(database).DeclareFirstPolicy(_catalog);
             var period = TypePeriod.From(mapper.Scope.Policy, TypeOf(field.Kind), timestampNs);
             FieldEntry? entry = _catalog.RegisterFor(mapper.Scope.Writer, database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period);
             if (_registered.Count == MaxRemembered)
@@ -74,7 +74,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     /// <summary>Applies the label that the measurement has for its tag <c>db</c>, and checks that the tag does not move the line.</summary>
     public LineFault ApplyDatabaseTag()
     {
-        if (mapper.DatabaseTagValue is { IsEmpty: false } named && _catalog?.ReadCached(Encoding.UTF8.GetString(named)).IsSeparate == true)
+        if (mapper.DatabaseTagValue is { IsEmpty: false } named && !DatabaseResolver.MayBeTag(_catalog, Encoding.UTF8.GetString(named)))
         {
             return LineFault.TagNamesDatabase;
         }

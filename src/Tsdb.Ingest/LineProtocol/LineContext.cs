@@ -13,7 +13,7 @@ internal sealed class LineContext
     /// <summary>The maximum number of databases in a report, and of policies that a request declares.</summary>
     public const int MaxNames = 1000;
 
-    private readonly List<(Place Place, string Policy, bool IsDefault)> _listed = []; // by the DDL, and not yet declared
+    private readonly List<(ResolvedDatabase Database, string Policy, bool IsDefault)> _listed = []; // by the DDL, and not yet declared
     private List<string> _databases = [];
     private CacheScope _scope = CacheScope.None;
     private ISchemaCatalog? _catalog;
@@ -21,7 +21,7 @@ internal sealed class LineContext
     private bool _isDerived;
     private bool _takesPolicies;
     private int _declaredCount;
-    private Place _place;
+    private ResolvedDatabase _database = ResolvedDatabase.OfLabel(null);
     private string? _policy;
     private LineProtocolRequest? _request;
     private Func<LineProtocolRequest, DivertedLines>? _newComments;
@@ -35,23 +35,14 @@ internal sealed class LineContext
     /// <summary>True if the lines of the last <see cref="CurrentScope"/> name no policy, and their database's default policy was dropped.</summary>
     public bool LacksPolicy { get; private set; }
 
-    /// <summary>Records that all data of a new database has a known policy. Call before its samples are written.</summary>
-    public static void DeclareFirstPolicy(ISchemaCatalog catalog, string database)
-    {
-        if (catalog.ReadCached(database).DeclaredPolicies.IsEmpty && !catalog.PredatesPolicies(database))
-        {
-            catalog.RegisterPolicy(database, PolicyEntry.Autogen);
-        }
-    }
-
     /// <summary>Starts a request.</summary>
     public void Begin(LineProtocolRequest request, LineProtocolTarget target)
     {
         ISchemaCatalog? catalog = target.Schema;
         (_request, _newComments) = (request, target.Comments);
         (_catalog, _policy, _declaredCount, _isDerived) = (catalog, request.RetentionPolicy, 0, request.IsDerived);
-        _place = PlaceOf(request);
-        _takesDatabases = request.TakesDatabasesFromComments && _place.Database.Length == 0;
+        _database = request.Database;
+        _takesDatabases = request.TakesDatabasesFromComments && _database.Label.Length == 0;
         _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_policy) && catalog is not null;
         _databases = _databases.Count == 0 ? _databases : [];
         _listed.Clear();
@@ -64,10 +55,10 @@ internal sealed class LineContext
     public CacheScope CurrentScope()
     {
         long generation = _catalog?.Generation ?? 0; // first, so that a concurrent change invalidates the scope
-        string? policy = _request?.PolicyLabel ?? (_catalog is null ? "" : FindPolicy(_catalog)?.Label);
-        (string database, string label, LacksPolicy) = (_place.Database, policy ?? "", policy is null);
+        string? policy = _database.PolicyLabel ?? (_catalog is null ? "" : _database.FindPolicy(_catalog, _policy)?.Label);
+        (string database, string label, LacksPolicy) = (_database.Label, policy ?? "", policy is null);
         RequestLabels tags = _request?.ExtraTags ?? RequestLabels.None;
-        string? writer = database.Length == 0 ? _request?.Writer : null;
+        string? writer = _database.Writer;
         bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.Writer)
             == (database, label, generation, _isDerived, tags, writer);
         return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, writer);
@@ -80,11 +71,11 @@ internal sealed class LineContext
         if (ContextComment.TryRead(line, ContextComment.Database) is { } database)
         {
             DeclareListed();
-            (_place, _policy) = (Resolve(database), _takesPolicies ? null : _policy);
+            (_database, _policy) = (Resolve(database), _takesPolicies ? null : _policy);
         }
         else if (_takesPolicies && ContextComment.TryRead(line, ContextComment.Policy) is { } policy)
         {
-            fault = List(_place, _policy = policy, isDefault: false);
+            fault = List(_database, _policy = policy, isDefault: false);
             DeclareListed();
         }
         else if (_newComments is not null && line.StartsWith(ContextComment.Samples))
@@ -115,35 +106,13 @@ internal sealed class LineContext
             return false;
         }
 
-        foreach (var named in _listed.GroupBy(listed => listed.Place))
+        foreach (var named in _listed.GroupBy(listed => listed.Database))
         {
             Declare(_catalog!, named.Key, [.. named.Select(listed => listed.Policy)], named.FirstOrDefault(listed => listed.IsDefault, named.First()).Policy);
         }
 
         _listed.Clear();
         return true;
-    }
-
-    private static Place PlaceOf(LineProtocolRequest request) => new(request.DatabaseLabel ?? "", PolicyEntry.OwnerFor(request.UnlabeledDatabase));
-
-    // Where databases are not labels, the series that they share count as older than any one's policies.
-    private static bool PredatesPolicies(ISchemaCatalog catalog, Place place) =>
-        place.Owner.Length > 0 ? !catalog.ReadCached(place.Database).DeclaresPolicies(place.Owner) : catalog.PredatesPolicies(place.Database);
-
-    // Earlier releases stored the lines of every undeclared policy in the same series. These continue until their database declares a policy.
-    private PolicyEntry? FindPolicy(ISchemaCatalog catalog)
-    {
-        DatabaseSchema schema = catalog.ReadCached(_place.Database);
-        PolicyEntry? declared = schema.FindPolicy(_place.Owner, _policy);
-        if (declared is { Data: BaseData.Unassigned, IsDefault: false } && schema.FindPolicy(_place.Owner, null) is { IsBase: true })
-        {
-            return PolicyEntry.Undeclared(_place.Owner, declared.Name); // only the default policy continues the series that they share
-        }
-
-        return declared is not null ? declared
-            : string.IsNullOrEmpty(_policy) ? null
-            : catalog.LossWarning is null && PredatesPolicies(catalog, _place) ? schema.FindPolicy(_place.Owner, null)
-            : PolicyEntry.Undeclared(_place.Owner, _policy);
     }
 
     private LineFault Divert(ReadOnlySpan<byte> json, long number)
@@ -154,24 +123,22 @@ internal sealed class LineContext
             return LineFault.NoDefaultPolicy;
         }
 
-        (Comments ??= _newComments!(_request!)).Add(json, number, new Destination(scope.Database, scope.Policy));
+        (Comments ??= _newComments!(_request!)).Add(json, number, _database with { PolicyLabel = scope.Policy });
         return LineFault.None;
     }
 
     // The request's own database takes precedence over those in the body.
-    private Place Resolve(string database)
+    private ResolvedDatabase Resolve(string database)
     {
         if (_takesDatabases && _databases.Count < MaxNames && !_databases.Contains(database))
         {
             _databases.Add(database);
         }
 
-        Place requested = PlaceOf(_request!);
-        bool isSeparate = requested is ("", "") && _catalog?.ReadCached(database).IsSeparate == true;
-        return _takesDatabases || isSeparate ? new Place(database, "") : requested;
+        return DatabaseResolver.OfComment(_catalog, _request!.Database, database, _takesDatabases);
     }
 
-    private LineFault List(Place place, string? policy, bool isDefault, bool isFirst = false)
+    private LineFault List(ResolvedDatabase database, string? policy, bool isDefault, bool isFirst = false)
     {
         if (!_takesPolicies || string.IsNullOrEmpty(policy))
         {
@@ -180,41 +147,38 @@ internal sealed class LineContext
 
         if (_listed.Count + _declaredCount >= MaxNames)
         {
-            return _catalog!.ReadCached(place.Database).FindPolicy(place.Owner, policy) is null ? LineFault.TooManyPolicies : LineFault.None;
+            return _catalog!.ReadCached(database.Label).FindPolicy(database.PolicyOwner, policy) is null ? LineFault.TooManyPolicies : LineFault.None;
         }
 
-        _listed.Insert(isFirst ? 0 : _listed.Count, (place, policy, isDefault));
+        _listed.Insert(isFirst ? 0 : _listed.Count, (database, policy, isDefault));
         return LineFault.None;
     }
 
-    private void Declare(ISchemaCatalog catalog, Place place, string[] names, string chosen)
+    private void Declare(ISchemaCatalog catalog, ResolvedDatabase database, string[] names, string chosen)
     {
-        bool isOlder = PredatesPolicies(catalog, place);
-        bool isNew = !isOlder && catalog.ReadCached(place.Database).DeclaredPolicies.IsEmpty;
+        bool isOlder = database.PredatesPolicies(catalog);
+        bool isNew = !isOlder && catalog.ReadCached(database.Label).DeclaredPolicies.IsEmpty;
         if (isNew)
         {
             Register(PolicyEntry.Autogen with { Name = names[0], IsDefault = names[0] == chosen });
         }
         else if (isOlder && names.Any(IsMissing))
         {
-            Register(PolicyEntry.Autogen.OwnedBy(place.Owner) with { Data = BaseData.Unassigned });
+            Register(PolicyEntry.Autogen.OwnedBy(database.PolicyOwner) with { Data = BaseData.Unassigned });
         }
 
         foreach (string name in names.Where(IsMissing))
         {
-            int position = catalog.ReadCached(place.Database).Policies[^1].Position + 1;
-            Register(PolicyEntry.Undeclared(place.Owner, name) with { IsDefault = isNew && name == chosen, Position = position });
+            int position = catalog.ReadCached(database.Label).Policies[^1].Position + 1;
+            Register(PolicyEntry.Undeclared(database.PolicyOwner, name) with { IsDefault = isNew && name == chosen, Position = position });
         }
 
-        bool IsMissing(string name) => catalog.ReadCached(place.Database).FindPolicy(place.Owner, name) is null;
+        bool IsMissing(string name) => catalog.ReadCached(database.Label).FindPolicy(database.PolicyOwner, name) is null;
 
         void Register(PolicyEntry policy)
         {
-            catalog.RegisterPolicy(place.Database, policy);
+            catalog.RegisterPolicy(database.Label, policy);
             _declaredCount++;
         }
     }
-
-    /// <summary>A database: the value of its label, or else its name as the owner of policies.</summary>
-    private readonly record struct Place(string Database, string Owner);
 }

@@ -54,13 +54,10 @@ public sealed record LineProtocolRequest
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
     public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
 
-    /// <summary>The database if it does not become a label. It then only selects the retention policies.</summary>
-    internal string? UnlabeledDatabase { get; init; }
-
-    /// <summary>The database that is recorded as the writer of shared series: by default <see cref="UnlabeledDatabase"/>. Null if it is unknown.</summary>
-    internal string? Writer
+    /// <summary>The database of the lines. By default, that of <see cref="DatabaseLabel"/>.</summary>
+    internal ResolvedDatabase Database
     {
-        get => field ?? (UnlabeledDatabase is "" ? SchemaNames.DefaultDatabase : UnlabeledDatabase);
+        get => field ?? ResolvedDatabase.OfLabel(DatabaseLabel);
         init;
     }
 
@@ -72,7 +69,4 @@ public sealed record LineProtocolRequest
 
     /// <summary>True for the results of a query, which are not relabeled.</summary>
     internal bool IsDerived { get; init; }
-
-    /// <summary>The value of the policy label, whatever policies the database has; null to determine it from <see cref="RetentionPolicy"/>.</summary>
-    internal string? PolicyLabel { get; init; }
 }

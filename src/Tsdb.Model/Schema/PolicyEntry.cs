@@ -30,8 +30,5 @@ internal sealed record PolicyEntry(string Name, long DurationNs, long ShardDurat
     /// <summary>Returns the policy that a write names without declaring it: it has its own series, and keeps them forever.</summary>
     public static PolicyEntry Undeclared(string owner, string name) => (Autogen with { Name = name, IsDefault = false, IsBase = false }).OwnedBy(owner);
 
-    /// <summary>Returns the <see cref="Owner"/> for a database that is not a label.</summary>
-    public static string OwnerFor(string? database) => database is null or SchemaNames.DefaultDatabase ? "" : database;
-
     public PolicyEntry OwnedBy(string owner) => this with { Owner = owner, IsQualified = owner.Length > 0 };
 }

@@ -1,11 +1,12 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Databases;
 
 /// <summary>The InfluxDB databases that a tenant has written to or created, and whether samples carry the database name in the db label. Thread-safe.</summary>
 /// <remarks>The engine has no databases; this list serves protocols whose clients expect them.</remarks>
-public sealed class DatabaseNames
+public sealed class DatabaseNames : IDatabaseNames
 {
     internal static readonly string LimitMessage =
         $"a tenant can list at most {DatabaseList.MaxNames} databases, with names of up to {DatabaseList.MaxNameBytes} bytes";
@@ -38,6 +39,12 @@ public sealed class DatabaseNames
             // The WAL logs its own failure, and the next write reports it.
         }
     }
+
+    /// <inheritdoc/>
+    ValueTask<bool> IDatabaseNames.TryAddAsync(string name) => TryAddAsync(name);
+
+    /// <inheritdoc/>
+    bool IDatabaseNames.Contains(string name) => Contains(name);
 
     /// <summary>Adds a name durably. Returns false if it exceeds the limits.</summary>
     /// <exception cref="UnavailableException">The disk or the replicas failed.</exception>

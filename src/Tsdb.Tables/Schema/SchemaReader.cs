@@ -3,8 +3,8 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Text;
 using Tsdb.Model.Time;
-using Tsdb.Query.Functions.Info;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 using MatchType = Tsdb.Model.Matching.MatchType;
@@ -31,29 +31,25 @@ internal sealed class SchemaReader(StatementContext context)
 
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
     public string DatabaseName(string? named) => named ?? context.Database
-        ?? (Store.DatabasesAreLabels
-            ? throw new StatementException($"database name required: series that were written without one are in the database {SchemaNames.DefaultDatabase}")
-            : SchemaNames.DefaultDatabase);
+        ?? (Store.Databases.Default.IsShared
+            ? SchemaNames.DefaultDatabase
+            : throw new StatementException($"database name required: series that were written without one are in the database {SchemaNames.DefaultDatabase}"));
 
     /// <summary>The listed databases, sorted.</summary>
-    public IEnumerable<string> Databases() => Store.Databases.Append(SchemaNames.DefaultDatabase).Distinct().Order(Utf8Order.Instance);
+    public IEnumerable<string> Databases() => Store.Databases.Listed.Append(SchemaNames.DefaultDatabase).Distinct().Order(Utf8Order.Instance);
 
     /// <summary>Databases that together hold every series once. One whose label came through another protocol is found in the index.</summary>
-    public IEnumerable<string> StoredDatabases() => Store.DatabasesAreLabels
+    public IEnumerable<string> StoredDatabases() => !Store.Databases.Default.IsShared
         ? Databases().Union(Store.Series.LabelValues(SchemaNames.DatabaseLabel, Selection([], TimeRange.All), context.Stop))
         : [SchemaNames.DefaultDatabase, .. Store.Schema.SeparateDatabases.Where(name => Exists(ScopesOf(name)[0])).Order(Utf8Order.Instance)];
 
     /// <summary>Returns the scopes of a database over all policies, whether it exists or not. The last one holds its policies and continuous queries.</summary>
     public Scope[] ScopesOf(string database)
     {
-        if (Store.DatabasesAreLabels || Store.Schema.ReadCached(database).IsSeparate)
-        {
-            string[] labels = database == SchemaNames.DefaultDatabase ? ["", database] : [database];
-            return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)))];
-        }
-
-        LabelMatcher? exclusion = Store.Schema.SeparateDatabases is { Count: > 0 } separate ? LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, separate) : null;
-        return [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = PolicyEntry.OwnerFor(database), Exclusion = exclusion }];
+        ResolvedDatabase resolved = Store.Databases.Resolve(database);
+        return resolved.IsShared
+            ? [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = resolved.PolicyOwner, Exclusion = Store.Databases.Exclusion }]
+            : [.. resolved.ReadLabels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)))];
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>
@@ -63,7 +59,7 @@ internal sealed class SchemaReader(StatementContext context)
             : throw new StatementException($"database not found: {database}") { IsDatabaseMissing = true };
 
     public bool Exists(Scope scope) =>
-        scope.Database is null or "" || !scope.Schema.Measurements.IsEmpty || Store.Databases.Contains(scope.Database) || HasSeries(scope);
+        scope.Database is null or "" || !scope.Schema.Measurements.IsEmpty || Store.Databases.Listed.Contains(scope.Database) || HasSeries(scope);
 
     public bool HasSeries(Scope scope, params LabelMatcher[] matchers) => ValuesOf(scope, LabelNames.MetricName, matchers, limit: 1).Any();
 

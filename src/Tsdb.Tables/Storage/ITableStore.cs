@@ -16,17 +16,14 @@ internal interface ITableStore
 
     ISchemaCatalog Schema { get; }
 
-    /// <summary>Whether series carry their database in a label. Otherwise all but the separate databases hold the same series.</summary>
-    bool DatabasesAreLabels { get; }
-
-    /// <summary>True if <see cref="Databases"/> includes each database that has written to shared series.</summary>
+    /// <summary>True if <see cref="DatabaseResolver.Listed"/> includes each database that has written to shared series.</summary>
     bool ListsWrittenDatabases { get; }
 
     /// <summary>Whether the durations of retention policies expire data.</summary>
     bool EnforcesDurations { get; }
 
-    /// <summary>The databases that were created or written to.</summary>
-    IReadOnlyCollection<string> Databases { get; }
+    /// <summary>Resolves the names of databases.</summary>
+    DatabaseResolver Databases { get; }
 
     /// <summary>The oldest timestamp that the retention lets a write have.</summary>
     long OldestAcceptedNs { get; }

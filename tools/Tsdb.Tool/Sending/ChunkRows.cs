@@ -239,7 +239,7 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
             {
                 Points = async (lines, request, cancellationToken) =>
                 {
-                    if (request.PolicyLabel is not null)
+                    if (request.Database.PolicyLabel is not null)
                     {
                         HasTypedLines = true;
                         return new WriteReport();

@@ -4,6 +4,7 @@ using Tsdb.Embedded;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 
@@ -44,22 +45,22 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
 
     private async Task<WriteReport> WriteLinesAsync(PipeReader text, ChunkOrigin? origin, CancellationToken cancellationToken)
     {
-        string? databaseName = origin?.Database;
+        var databases = new DatabaseResolver(database.Tenant.Schema, database.Databases);
+        ResolvedDatabase named = databases.Resolve(origin?.Database, DatabaseRoute.Tables);
         var request = new LineProtocolRequest
         {
             ReceivedNs = _receivedNs,
             Precision = origin?.Unit ?? LineProtocolPrecision.Nanoseconds,
-            DatabaseLabel = database.Databases.AreLabels || database.Tenant.Schema.ReadCached(databaseName ?? "").IsSeparate ? databaseName : null,
-            Writer = database.Databases.AreLabels || databaseName is "" ? null : databaseName,
-            TakesDatabasesFromComments = database.Databases.AreLabels,
+            Database = named,
+            TakesDatabasesFromComments = !named.IsShared,
             RetentionPolicy = origin?.Policy,
             TakesPoliciesFromComments = true,
             Durability = Durability.Interval,
         };
         WriteReport report = await database.WriteLineProtocolAsync(text, request, cancellationToken);
-        foreach (string name in !string.IsNullOrEmpty(databaseName) && report.WrittenLines > 0 ? [databaseName] : report.Databases)
+        foreach (string name in named.Name.Length > 0 && report.WrittenLines > 0 ? [named.Name] : report.Databases)
         {
-            await database.Databases.AddAsync(name);
+            await databases.RegisterAsync(name);
         }
 
         return report;

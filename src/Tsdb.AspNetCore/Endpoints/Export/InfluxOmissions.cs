@@ -57,7 +57,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         var durations = new Omission("policyDurations", "Durations of retention policies omitted", "set them with ALTER RETENTION POLICY");
         var queries = new Omission("continuousQueries", "Continuous queries omitted", "copy them from SHOW CONTINUOUS QUERIES");
         var roles = new Omission("policyRoles", "Databases whose policies share series or lack a default or base, which an import changes", "use tsdb backup");
-        foreach (string name in only is not null && database.IsLabel(only) ? [only] : database.Data.Schema.Databases)
+        foreach (string name in only is not null && !database.Databases.Resolve(only).IsShared ? [only] : database.Data.Schema.Databases)
         {
             DatabaseSchema schema = database.Data.Schema.Read(name);
             durations.Add(schema.Policies.Where(policy => policy.DurationNs > 0).Select(policy => Name(name, policy.Name)));
@@ -78,9 +78,11 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     private Omission UnrecordedFields() =>
         new Omission("unrecordedFields", "Metrics without a recorded field, which become measurements with the field value", "the JSON format keeps them").Add(
             from selection in selections
-            from name in ValuesOf(SchemaNames.DatabaseLabel, selection).Where(database.IsLabel).Concat(database.DatabasesAreLabels ? [] : [""])
+            from resolved in ValuesOf(SchemaNames.DatabaseLabel, selection).Append("").Select(database.Databases.OfSeries).Distinct()
+            where resolved is not { Name: "", IsShared: false }
+            let name = resolved.Label
             let owners = database.Data.Schema.Read(name).Owners
-            let matcher = name is "" ? database.SharedSeries() : LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])
+            let matcher = resolved.IsShared ? database.Databases.MatcherOf(resolved) : LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [name])
             let own = selection with { Matchers = [.. selection.Matchers, matcher] }
             from metric in ValuesOf(LabelNames.MetricName, own)
             where metric.Contains('_', StringComparison.Ordinal) && !owners.ContainsKey(metric)
@@ -107,8 +109,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         foreach (ISeriesCursor cursor in metrics.Count == 0 ? [] : SelectedSeries.Of(database.Data.Series, listings, cancellationToken))
         {
             var labels = LabelSet.FromTrusted(cursor.Labels);
-            string name = labels[SchemaNames.DatabaseLabel];
-            metrics.GetValueOrDefault(database.IsLabel(name) ? name : "")?.Add(labels[LabelNames.MetricName]);
+            metrics.GetValueOrDefault(database.Databases.OfSeries(labels[SchemaNames.DatabaseLabel]).Label)?.Add(labels[LabelNames.MetricName]);
         }
 
         return metrics;

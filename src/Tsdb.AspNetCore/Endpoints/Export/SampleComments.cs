@@ -75,7 +75,8 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
     private IEnumerable<LabelSet> LabelsIn(ISeriesSource source) =>
         SelectedSeries.Of(source, [selection with { LabelsOnly = true }], cancellationToken).Select(cursor => LabelSet.FromTrusted(cursor.Labels));
 
-    private bool IsContext(Label label) => label.Name == SchemaNames.PolicyLabel || (label.Name == SchemaNames.DatabaseLabel && database.IsLabel(label.Value));
+    private bool IsContext(Label label) =>
+        label.Name == SchemaNames.PolicyLabel || (label.Name == SchemaNames.DatabaseLabel && !database.Databases.OfSeries(label.Value).IsShared);
 
     private bool HasContext(LabelSet series) => series.Where(IsContext).All(label => LineSyntax.IsContextName(label.Value));
 

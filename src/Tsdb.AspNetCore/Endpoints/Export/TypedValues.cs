@@ -17,7 +17,7 @@ internal sealed class TypedValues(OpenDatabase database)
     /// <remarks>An imported integer gives its field the metric name and its type, which must be right for all float samples of that name.</remarks>
     public (bool Strings, bool Integers) Covers(LabelSet series)
     {
-        string name = database.IsLabel(series[SchemaNames.DatabaseLabel]) ? series[SchemaNames.DatabaseLabel] : "";
+        string name = database.Databases.OfSeries(series[SchemaNames.DatabaseLabel]).Label;
         DatabaseSchema schema = _schemas.TryGetValue(name, out DatabaseSchema? known) ? known : _schemas[name] = database.Data.Schema.Read(name);
         return TypedLine.CanHold(series)
             ? (true, schema.Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])

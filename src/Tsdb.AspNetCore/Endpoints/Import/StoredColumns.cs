@@ -9,17 +9,18 @@ using Tsdb.Model.Time;
 namespace Tsdb.AspNetCore.Endpoints.Import;
 
 /// <summary>Keeps the tags and fields of a measurement in their roles, whatever the values of a device's next post suggest.</summary>
-internal sealed class StoredColumns(OpenDatabase open, string database, string measurement, CancellationToken cancellationToken)
+internal sealed class StoredColumns(OpenDatabase open, ResolvedDatabase database, string measurement, CancellationToken cancellationToken)
 {
-    private readonly string _label = database != SchemaNames.DefaultDatabase && open.IsLabel(database) ? database : "";
     private HashSet<string>? _tags;
 
-    private IReadOnlyDictionary<string, FieldEntry> Fields => field ??= open.Data.Schema.ReadCached(_label).FieldsOf(measurement);
+    // The default database has two schemas, with and without its label.
+    private ILookup<string, FieldEntry> Fields => field ??= database.ReadLabels.DefaultIfEmpty(database.Label)
+        .SelectMany(label => open.Data.Schema.ReadCached(label).FieldsOf(measurement).Values).ToLookup(entry => entry.Name);
 
     /// <inheritdoc cref="TableRequest.StoredRole"/>
     public ColumnRole? RoleOf(string name, ColumnRole inferred)
     {
-        if (Fields.ContainsKey(name))
+        if (Fields.Contains(name))
         {
             return inferred == ColumnRole.Tag ? ColumnRole.Field : inferred;
         }
@@ -31,16 +32,14 @@ internal sealed class StoredColumns(OpenDatabase open, string database, string m
     private HashSet<string> ReadTags()
     {
         var tags = new HashSet<string>();
-        foreach (FieldEntry entry in Fields.Values)
+        foreach (FieldEntry entry in Fields.SelectMany(entries => entries))
         {
-            LabelMatcher[] matchers = [Equal(LabelNames.MetricName, entry.MetricName), Equal(SchemaNames.DatabaseLabel, _label)];
+            LabelMatcher[] matchers = [LabelMatcher.OneOf(LabelNames.MetricName, [entry.MetricName]), open.Databases.MatcherOf(database)];
             ISeriesSource series = entry.Types is [FieldType.Text] ? open.Data.TypedSeries : open.Data.Series;
             tags.UnionWith(series.LabelNames(new SeriesSelection(matchers, TimeRange.All), cancellationToken));
         }
 
         tags.Remove(SchemaNames.DatabaseLabel);
         return tags;
-
-        static LabelMatcher Equal(string name, string value) => new(Model.Matching.MatchType.Equal, name, value);
     }
 }

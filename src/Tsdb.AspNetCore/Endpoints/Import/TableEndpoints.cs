@@ -114,10 +114,11 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
         (string database, string? policy) = await InfluxBucket.ReadAsync(context, open);
         return request with
         {
-            StoredRole = new StoredColumns(open, database, measurement, context.RequestAborted).RoleOf,
+            StoredRole = new StoredColumns(open, open.Databases.Resolve(database), measurement, context.RequestAborted).RoleOf,
             Import = request.Import with
             {
                 Database = database.Length > 0 ? database : null,
+                Databases = open.Databases,
                 RetentionPolicy = policy,
                 ExtraLabels = ExtraLabelParameter.Read(context.Request),
                 Durability = DurabilityParameter.Read(context.Request, options.Write),

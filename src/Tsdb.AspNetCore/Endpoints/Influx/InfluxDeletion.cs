@@ -6,7 +6,6 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Databases;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx;
@@ -26,13 +25,7 @@ internal sealed record InfluxDeletion(IReadOnlyList<IReadOnlyList<LabelMatcher>>
     {
         var range = new TimeRange(TimeNs(body, "start"), TimeNs(body, "stop"));
         DeleteStatement statement = StatementOf(InfluxPredicate.Parse(RequestBody.TextOf(body, "predicate") ?? ""));
-        DatabaseNames names = database.Data.Databases;
-        (string name, string? policy) = await InfluxBucket.ResolveAsync(bucket, database, cancellationToken);
-        if (name.Split('/', 2) is [var first, var second] && !names.Contains(name) && (names.Contains(first) || !database.DatabasesAreLabels))
-        {
-            (name, policy) = (first, second); // a write would create this bucket, but a deletion can only mean an undeclared policy
-        }
-
+        (string name, string? policy) = await database.Databases.SplitDeletedBucketAsync(bucket, cancellationToken);
         try
         {
             return new InfluxDeletion(database.InfluxQL.SelectorsOf(statement, range, name, policy, cancellationToken), range);

@@ -35,13 +35,14 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         Embedded.TimeSeriesDatabase open = host.For(context);
         (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Open);
         bool keepsDuplicates = KeepsDuplicates(context.Request);
-        if (database.Length > 0 && IsFlag(context.Request, "separate", "true"))
+        DatabaseResolver databases = open.Open.Databases;
+        if (IsFlag(context.Request, "separate", "true"))
         {
-            Separate(open.Open, database);
+            Separate(databases, database);
         }
 
-        bool addsLabel = open.Open.IsLabel(database);
-        if (!addsLabel && database.Length > 0 && open.Options.AddDatabaseLabel is null)
+        ResolvedDatabase resolved = databases.Resolve(database);
+        if (resolved.IsShared && database.Length > 0 && open.Options.AddDatabaseLabel is null)
         {
             WarnOfSecondDatabase(database);
         }
@@ -51,9 +52,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             ReceivedNs = ReceiveTime.NsOf(context, time),
             Precision = precision ?? LineProtocolPrecision.Nanoseconds,
             DetectsPrecision = precision is null && write.DetectPrecision,
-            DatabaseLabel = addsLabel ? database : null,
-            UnlabeledDatabase = addsLabel ? null : database,
-            TakesDatabasesFromComments = addsLabel && database.Length == 0,
+            Database = resolved,
+            TakesDatabasesFromComments = !resolved.IsShared,
             RetentionPolicy = policy,
             ExtraTags = ExtraLabelParameter.Read(context.Request) is { Count: > 0 } extra ? new RequestLabels(extra) : RequestLabels.None,
             TakesPoliciesFromComments = true,
@@ -67,10 +67,10 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         WriteReport report = dialect.HasWriteModes && IsFlag(context.Request, InfluxDialect.AcceptPartialName, "false")
             ? await WriteAllOrNothingAsync(context, open, body.Reader, request)
             : await open.Open.LineProtocol.WriteAsync(body.Reader, request, context.RequestAborted);
-        string written = database.Length > 0 || addsLabel ? database : SchemaNames.DefaultDatabase; // a deletion must know who shares the series
-        foreach (string name in report.WrittenLines > 0 && written.Length > 0 ? report.Databases.Prepend(written) : report.Databases)
+        string written = resolved.Writer ?? database; // a deletion must know who shares the series
+        foreach (string name in report.WrittenLines > 0 ? report.Databases.Prepend(written) : report.Databases)
         {
-            await open.Databases.TryAddAsync(name); // beyond the limit, a database is stored but not listed
+            await databases.TryRegisterAsync(name);
         }
 
         if (report.DetectedPrecision is { } detected)
@@ -108,11 +108,11 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             : check;
     }
 
-    private static void Separate(Embedded.OpenDatabase open, string database)
+    private static void Separate(DatabaseResolver databases, string database)
     {
         try
         {
-            Embedded.DatabaseSeparation.Ensure(open, database);
+            databases.Separate(database);
         }
         catch (TsdbRecordException error)
         {

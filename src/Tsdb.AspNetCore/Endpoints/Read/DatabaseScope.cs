@@ -7,7 +7,6 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation;
-using Tsdb.Query.Functions.Info;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.AspNetCore.Endpoints.Read;
@@ -29,16 +28,10 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
     public string? Policy { get; private init; }
 
     /// <summary>True if the database has no series of its own, but reads those that it shares with others.</summary>
-    public bool IsShared => Database is not null && !Open.IsLabel(Database);
+    public bool IsShared => Database is not null && Open.Databases.Resolve(Database).IsShared;
 
-    /// <summary>Selects the database. It is a pattern, because <c>absent</c> would add the label of an equality to its result.</summary>
-    public LabelMatcher Matcher => Database switch
-    {
-        null => new(MatchType.Matches, Name, ".*"),
-        _ when IsShared => Open.SharedSeries(),
-        SchemaNames.DefaultDatabase => new(MatchType.Matches, Name, $"|{Database}"),
-        _ => new(MatchType.Matches, Name, RegexText.Quote(Database)),
-    };
+    /// <summary>Selects the database.</summary>
+    public LabelMatcher Matcher => Database is null ? new(MatchType.Matches, Name, ".*") : Open.Databases.MatcherOf(Open.Databases.Resolve(Database));
 
     private bool IsLabel => Database is not (null or SchemaNames.DefaultDatabase) && !IsShared;
 
@@ -61,10 +54,8 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
             throw RequestException.InvalidParameter("rp", "a retention policy belongs to a database, so it needs db");
         }
 
-        return new DatabaseScope(database.Length > 0 ? database : null, open)
-        {
-            Policy = policy is null ? null : (await open.FindDestinationAsync(database, policy, registers: false, context.RequestAborted))!.Policy,
-        };
+        var resolved = policy is null ? null : await open.Databases.ResolveSamplesAsync(database, policy, registers: false, context.RequestAborted);
+        return new DatabaseScope(database.Length > 0 ? database : null, open) { Policy = resolved?.PolicyLabel };
     }
 
     /// <summary>Undoes what the parameter does to a write. Prometheus would otherwise count a remote series in addition to its local one.</summary>

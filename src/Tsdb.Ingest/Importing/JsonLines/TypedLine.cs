@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
@@ -49,9 +48,9 @@ internal static class TypedLine
                 return request.Points is null ? "this writer stores only numbers" : "the labels of a typed value must name a field of line protocol";
             }
 
-            bool isLabel = request.IsDatabaseLabel?.Invoke(labels[SchemaNames.DatabaseLabel]) == true;
-            var destination = new Destination(isLabel ? labels[SchemaNames.DatabaseLabel] : "", labels[SchemaNames.PolicyLabel]);
-            request.Points.Add(Encoding.UTF8.GetBytes(PointOf(labels, root.GetProperty("typed"), isLabel)), number, destination);
+            ResolvedDatabase database = request.Databases?.OfSeries(labels[SchemaNames.DatabaseLabel]) ?? ResolvedDatabase.OfLabel(null);
+            string point = PointOf(labels, root.GetProperty("typed"), isDatabaseLabel: database.Label.Length > 0);
+            request.Points.Add(Encoding.UTF8.GetBytes(point), number, database with { PolicyLabel = labels[SchemaNames.PolicyLabel] });
             return null;
         }
         catch (Exception invalid) when (invalid is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)

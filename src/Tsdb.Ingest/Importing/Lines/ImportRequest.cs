@@ -2,6 +2,7 @@ using System.Text;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Importing;
@@ -59,14 +60,14 @@ public sealed record ImportRequest
     /// <summary>The retention policy; null or empty for the default one.</summary>
     internal string? RetentionPolicy { get; init; }
 
-    /// <summary>The labels of that database and policy; null to keep those of the series.</summary>
-    internal Destination? Destination { get; init; }
+    /// <summary>That database and policy, for samples; null to keep the labels of the series.</summary>
+    internal ResolvedDatabase? Resolved { get; init; }
 
-    /// <summary>Takes the place of <see cref="ExtraLabels"/> and <see cref="Destination"/> if the caller has combined them.</summary>
+    /// <summary>Takes the place of <see cref="ExtraLabels"/> and <see cref="Resolved"/> if the caller has combined them.</summary>
     internal RequestLabels? Labels { get; init; }
 
-    /// <summary>Returns true for a value of the label <c>db</c> that names a database, and is not a tag.</summary>
-    internal Predicate<string>? IsDatabaseLabel { get; init; }
+    /// <summary>Resolves the databases of typed points; null if the target has none, so that the label <c>db</c> is a tag.</summary>
+    internal DatabaseResolver? Databases { get; init; }
 
     /// <summary>Whether the body is annotated CSV without <see cref="Columns"/>, whose rows all go to <see cref="Points"/>.</summary>
     internal bool IsAnnotated { get; init; }

@@ -37,8 +37,8 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     public void Begin(ImportRequest request)
     {
         _cursor = default;
-        _labels.Request = request.Labels ?? (request is { ExtraLabels.Count: 0, Destination: null } ? RequestLabels.None : new RequestLabels(
-            request.ExtraLabels, request.Destination?.Database ?? "", request.Destination?.Policy ?? "", !string.IsNullOrEmpty(request.RetentionPolicy)));
+        _labels.Request = request.Labels ?? (request is { ExtraLabels.Count: 0, Resolved: null } ? RequestLabels.None : new RequestLabels(
+            request.ExtraLabels, request.Resolved?.Label ?? "", request.Resolved?.PolicyLabel ?? "", !string.IsNullOrEmpty(request.RetentionPolicy)));
         cache.Scope = _labels.Request.Scope;
         _variant = 0;
     }

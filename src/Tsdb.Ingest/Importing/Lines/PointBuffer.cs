@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Lines;
@@ -12,14 +13,13 @@ internal static class PointBuffer
 {
     public static DivertedLines For(PointWriter writer, ImportRequest request, int maxErrors)
     {
-        return new DivertedLines((lines, destination, stop) => writer(lines, RequestFor(destination), stop), maxErrors, request.ReserveMemory);
+        return new DivertedLines((lines, database, stop) => writer(lines, RequestFor(database), stop), maxErrors, request.ReserveMemory);
 
-        LineProtocolRequest RequestFor(Destination? destination) => new()
+        LineProtocolRequest RequestFor(ResolvedDatabase? database) => new()
         {
             ReceivedNs = long.CreateSaturating((Int128)request.TimestampMs * Timestamps.NsPerMillisecond),
-            DatabaseLabel = destination?.Database ?? request.Database,
+            Database = database ?? request.Databases?.Resolve(request.Database, DatabaseRoute.Tables) ?? ResolvedDatabase.OfLabel(request.Database),
             RetentionPolicy = request.RetentionPolicy,
-            PolicyLabel = destination?.Policy,
             Durability = request.Durability,
             KeepsDuplicates = request.KeepsDuplicates,
             ReserveMemory = request.ReserveMemory,

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Tsdb.Query.Functions.Info;
+namespace Tsdb.Model.Text;
 
 /// <summary>Writes regular expressions.</summary>
 internal static class RegexText
