@@ -6,12 +6,15 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Sql;
 using Tsdb.Storage;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Embedded;
 
@@ -89,11 +92,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public LineProtocolWriter LineProtocol { get; }
 
-    public InfluxEngine InfluxQL => field ??=
-        new(new TableStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
+    public InfluxEngine InfluxQL => field ??= new(new TableStore(this), Options.Query, Options.InfluxQL, Options.TimeProvider, Tenant.Definitions);
 
-    public SqlEngine Sql => field ??=
-        new(new TableStore(Data, Tenant.Id, LineProtocol, Options), Options.Query, Options.InfluxQL.MaxBuckets, Options.TimeProvider);
+    public SqlEngine Sql => field ??= new(new TableStore(this), Options.Query, Options.InfluxQL.MaxBuckets, Options.TimeProvider);
 
     public RemoteWriter RemoteWrite { get; }
 
@@ -144,6 +145,33 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     /// <summary>Creates writers with their own series caches over other data of the default tenant. The result owns nothing and is not disposed.</summary>
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
+
+    /// <summary>Records the tags of the rows that earlier releases wrote, unless that is done. Call only where writes are accepted.</summary>
+    /// <returns>False if that failed for now, as on a full disk.</returns>
+    public async ValueTask<bool> TryLearnTagsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+            if (Data.Schema.DatabasesLackingTags.Count > 0)
+            {
+                await DedicatedThread.RunAsync(() => InfluxQL.LearnTags(cancellationToken)).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        catch (TsdbException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Deletes samples of both namespaces. Their tables keep their tags, unless those cannot be recorded: a deletion must free a full disk.</summary>
+    public async Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    {
+        await TryLearnTagsAsync(cancellationToken).ConfigureAwait(false);
+        await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Writes the lines of records, with nanosecond timestamps, to a database, which it creates if necessary. Does not wait for fsync.</summary>
     /// <exception cref="TsdbRecordException">The database cannot have its own series; nothing was written.</exception>

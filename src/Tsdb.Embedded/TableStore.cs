@@ -3,33 +3,42 @@ using System.IO.Pipelines;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Storage;
 using Tsdb.Storage.Databases;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Gives InfluxQL access to one tenant's data.</summary>
-internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocolWriter writer, TimeSeriesDatabaseOptions options) : ITableStore
+/// <summary>Gives InfluxQL and SQL access to one tenant's data.</summary>
+internal sealed class TableStore(OpenDatabase open) : ITableStore
 {
-    public ISeriesSource Series { get; } = RecordingSource.Of(data.Series, tenant, options);
+    public ISeriesSource Series { get; } = RecordingSource.Of(open.Data.Series, open.Tenant.Id, open.Options);
 
-    public ISeriesSource TypedSeries => data.TypedSeries;
+    public ISeriesSource TypedSeries => open.Data.TypedSeries;
 
-    public ISchemaCatalog Schema => data.Schema;
+    public ISchemaCatalog Schema { get; private init; } = open.Data.Schema;
 
-    public bool ListsWrittenDatabases => options.ListsWrittenDatabases;
+    public bool ListsWrittenDatabases => open.Options.ListsWrittenDatabases;
 
-    public bool EnforcesDurations => options.Storage.EnforceRetentionPolicies;
+    public bool EnforcesDurations => open.Options.Storage.EnforceRetentionPolicies;
 
-    public DatabaseResolver Databases => field ??= new(data.Schema, data.Databases, options.AddDatabaseLabel);
+    public DatabaseResolver Databases { get; private init; } = open.Databases;
 
-    public long OldestAcceptedNs => data.Appender.OldestAcceptedTimestampNs;
+    public long OldestAcceptedNs => open.Data.Appender.OldestAcceptedTimestampNs;
+
+    public ITableStore ForPartialRead(ReadingNotes notes)
+    {
+        if (open.Data.FindLastCatalog() is not var (schema, names))
+        {
+            return this;
+        }
+
+        notes.Warn("the shard group with the schema catalog is unavailable: the query uses this node's last copy, which may lack recent changes");
+        return new TableStore(open) { Schema = schema, Databases = new DatabaseResolver(schema, names, open.Options.AddDatabaseLabel) };
+    }
 
     public async ValueTask AddDatabaseAsync(string name)
     {
@@ -39,20 +48,21 @@ internal sealed class TableStore(ITenantData data, TenantId tenant, LineProtocol
         }
     }
 
-    public ValueTask RemoveDatabaseAsync(string name) => data.Databases.RemoveAsync(name);
+    public ValueTask RemoveDatabaseAsync(string name) => open.Data.Databases.RemoveAsync(name);
 
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
-        data.DeleteAsync(selectors, range, cancellationToken);
+        open.DeleteAsync(selectors, range, cancellationToken);
 
     public async ValueTask<string?> WriteAsync(string database, string? policy, ReadOnlyMemory<byte> lines, CancellationToken cancellationToken)
     {
-        LineProtocolRequest request = options.Request(LineProtocolPrecision.Nanoseconds) with
+        LineProtocolRequest request = open.Options.Request(LineProtocolPrecision.Nanoseconds) with
         {
             Database = Databases.Resolve(database),
             RetentionPolicy = policy,
             IsDerived = true,
         };
-        WriteReport report = await writer.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken).ConfigureAwait(false);
+        WriteReport report = await open.LineProtocol.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(lines)), request, cancellationToken)
+            .ConfigureAwait(false);
         return !report.IsComplete ? report.Message : report.SkippedStringFields > 0 ? "strings are not stored (setting StoreStrings)" : null;
     }
 }

@@ -258,7 +258,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     /// <param name="cancellationToken">Cancels the call before anything is deleted.</param>
     /// <exception cref="UnavailableException">The deletion could not be persisted: the samples are hidden, but would reappear after a restart.</exception>
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
-        Open.Data.DeleteAsync(selectors, range, cancellationToken);
+        Open.DeleteAsync(selectors, range, cancellationToken);
 
     /// <inheritdoc/>
     public Task DeleteAsync(string selector, DateTimeOffset? start = null, DateTimeOffset? end = null, CancellationToken cancellationToken = default) =>

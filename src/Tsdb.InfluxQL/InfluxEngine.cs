@@ -133,6 +133,14 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         }
     }
 
+    /// <inheritdoc cref="TagLearner.Learn"/>
+    public void LearnTags(CancellationToken cancellationToken)
+    {
+        StatementContext context = Open(new InfluxQueryParameters(), cancellationToken);
+        using QueryBudget budget = context.Budget;
+        new TagLearner(context).Learn();
+    }
+
     /// <summary>Returns the selectors of a deletion from one retention policy of a database, which need not exist.</summary>
     /// <exception cref="StatementException">The deletion is invalid, or cannot be exact.</exception>
     public IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsOf(
@@ -207,12 +215,13 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
 
     private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, InfluxQueryParameters request, bool isStreamed) => statement switch
     {
+        SelectStatement { Target: null } select => Selection.Execute(select, context.ForQuery(), isStreamed, request.WantsHints),
         SelectStatement select => Selection.Execute(select, context, isStreamed, request.WantsHints),
-        ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context).ShowDatabases()],
-        ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context).Show(show.Database)],
+        ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context.ForQuery()).ShowDatabases()],
+        ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context.ForQuery()).Show(show.Database)],
         ShowStatement { Subject: ShowSubject.ContinuousQueries } => new ContinuousQueries(context).Show(),
         ShowStatement { Subject: ShowSubject.Queries } => [ShowQueries(request.Running)],
-        ShowStatement show => new SchemaListing(show, context).Execute(),
+        ShowStatement show => new SchemaListing(show, context.ForQuery()).Execute(),
         KillStatement kill => request.Running?.Cancel(kill.QueryId) == true ? [] : throw new StatementException($"no such query id: {kill.QueryId}"),
         UnsupportedStatement unsupported => throw new StatementException(unsupported.Message),
         _ => Change(statement, context),

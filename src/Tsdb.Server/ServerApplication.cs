@@ -264,6 +264,7 @@ internal static class ServerApplication
         services.AddHostedService<PushRepeater>();
         services.AddSingleton<ContinuousQueryService>();
         services.AddHostedService(provider => provider.GetRequiredService<ContinuousQueryService>());
+        services.AddHostedService<TagLearningService>();
         services.AddSingleton<OtlpListener>();
         services.AddHostedService(provider => provider.GetRequiredService<OtlpListener>());
         if (options.Udp is { } udp)

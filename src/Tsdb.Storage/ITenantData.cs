@@ -45,6 +45,9 @@ internal interface ITenantData
     /// <summary>The elections of the tenant's HA replicas.</summary>
     IReplicaElections Elections { get; }
 
+    /// <summary>Returns this node's last copy of the catalog if the shard group that owns it is unavailable; otherwise null. May block.</summary>
+    (ISchemaCatalog Schema, DatabaseNames Databases)? FindLastCatalog() => null;
+
     /// <inheritdoc cref="TenantStore.ReadCardinality"/>
     SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken);
 

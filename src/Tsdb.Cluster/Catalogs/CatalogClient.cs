@@ -21,6 +21,9 @@ internal sealed class CatalogClient(GroupContext context, CatalogAuthority local
     private readonly ConcurrentDictionary<StateKind, HashedRecords> _state = [];
     private volatile Copy _known = new(0, Catalog.Empty, HashedRecords.None, []);
 
+    /// <summary>The catalog of the last response; null before the first.</summary>
+    public Catalog? Last => _known is { Version: not 0 } known ? known.Catalog : null;
+
     /// <summary>Sends a request, and returns the catalog after it.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The group is unavailable. The request may have been applied.</exception>
     public async Task<Catalog> ExchangeAsync(CatalogRequest request, CancellationToken cancellationToken) =>

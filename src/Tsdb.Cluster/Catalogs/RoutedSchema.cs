@@ -32,7 +32,24 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     public bool AreLabels => latest.Value.LabelsDatabases;
 
     /// <inheritdoc/>
-    protected override SchemaState Cached => cache.Copy.Schema;
+    protected override SchemaState Cached => (Fixed ?? cache.Copy).Schema;
+
+    // Set for a query that does without the authority.
+    private Catalog? Fixed { get; init; }
+
+    /// <summary>Returns a view of the last catalog that this node has received if the authority is unavailable; otherwise null.</summary>
+    public RoutedSchema? FindLast()
+    {
+        try
+        {
+            Fetch();
+            return null;
+        }
+        catch (UnavailableException) when (client.Last is { } last)
+        {
+            return new RoutedSchema(tenant, client, cache, latest, series) { Fixed = last };
+        }
+    }
 
     /// <inheritdoc/>
     public override async ValueTask<long> BeginWriteAsync(CancellationToken cancellationToken)
@@ -97,5 +114,5 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
         return cache.ChangeAsync(Catalog.Encode(edits).Select(bytes => new CatalogPart { Edits = bytes }), affectsWriters, cancellationToken);
     }
 
-    private Catalog Fetch() => client.ExchangeAsync(new CatalogRequest(), CancellationToken.None).GetAwaiter().GetResult();
+    private Catalog Fetch() => Fixed ?? client.ExchangeAsync(new CatalogRequest(), CancellationToken.None).GetAwaiter().GetResult();
 }

@@ -54,6 +54,10 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     public IReplicaElections Elections => this;
 
+    /// <inheritdoc/>
+    public (ISchemaCatalog Schema, DatabaseNames Databases)? FindLastCatalog() =>
+        _schema.FindLast() is { } last ? (last, new DatabaseNames(last, tenant.Labels)) : null;
+
     public Task<ClaimResult[]> ClaimAsync(IReadOnlyList<ReplicaClaim> claims, ElectionRules rules, CancellationToken cancellationToken) =>
         parts.Elections.ClaimAsync(tenant.Id, claims, rules, cancellationToken);
 

@@ -71,11 +71,13 @@ internal sealed class Deletions(StatementContext context)
         foreach (Measurement found in RequestScopes().SelectMany(new DeletedSeries(deletion, TimeRange.All, context).Measurements).ToArray())
         {
             IEnumerable<SchemaEntry> tag = found.Scope.Schema.DatabaseTags.Values.Where(entry => statement.Field is null && entry.Measurement == found.Name);
+            bool dropsAllFields = found.Scope.Schema.FieldsOf(found.Name).Keys.All(found.Fields.ContainsKey);
+            IEnumerable<SchemaEntry> columns = dropsAllFields ? RecordedTags(found.Scope).Where(own => own.Measurement == found.Name) : [];
             var shared = new SharedSeries(found.Scope, context.Database, context);
             Apply(
                 shared.Confine(found.DeletionSelectors(), TimeRange.All),
                 TimeRange.All,
-                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag)));
+                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns)));
         }
     }
 
@@ -90,7 +92,8 @@ internal sealed class Deletions(StatementContext context)
 
         // Without its marker, the name would read the shared series again.
         Scope scope = _schema.ScopesOf(name)[0];
-        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, scope.Schema.Entries.Where(entry => entry != DatabaseSchema.SeparationMarker)));
+        IEnumerable<SchemaEntry> entries = scope.Schema.Entries.Where(entry => entry is not TagEntry && entry != DatabaseSchema.SeparationMarker);
+        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, entries.Concat(RecordedTags(scope))));
         StatementContext.Wait(context.Store.RemoveDatabaseAsync(name));
     }
 
@@ -120,11 +123,24 @@ internal sealed class Deletions(StatementContext context)
             ? [new(scope.CatalogName, PolicyEntry.Autogen with { IsBase = !_policies.Undeclared(scope).Any(own => own.Name == PolicyEntry.Autogen.Name) })]
             : [];
         IEnumerable<SchemaChange> periods = PeriodRemovals(scope, scope.Schema.Measurements.Keys, (_, period) => period.Policy == dropped.Label);
-        Apply(dropped.IsBase ? shared.Confine(all, TimeRange.All) : all, TimeRange.All, Removals(scope, [dropped]).Concat(replacement).Concat(periods));
+        IEnumerable<SchemaEntry> tags = RecordedTags(scope).Where(tag => tag.Policy == dropped.Label && tag != TagEntry.AllRecorded);
+        Apply(
+            dropped.IsBase ? shared.Confine(all, TimeRange.All) : all,
+            TimeRange.All,
+            Removals(scope, [dropped]).Concat(replacement).Concat(periods).Concat(Removals(scope, tags)));
     }
 
-    private static SchemaChange[] Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>
-        [.. entries.Select(entry => new SchemaChange(scope.CatalogName, entry, IsRemoval: true))];
+    private static IEnumerable<SchemaChange> Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>
+        entries.Select(entry => new SchemaChange(scope.CatalogName, entry, IsRemoval: true));
+
+    // Read after the samples are deleted, since a deletion first records the tags of an earlier release.
+    private IEnumerable<TagEntry> RecordedTags(Scope scope)
+    {
+        foreach (TagEntry tag in context.Store.Schema.Read(scope.CatalogName).Tags.Values.SelectMany(tags => tags))
+        {
+            yield return tag;
+        }
+    }
 
     // Reads the catalog again after the samples are deleted, and leaves a field alone that a writer has changed meanwhile.
     private IEnumerable<SchemaChange> PeriodRemovals(Scope scope, IEnumerable<string> measurements, Func<string, TypePeriod, bool> isDeleted) =>

@@ -1,29 +1,35 @@
 using System.Buffers;
 using System.Text;
 using Tsdb.Ingest.SeriesKeys;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
 
-/// <summary>Registers the fields of the mapper's current line in the catalog. Not thread-safe.</summary>
+/// <summary>Registers the fields and tags of the mapper's current line in the catalog. Not thread-safe.</summary>
 /// <remarks>New series mostly repeat known fields, so it remembers what it has registered and calls the catalog only for the rest.</remarks>
 internal sealed class FieldRegistry(SeriesMapper mapper)
 {
     private const int MaxRemembered = 2048;
 
     private readonly Dictionary<KeyDigest, (bool OwnsMetricName, TimeRange Coverage)> _registered = []; // by scope, measurement, key and kind
+    private readonly HashSet<KeyDigest> _registeredTags = []; // by scope, measurement and the names of all labels
+    private readonly ArrayBufferWriter<byte> _labelNames = new(128); // of the current line's series, each with a terminator
     private readonly ArrayBufferWriter<byte> _scratch = new(128);
     private ISchemaCatalog? _catalog;
 
-    /// <summary>Switches to a tenant's catalog; null for none.</summary>
+    /// <summary>Starts a line for a tenant's catalog; null for none.</summary>
     public void Select(ISchemaCatalog? catalog)
     {
         if (_catalog != catalog)
         {
             _catalog = catalog;
             _registered.Clear();
+            _registeredTags.Clear();
         }
+
+        _labelNames.ResetWrittenCount();
     }
 
     /// <summary>Returns true if a field owns its metric name, or would if it were registered now. Registers nothing.</summary>
@@ -54,6 +60,11 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         {
             string database = mapper.Scope.Database;
             ResolvedDatabase.OfLabel(database).DeclareFirstPolicy(_catalog);
+            if (_catalog.ReadCached(database).Measurements.IsEmpty)
+            {
+                _catalog.RegisterTag(database, TagEntry.AllRecorded);
+            }
+
             var period = TypePeriod.From(mapper.Scope.Policy, TypeOf(field.Kind), timestampNs);
             FieldEntry? entry = _catalog.RegisterFor(mapper.Scope.Writer, database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period);
             if (_registered.Count == MaxRemembered)
@@ -69,6 +80,44 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         field.Lifetime = known.Coverage == TimeRange.All ? FieldLifetime.Always
             : known.Coverage.Contains(TypePeriod.HourOf(timestampNs).MinTimeNs) ? FieldLifetime.ThisHour
             : FieldLifetime.ThisLine;
+    }
+
+    /// <summary>Notes the labels of one of the line's series, as they are stored, for <see cref="RegisterTags"/>.</summary>
+    public void NoteLabels(ReadOnlySpan<byte> canonical)
+    {
+        while (!canonical.IsEmpty)
+        {
+            _labelNames.Write(CanonicalLabels.TakeFirst(ref canonical).Name);
+            _labelNames.Write([CanonicalLabels.Terminator]);
+        }
+    }
+
+    /// <summary>Registers the tags among the noted labels. Call after the fields are registered.</summary>
+    public void RegisterTags()
+    {
+        KeyDigest digest = DigestOf(_labelNames.WrittenSpan, default);
+        if (_catalog is null || _registeredTags.Contains(digest))
+        {
+            return;
+        }
+
+        (string measurement, CacheScope scope) = (Encoding.UTF8.GetString(mapper.Measurement), mapper.Scope);
+        foreach (Range name in _labelNames.WrittenSpan.Split(CanonicalLabels.Terminator))
+        {
+            string label = Encoding.UTF8.GetString(_labelNames.WrittenSpan[name]);
+            bool isInternal = label is "" or LabelNames.MetricName or SchemaNames.FieldLabel or SchemaNames.PolicyLabel;
+            if (!isInternal && (label != SchemaNames.DatabaseLabel || scope.Database.Length == 0))
+            {
+                _catalog.RegisterTag(scope.Database, new TagEntry(measurement, scope.Policy, label));
+            }
+        }
+
+        if (_registeredTags.Count == MaxRemembered)
+        {
+            _registeredTags.Clear();
+        }
+
+        _registeredTags.Add(digest);
     }
 
     /// <summary>Applies the label that the measurement has for its tag <c>db</c>, and checks that the tag does not move the line.</summary>

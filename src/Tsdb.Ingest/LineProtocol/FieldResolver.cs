@@ -62,6 +62,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             return LineFault.RejectedByEngine;
         }
 
+        _registry.RegisterTags();
         if (isKnown)
         {
             RememberLooseFields(text, timestampNs);
@@ -116,7 +117,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
 
     private bool TryResolveSeries(ReadOnlySpan<byte> text, LineProtocolTarget target, ref IngestTally tally)
     {
-        bool areAllResolved = true;
+        (bool areAllResolved, bool notesLabels) = (true, true);
         Span<FieldToken> tokens = reader.Fields.Tokens;
         for (int i = 0; i < tokens.Length; i++)
         {
@@ -130,6 +131,12 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             ReadOnlySpan<byte> labels = mapper.LabelsOf(field.KeyIn(text), field.OwnsMetricName);
             (field.IsUnlisted, reader.Fields.Series[i]) = (false, NoSeries.Dropped);
             string? rejection = reader.Scope.IsDerived ? null : relabeler?.Apply(ref labels, ref field, reader.Scope, appender.Tenant);
+            if (notesLabels && !field.IsUnlisted)
+            {
+                _registry.NoteLabels(labels);
+                notesLabels = relabeler is not null; // only relabeling gives the fields of a line different tags
+            }
+
             if (rejection is null && (labels.IsEmpty || appender.TryResolve(labels, out reader.Fields.Series[i], out rejection)))
             {
                 tally.SeriesLookups++;

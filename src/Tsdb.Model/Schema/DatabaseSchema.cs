@@ -25,6 +25,12 @@ internal sealed record DatabaseSchema
     /// <summary>By measurement.</summary>
     public ImmutableDictionary<string, DatabaseTagEntry> DatabaseTags { get; private init; } = [];
 
+    /// <summary>By measurement.</summary>
+    public ImmutableDictionary<string, ImmutableHashSet<TagEntry>> Tags { get; private init; } = [];
+
+    /// <summary>True if the database has measurements of an earlier release, whose tags only the index shows so far.</summary>
+    public bool LacksTags => !Measurements.IsEmpty && !Has(TagEntry.AllRecorded);
+
     public ImmutableDictionary<string, ContinuousQueryEntry> ContinuousQueries { get; private init; } = [];
 
     /// <summary>By ID.</summary>
@@ -47,9 +53,13 @@ internal sealed record DatabaseSchema
     /// <summary>Every stored entry.</summary>
     public IEnumerable<SchemaEntry> Entries =>
         Measurements.Values.SelectMany(fields => fields.Values).Concat<SchemaEntry>(DatabaseTags.Values).Concat(DeclaredPolicies.Values)
-            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values);
+            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values).Concat(Tags.Values.SelectMany(tags => tags));
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
+
+    public ImmutableHashSet<TagEntry> TagsOf(string measurement) => Tags.GetValueOrDefault(measurement, []);
+
+    public bool Has(TagEntry tag) => TagsOf(tag.Measurement).Contains(tag);
 
     /// <summary>Returns the measurements that have a field with a metric name, whether or not it owns that name.</summary>
     public IEnumerable<string> MeasurementsWith(string metricName) =>
@@ -90,6 +100,7 @@ internal sealed record DatabaseSchema
             Owners = field.OwnsMetricName ? Owners.SetItem(field.MetricName, field) : OwnersWithout(field),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
+        TagEntry tag => this with { Tags = Tags.SetItem(tag.Measurement, TagsOf(tag.Measurement).Add(tag)) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Key, policy) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.SetItem(dashboard.Id, dashboard) },
         _ => this with { ContinuousQueries = ContinuousQueries.SetItem(((ContinuousQueryEntry)entry).Name, (ContinuousQueryEntry)entry) },
@@ -106,6 +117,10 @@ internal sealed record DatabaseSchema
             Owners = OwnersWithout(field),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.Remove(tag.Measurement) },
+        TagEntry tag => this with
+        {
+            Tags = TagsOf(tag.Measurement).Remove(tag) is { IsEmpty: false } rest ? Tags.SetItem(tag.Measurement, rest) : Tags.Remove(tag.Measurement),
+        },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Key) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.Remove(dashboard.Id) },
         _ => this with { ContinuousQueries = ContinuousQueries.Remove(((ContinuousQueryEntry)entry).Name) },

@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Schema;
 
-/// <summary>One tenant's measurements, field types, retention policies, continuous queries and dashboards. Safe for concurrent use.</summary>
+/// <summary>One tenant's fields, tags, retention policies, continuous queries and dashboards. Safe for concurrent use.</summary>
 /// <remarks>A database is named by the value of its series' <see cref="SchemaNames.DatabaseLabel"/>, which is empty for series without it.</remarks>
 internal interface ISchemaCatalog
 {
@@ -18,6 +18,9 @@ internal interface ISchemaCatalog
 
     /// <summary>Those for which <see cref="DatabaseSchema.IsSeparate"/> holds, unordered. Never blocks.</summary>
     IReadOnlyCollection<string> SeparateDatabases => [];
+
+    /// <summary>Those for which <see cref="DatabaseSchema.LacksTags"/> holds, unordered. Never blocks.</summary>
+    IReadOnlyCollection<string> DatabasesLackingTags => [];
 
     /// <summary>Returns a database's schema, including every acknowledged change; <see cref="DatabaseSchema.Empty"/> if it has none.</summary>
     /// <remarks>With shard groups this and <see cref="Databases"/> block for a call to another node.</remarks>
@@ -60,6 +63,9 @@ internal interface ISchemaCatalog
 
     /// <summary>Records the label that holds a measurement's tag <c>db</c>, unless one is recorded. Like <see cref="Register"/>.</summary>
     void RegisterDatabaseTag(string database, string measurement, string label);
+
+    /// <summary>Records a tag of a measurement that has fields, unless the catalog is full. Like <see cref="Register"/>.</summary>
+    void RegisterTag(string database, TagEntry tag);
 
     /// <summary>Applies changes in order, and completes when they are durable.</summary>
     ValueTask ChangeAsync(IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken);

@@ -6,6 +6,16 @@ internal abstract record SchemaEntry;
 /// <summary>The label, such as <c>exported_db</c>, that holds a measurement's tag <c>db</c>.</summary>
 internal sealed record DatabaseTagEntry(string Measurement, string Label) : SchemaEntry;
 
+/// <summary>A tag that a measurement has had. It stays a column in SQL when its last row is gone.</summary>
+/// <param name="Measurement">The measurement.</param>
+/// <param name="Policy">The value of the policy label.</param>
+/// <param name="Label">The label that holds the tag.</param>
+internal sealed record TagEntry(string Measurement, string Policy, string Label) : SchemaEntry
+{
+    /// <summary>Says that the database's tags are recorded, including those of the rows that earlier releases wrote.</summary>
+    public static TagEntry AllRecorded { get; } = new("", "", "");
+}
+
 /// <summary>A continuous query.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Text">The statement that created it.</param>

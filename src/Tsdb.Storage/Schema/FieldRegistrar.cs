@@ -5,7 +5,7 @@ using Tsdb.Storage.Telemetry;
 namespace Tsdb.Storage.Schema;
 
 /// <summary>Adds what writers have seen to a catalog, within its size limit. Thread-safe.</summary>
-/// <param name="maxFields">The maximum number of fields of a tenant.</param>
+/// <param name="maxFields">The maximum number of fields of a tenant, and of its tags.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Receives a warning when the limit is reached.</param>
 internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger log)
@@ -14,7 +14,7 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
 
     /// <summary>Returns the state with a registration, which never replaces anything that is known.</summary>
     /// <param name="state">The present state.</param>
-    /// <param name="wanted">A database tag, a policy, or a field with the types to add, which gets its metric name if it claims it and that is free.</param>
+    /// <param name="wanted">A tag, a database tag, a policy, or a field with the types to add, which gets its metric name if it claims it and that is free.</param>
     public SchemaState Register(SchemaState state, SchemaEdit wanted)
     {
         DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);
@@ -27,6 +27,8 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
                 StorageLog.SchemaFull(log, maxFields, field.Name, field.Measurement);
                 return state;
             case DatabaseTagEntry tag when !schema.DatabaseTags.ContainsKey(tag.Measurement) && (hasRoom || schema.Measurements.ContainsKey(tag.Measurement)):
+            case TagEntry marker when marker == TagEntry.AllRecorded && (hasRoom || !schema.Measurements.IsEmpty):
+            case TagEntry column when schema.Measurements.ContainsKey(column.Measurement) && state.Of(wanted.Tenant).TagCount < maxFields:
             case PolicyEntry policy when schema.Admits(policy) && (hasRoom || policy != PolicyEntry.Autogen):
                 return state.With(wanted);
             default:

@@ -14,6 +14,7 @@ namespace Tsdb.Storage.Schema;
 ///  edit: tenant | kind | 1 for a removal, else 0 | database | entry; numbers are zig-zag varints, texts a length and UTF-8
 ///  1 field:             measurement | name | owns its metric name | count of types | types
 ///  2 database tag:      measurement | label
+///    or tag:            its TagText | an empty text
 ///  3 policy:            name | duration | shard duration | replication | is default | is base | position
 ///  4 continuous query:  name | text | completed
 ///  5 dashboard:         ID | JSON
@@ -98,7 +99,8 @@ internal static class SchemaCodec
 
                 return new FieldEntry(measurement, name, types, owns);
             case Kind.DatabaseTag:
-                return new DatabaseTagEntry(reader.String(), reader.String());
+                var tag = new DatabaseTagEntry(reader.String(), reader.String());
+                return (SchemaEntry?)TagText.Read(tag.Measurement) ?? tag;
             case Kind.Policy:
                 return new PolicyEntry(reader.String(), reader.Number(), reader.Number(), reader.Int32(), reader.Flag(), reader.Flag(), reader.Int32());
             case Kind.Dashboard:
@@ -135,6 +137,7 @@ internal static class SchemaCodec
             FieldEntry field =>
                 (Kind.Field, [field.Measurement, field.Name], [Of(field.OwnsMetricName), field.Types.Length, .. field.Types.Select(type => (long)type)]),
             DatabaseTagEntry tag => (Kind.DatabaseTag, [tag.Measurement, tag.Label], []),
+            TagEntry tag => (Kind.DatabaseTag, [TagText.Write(tag), ""], []),
             PolicyEntry policy => (Kind.Policy, [policy.Key],
                 [policy.DurationNs, policy.ShardDurationNs, policy.Replication, Of(policy.IsDefault), Of(policy.IsBase), policy.Position]),
             ContinuousQueryEntry query => (Kind.ContinuousQuery, [query.Name, query.Text], [query.CompletedNs]),

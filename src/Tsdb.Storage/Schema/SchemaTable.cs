@@ -15,6 +15,8 @@ internal sealed record SchemaTable
 
     public int FieldCount { get; private init; }
 
+    public int TagCount { get; private init; }
+
     /// <inheritdoc cref="ISchemaCatalog.Generation"/>
     public long Generation { get; private init; }
 
@@ -31,10 +33,12 @@ internal sealed record SchemaTable
         }
 
         DatabaseSchema after = change.IsRemoval ? before.Without(change.Entry) : before.With(change.Entry);
+        int growth = (change.IsRemoval ? 0 : 1) - (former is null ? 0 : 1);
         return new SchemaTable
         {
             Databases = change.IsRemoval && !after.Entries.Any() ? Databases.Remove(change.Database) : Databases.SetItem(change.Database, after),
-            FieldCount = FieldCount + (change.Entry is not FieldEntry ? 0 : change.IsRemoval ? -1 : former is null ? 1 : 0),
+            FieldCount = FieldCount + (change.Entry is FieldEntry ? growth : 0),
+            TagCount = TagCount + (change.Entry is TagEntry ? growth : 0),
             Generation = AffectsWriters(change) ? NextGeneration() : Generation,
         };
     }
@@ -59,12 +63,14 @@ internal sealed record SchemaTable
         .Where(measurement => !ReferenceEquals(measurement.Value, other.FieldsOf(measurement.Key)))
         .SelectMany(measurement => measurement.Value.Values)
         .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values)
-        .Concat(ReferenceEquals(schema.Dashboards, other.Dashboards) ? [] : schema.Dashboards.Values);
+        .Concat(ReferenceEquals(schema.Dashboards, other.Dashboards) ? [] : schema.Dashboards.Values)
+        .Concat(schema.Tags.Where(tags => !ReferenceEquals(tags.Value, other.TagsOf(tags.Key))).SelectMany(tags => tags.Value));
 
     public static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
     {
         FieldEntry field => schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name),
         DatabaseTagEntry tag => schema.DatabaseTags.GetValueOrDefault(tag.Measurement),
+        TagEntry tag => schema.Has(tag) ? tag : null,
         PolicyEntry policy => schema.DeclaredPolicies.GetValueOrDefault(policy.Key),
         DashboardEntry dashboard => schema.Dashboards.GetValueOrDefault(dashboard.Id),
         _ => schema.ContinuousQueries.GetValueOrDefault(((ContinuousQueryEntry)entry).Name),

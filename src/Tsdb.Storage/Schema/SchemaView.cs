@@ -26,6 +26,10 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     /// <inheritdoc/>
     public IReadOnlyCollection<string> SeparateDatabases => [.. Cached.Of(tenant).Databases.Where(entry => entry.Value.IsSeparate).Select(entry => entry.Key)];
 
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> DatabasesLackingTags =>
+        [.. Cached.Of(tenant).Databases.Where(entry => entry.Value.LacksTags).Select(entry => entry.Key)];
+
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }
 
@@ -74,6 +78,15 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
         if (!ReadCached(database).DatabaseTags.ContainsKey(measurement))
         {
             Register(new SchemaEdit(tenant, new SchemaChange(database, new DatabaseTagEntry(measurement, label))));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void RegisterTag(string database, TagEntry tag)
+    {
+        if (!ReadCached(database).Has(tag))
+        {
+            Register(new SchemaEdit(tenant, new SchemaChange(database, tag)));
         }
     }
 

@@ -14,6 +14,10 @@ internal sealed record Measurement(string Name, Scope Scope, ImmutableSortedDict
 {
     private const int FieldsPerSelector = 10_000; // a deletion stores each selector in one record
 
+    /// <summary>The tags that the catalog has recorded in this policy, whether or not a row still has them.</summary>
+    public IEnumerable<string> RecordedTags =>
+        Scope.Schema.TagsOf(Name).Where(tag => tag.Policy == Scope.Policy).Select(tag => TagOf(tag.Label)).OfType<string>();
+
     public string LabelOf(string tag) => Scope.LabelOf(Name, tag);
 
     /// <summary>Returns the tag that a label holds; null for an internal label.</summary>

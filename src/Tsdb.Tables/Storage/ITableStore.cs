@@ -28,6 +28,9 @@ internal interface ITableStore
     /// <summary>The oldest timestamp that the retention lets a write have.</summary>
     long OldestAcceptedNs { get; }
 
+    /// <summary>Returns this store or, with a warning, one with the last known catalog if the shard group that owns it is unavailable. Only for queries.</summary>
+    ITableStore ForPartialRead(ReadingNotes notes);
+
     ValueTask AddDatabaseAsync(string name);
 
     ValueTask RemoveDatabaseAsync(string name);

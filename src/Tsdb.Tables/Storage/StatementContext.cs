@@ -47,6 +47,14 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     /// <summary>Returns the rows of a batch with some columns, so that it takes a small part of the budget.</summary>
     public int BatchRowsOf(int columnCount) => (int)Math.Clamp(Math.Min(MaxBatchBytes, Budget.MaxBytes / 64) / sizeof(long) / (columnCount + 1), 1, BatchRows);
 
+    /// <summary>Returns the context of a statement that only reads. Its database may name a policy. A partial one may use an outdated catalog.</summary>
+    public StatementContext ForQuery()
+    {
+        ITableStore store = Notes.AllowsPartial ? Store.ForPartialRead(Notes) : Store;
+        (string? database, string? policy) = store.Databases.SplitQueried(Database, Policy);
+        return this with { Store = store, Database = database, Policy = policy };
+    }
+
     /// <summary>Reports progress.</summary>
     public void CountRead(int series, long samples) => Progress?.Report(Progress.SeriesRead + series, Progress.SamplesRead + samples, Budget.HeldBytes);
 

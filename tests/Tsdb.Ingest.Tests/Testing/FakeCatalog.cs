@@ -56,6 +56,14 @@ internal sealed class FakeCatalog : ISchemaCatalog
         }
     }
 
+    public void RegisterTag(string database, TagEntry tag)
+    {
+        lock (_gate)
+        {
+            _schemas[database] = Read(database).With(tag);
+        }
+    }
+
     public void RegisterDatabaseTag(string database, string measurement, string label)
     {
         lock (_gate)

@@ -51,6 +51,16 @@ public sealed class SchemaCatalogTests
     }
 
     [Test]
+    public void Codec_Tag_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex schema tag");
+        var edit = new SchemaEdit(TenantId.Default, new SchemaChange("", new TagEntry("m", "p", "t")));
+
+        Assert.That(SchemaCodec.Encode([edit], int.MaxValue).Single(), Is.EqualTo(example));
+        Assert.That(SchemaCodec.Decode(example), Is.EqualTo(new[] { edit }));
+    }
+
+    [Test]
     public void Codec_Dashboard_IsAsDocumented()
     {
         byte[] example = FormatDocument.Bytes("hex dashboard edit");

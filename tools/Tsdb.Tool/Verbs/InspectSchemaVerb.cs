@@ -93,6 +93,8 @@ internal static class InspectSchemaVerb
             string.Join(", ", field.Types) + (field.OwnsMetricName ? "; owns its metric name" : "")
                 + string.Concat(field.Periods.Select(period => $"; {period.Type} in {FieldText.Quoted(period.Policy)}, {period.Range}")),
         ],
+        TagEntry tag when tag == TagEntry.AllRecorded => ["tags", "", "all recorded"],
+        TagEntry tag => ["tag", $"{FieldText.Quoted(tag.Measurement)} {FieldText.Quoted(tag.Label)}", $"in {FieldText.Quoted(tag.Policy)}"],
         DatabaseTagEntry tag => ["tag db", FieldText.Quoted(tag.Measurement), $"label {tag.Label}"],
         PolicyEntry policy =>
         [
