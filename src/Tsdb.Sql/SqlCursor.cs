@@ -2,6 +2,8 @@ using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Binding;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Operators;
+using Tsdb.Sql.Plans;
+using Tsdb.Sql.Scans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Storage;
@@ -17,6 +19,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
 {
     private Func<IEnumerable<RowBatch>> _run = () => [];
     private IEnumerator<RowBatch>? _batches;
+    private Action? _findOmissions;
     private bool _isDisposed;
 
     public IReadOnlyList<SqlColumn> Columns { get; private set; } = [];
@@ -34,12 +37,33 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
     public QueryBudget Budget => context.Budget;
 
     /// <summary>Parses and binds the query. Only <see cref="SqlEngine"/> calls this.</summary>
-    public void Prepare(string text, BindingSession session) => Guard(() =>
+    public void Prepare(string text, BindingSession session, bool requiresDatabase) => Guard(() =>
     {
+        if (requiresDatabase)
+        {
+            session.Catalog.RequireDatabase();
+        }
+
         Relation result = new QueryBinder(session).Bind(QueryGrammar.ParseText(text, session.Limits));
         Columns = ColumnsOf(result);
-        _run = () => Executor.Run(session.Optimize(result.Plan), context);
+        _run = () =>
+        {
+            Plan plan = session.Optimize(result.Plan);
+            _findOmissions = () => SelectionsOf(plan).ForEach(selection => selection.FindOmissions(session.Context));
+            return Executor.Run(plan, session.Context);
+        };
     });
+
+    /// <summary>Adds the hints about what the rest of the result leaves out. For a reader that cannot report them later; only the first call reads.</summary>
+    public void FindOmissions()
+    {
+        if (_findOmissions is { } find)
+        {
+            _findOmissions = null;
+            Guard(find);
+            context.Snapshot?.Release();
+        }
+    }
 
     public bool MoveNext()
     {
@@ -62,6 +86,25 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
                 _batches?.Dispose();
             }
         }
+    }
+
+    private static List<TableSelection> SelectionsOf(Plan root)
+    {
+        var selections = new List<TableSelection>();
+        for (var pending = new Stack<Plan>([root]); pending.TryPop(out Plan? plan);)
+        {
+            if (((plan as ScanPlan)?.Selection ?? (plan as SummaryPlan)?.Selection) is { } selection)
+            {
+                selections.Add(selection);
+            }
+
+            foreach (Plan input in plan.Inputs)
+            {
+                pending.Push(input);
+            }
+        }
+
+        return selections;
     }
 
     // A JSON object cannot repeat a name, so a repeated one gets its table or its position.

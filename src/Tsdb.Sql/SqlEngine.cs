@@ -51,12 +51,13 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
                 context.Notes.Warn(warning);
             }
 
-            cursor.Prepare(text, new BindingSession(context, limits.Syntax)
+            var session = new BindingSession(context.ForQuery(), limits.Syntax)
             {
                 Parameters = request.Values,
                 Optimize = plan => request.PushesDown ? Optimizer.Optimize(plan, context.Budget) : plan,
                 RunsSubqueries = runsSubqueries,
-            });
+            };
+            cursor.Prepare(text, session, request.RequiresDatabase);
             return cursor;
         }
         catch

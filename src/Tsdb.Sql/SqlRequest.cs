@@ -25,6 +25,9 @@ internal sealed record SqlRequest
 
     public bool AllowsPartial { get; init; }
 
+    /// <summary>True to fail if the database does not exist, even if the query reads no table.</summary>
+    public bool RequiresDatabase { get; init; }
+
     public Action<CancellationToken>? GiveWay { get; init; }
 
     /// <summary>False to read whole tables, which must give the same result.</summary>

@@ -144,6 +144,7 @@ internal sealed class SelectPlanner(StatementContext context)
 
                 foreach (Measurement measurement in found)
                 {
+                    _schema.NoteOtherDatabaseLabels(measurement, range);
                     yield return measurement;
                 }
             }

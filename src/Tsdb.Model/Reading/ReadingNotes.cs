@@ -46,6 +46,9 @@ public sealed class ReadingNotes
     /// <summary>Adds a hint. Released clients throw for a warning, so advice must never be one.</summary>
     internal void Advise(string text) => Add(ref _hints, text, QueryHint.Prefix);
 
+    /// <summary>Adds a hint that names what a table <see cref="QueryHint.Omitted">leaves out</see>.</summary>
+    internal void NoteOmitted(string text) => Advise(QueryHint.Omitted + text);
+
     /// <summary>Adds to <see cref="UnreadableBlocks"/>.</summary>
     internal void AddUnreadableBlock(object id) => ImmutableInterlocked.Update(ref _unreadableBlocks, blocks => blocks.Add(id));
 

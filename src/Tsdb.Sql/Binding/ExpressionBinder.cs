@@ -21,6 +21,8 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     public bool PrefersAliases { get; init; }
 
+    public MixedFields Mixed { get; init; } = MixedFields.All;
+
     public BindingSession Session => Queries.Session;
 
     public Expr Bind(Node node) => RequireScalar(node.At, BindItem(node));
@@ -111,7 +113,8 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         {
             if (outer.Input.Find(name) is not null)
             {
-                throw name.At.Unsupported($"a correlated subquery, which refers to the outer column {name},");
+                throw name.At.Unsupported(
+                    $"a correlated subquery, which refers to the outer column {name},", "join a grouped subquery, or use ASOF JOIN or a window function");
             }
         }
 
@@ -136,7 +139,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
             value = Arithmetic.Bind("/", value.To(SqlType.Int64), Constant.Of(FieldValue.From(unitNs)));
         }
 
-        value = value.Type == cast.Target.Type ? value : value.To(cast.Target.Type, cast.IsTry);
+        value = Mixed.Cast(value, cast.Target.Type, cast.IsTry) ?? (value.Type == cast.Target.Type ? value : value.To(cast.Target.Type, cast.IsTry));
         return cast.Target is { Type.IsNumber: true, Scale: { } scale } ? ScalarFunctions.Bind(Invoke("round", value, Bind(scale))) : value;
     }
 
@@ -144,8 +147,10 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     {
         Expr? operand = node.Operand is null ? null : Bind(node.Operand);
         IEnumerable<Expr> conditions = node.Branches.Select(branch =>
-            operand is null ? BindCondition(branch.Condition) : Coercions.Comparison(Comparator.Equal, operand, Bind(branch.Condition)));
+            operand is null ? BindCondition(branch.Condition) : Mixed.Apply([operand, Bind(branch.Condition)], Equal, comparesNumbers: true));
         Node otherwise = node.Else ?? new LiteralNode(node.At, default);
         return new Case([.. conditions], Coercions.UnifyBranches([.. node.Branches.Select(branch => Bind(branch.Result)), Bind(otherwise)]));
+
+        static Expr Equal(Expr[] sides) => Coercions.Comparison(Comparator.Equal, sides[0], sides[1]);
     }
 }

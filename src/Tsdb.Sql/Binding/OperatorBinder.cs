@@ -19,8 +19,14 @@ internal static class OperatorBinder
         ("exists", [SubqueryNode query]) => Constant.Of(binder.Session.Run(new LimitPlan(binder.BindQuery(query), 0, 1)).Any()),
         ("in", [var value, SubqueryNode query]) => InQuery(binder.Session, binder.Bind(value), binder.BindColumn(query)),
         ("in", [var value, .. var items]) =>
-            In(binder.Bind(value), items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.Bind(item)])),
-        _ => Apply(binder.Invoke(node.Name, Array.ConvertAll(node.Operands, binder.Bind))),
+            binder.Mixed.Apply(
+                [binder.Bind(value), .. items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.Bind(item)])],
+                operands => In(operands[0], operands.Skip(1)),
+                comparesNumbers: true),
+        _ => binder.Mixed.Apply(
+            Array.ConvertAll(node.Operands, binder.Bind),
+            operands => Apply(binder.Invoke(node.Name, operands)),
+            comparesNumbers: node.Name == "between" || Compare.Symbols.Contains(node.Name)),
     };
 
     public static Expr Member(Expr value, string? name) => (value, name) switch

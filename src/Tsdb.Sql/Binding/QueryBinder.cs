@@ -1,5 +1,6 @@
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
+using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Optimizing;
@@ -18,6 +19,8 @@ internal sealed record QueryBinder(BindingSession Session)
     private Definition? LastDefinition { get; init; }
 
     private int Depth { get; init; }
+
+    private SqlCatalog Catalog { get; init; } = Session.Catalog;
 
     public Relation Bind(QueryNode node)
     {
@@ -50,10 +53,13 @@ internal sealed record QueryBinder(BindingSession Session)
 
     private static Relation Rename(Relation relation, AliasNode alias)
     {
-        NamedValue[] fields = [.. relation.FieldsOf(null)];
+        NamedValue[] fields = [.. relation.FieldsOf(null).Where(field => !field.IsHidden)];
+        IEnumerable<NamedValue> hidden = relation.FieldsOf(null).Where(field => field.IsHidden).Select(field => field with { Table = alias.At.Text });
         return alias.Columns is { } names && names.Length != fields.Length
             ? throw alias.At.Error($"{alias.At} has {fields.Length} columns, but {names.Length} names")
-            : relation with { Fields = [.. fields.Select((field, i) => new NamedValue(alias.At.Text, alias.Columns?[i].Text ?? field.Name, field.Value))] };
+            : relation with { Fields = [.. fields.Select(Renamed), .. hidden] };
+
+        NamedValue Renamed(NamedValue field, int position) => new(alias.At.Text, alias.Columns?[position].Text ?? field.Name, field.Value);
     }
 
     private static Relation BindUnion(UnionNode node, Relation left, Relation right)
@@ -80,11 +86,16 @@ internal sealed record QueryBinder(BindingSession Session)
             : [new ProjectPlan(plan, [.. pairs.Select((pair, i) => new Projection(columns[i] with { }, pair[side]))])];
     }
 
-    private static string SchemaOf(TableNode table) => table.Path switch
+    // A retention policy can stand in the place of the schema, after the catalog public or the name of the database.
+    private (SqlCatalog Catalog, string Schema) SchemaOf(TableNode table) => table.Path switch
     {
-        [_] => "iox",
-        ["iox" or "information_schema", _] or ["public", "iox" or "information_schema", _] => table.Path[^2],
-        _ => throw table.At.Error($"table {string.Join('.', table.Path)} not found: the schemas are iox and information_schema"),
+        [_] => (Catalog, SqlCatalog.DataSchema),
+        ["iox" or "information_schema", _] or ["public", "iox" or "information_schema", _] => (Catalog, table.Path[^2]),
+        [var policy, _] when Catalog.PolicyNames.Contains(policy) => (Catalog.InPolicy(policy), SqlCatalog.DataSchema),
+        [var first, var policy, _] when (first == "public" || first == Catalog.Database) && Catalog.PolicyNames.Contains(policy) =>
+            (Catalog.InPolicy(policy), SqlCatalog.DataSchema),
+        _ => throw table.At.Error($"table {string.Join('.', table.Path)} not found: the schemas are iox and information_schema, "
+            + $"and the retention policies of {Catalog.Database} ({string.Join(", ", Catalog.PolicyNames)})"),
     };
 
     private QueryBinder Define(WithNode node)
@@ -115,16 +126,16 @@ internal sealed record QueryBinder(BindingSession Session)
             }
         }
 
-        string schema = SchemaOf(table);
-        if (Session.Catalog.Find(schema, name) is not { } plan)
+        (SqlCatalog catalog, string schema) = SchemaOf(table);
+        if (catalog.Find(schema, name) is not { } found)
         {
             throw Session.Context.Store.Schema.LossWarning is { } loss
                 ? table.At.Error($"table \"{name}\" not found: {loss}")
-                : Relation.Unknown(table.At, "table", name, schema == "iox" ? defined.Concat(Session.Catalog.TableNames()) : []);
+                : Relation.Unknown(table.At, "table", name, schema == SqlCatalog.DataSchema ? defined.Concat(catalog.TableNames()) : []);
         }
 
-        Session.CountTerms(table.At, plan.Output.Count);
-        return Relation.Of(plan, name);
+        Session.CountTerms(table.At, found.Plan.Output.Count);
+        return Relation.Of(found, name);
     }
 
     private Relation BindValues(ValuesNode node)
@@ -153,9 +164,10 @@ internal sealed record QueryBinder(BindingSession Session)
         _ = BindTable(table); // an unknown table is an error, not an empty list
         string[] names = ["table_catalog", "table_schema", "table_name", "column_name", "data_type", "is_nullable"];
         SelectItem[] items = [.. names.Select(name => new SelectItem(new NameNode(at, null, name)))];
-        return Bind(new SelectNode(at, items, new TableNode(at, ["information_schema", "columns"]))
+        (SqlCatalog catalog, string schema) = SchemaOf(table);
+        return (this with { Catalog = catalog }).Bind(new SelectNode(at, items, new TableNode(at, ["information_schema", "columns"]))
         {
-            Where = new OperatorNode(at, "and", Is("table_schema", SchemaOf(table)), Is("table_name", table.Path[^1])),
+            Where = new OperatorNode(at, "and", Is("table_schema", schema), Is("table_name", table.Path[^1])),
         });
 
         Node Is(string column, string value) => new OperatorNode(at, "=", new NameNode(at, null, column), new LiteralNode(at, FieldValue.From(value)));

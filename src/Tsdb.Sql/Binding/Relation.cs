@@ -1,5 +1,6 @@
 using Tsdb.Model.Text;
 using Tsdb.Query.Syntax;
+using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
@@ -20,6 +21,9 @@ internal sealed record NamedValue(string? Table, string Name, Expr Value)
     /// <summary>True for one side of a column in <c>USING</c>.</summary>
     public bool NeedsTable { get; init; }
 
+    /// <summary>True if <c>*</c> omits it.</summary>
+    public bool IsHidden { get; init; }
+
     public override string ToString() => Table is null ? Name : $"{Table}.{Name}";
 }
 
@@ -30,7 +34,10 @@ internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
 
     public static Relation OneRow => new(new ValuesPlan([], [[]]), []);
 
-    public static Relation Of(Plan plan, string? table = null) => new(plan, [.. plan.Output.Select(column => new NamedValue(table, column.Name, column))]);
+    public static Relation Of(Plan plan) => new(plan, [.. plan.Output.Select(column => new NamedValue(null, column.Name, column))]);
+
+    public static Relation Of(CatalogTable table, string name) =>
+        new(table.Plan, [.. table.Columns.Select(column => new NamedValue(name, column.Name, column.Column) { IsHidden = column.IsHidden })]);
 
     /// <summary>Returns the error for a name that does not exist, which suggests the nearest.</summary>
     public static QuerySyntaxException Unknown(Token at, string what, string name, IEnumerable<string> known)
@@ -47,6 +54,7 @@ internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
     {
         [] => null,
         [var only] => only,
+        var all when Array.FindAll(all, field => !field.IsHidden) is [var shown] => shown,
         var all => throw name.At.Error($"column \"{name}\" is ambiguous: it can be {all[0]} or {all[1]}"),
     };
 

@@ -30,7 +30,7 @@ internal sealed class SelectBinder
     public Relation Bind()
     {
         Plan plan = _select.Where is null ? _rows.Input.Plan : new FilterPlan(_rows.Input.Plan, _rows.BindCondition(_select.Where));
-        ExpressionBinder binder = _rows with { Groups = _groups, Windows = _windows };
+        ExpressionBinder binder = _rows with { Groups = _groups, Windows = _windows, Mixed = new MixedFields(ColumnsThatAreKeys()) };
         foreach (SelectItem item in _select.Items)
         {
             _items.AddRange(item.Value is StarNode star && item.Alias is null ? Expand(star) : [BindItem(binder, item)]);
@@ -78,12 +78,27 @@ internal sealed class SelectBinder
             : new NamedValue(null, item.Alias?.Text ?? new ExpressionNames(binder.Input).Of(item.Value), value);
     }
 
+    // Needed before the items are bound, so it looks at the syntax: a key is a name, or the position or alias of an item that is a name.
+    private HashSet<Expr> ColumnsThatAreKeys()
+    {
+        IEnumerable<Node> keys = _select.IsDistinct ? _select.Items.Select(item => item.Value) : (_select.GroupBy ?? []).Select(ItemOf);
+        return [.. keys.OfType<NameNode>().SelectMany(name => _rows.Input.FieldsOf(name.Table).Where(own => own.Name == name.Name)).Select(own => own.Value)];
+
+        Node ItemOf(Node key) => key switch
+        {
+            LiteralNode { Value.Type: FieldType.Signed64 } position => _select.Items.ElementAtOrDefault((int)position.Value.AsInt64() - 1)?.Value ?? key,
+            NameNode { Table: null } name when !_rows.Input.Fields.Any(own => own.Name == name.Name) =>
+                _select.Items.FirstOrDefault(item => item.Alias?.Text == name.Name)?.Value ?? key,
+            _ => key,
+        };
+    }
+
     private NamedValue[] Expand(StarNode star)
     {
         Relation input = _rows.Input;
         input.RequireTable(star.At, star.Table);
         IEnumerable<NamedValue> excluded = (star.Excluded ?? []).Select(name => input.Get(new NameNode(name, star.Table, name.Text)));
-        NamedValue[] fields = [.. input.FieldsOf(star.Table).Except(excluded).Select(field => field with { NeedsTable = false })];
+        NamedValue[] fields = [.. input.FieldsOf(star.Table).Where(field => !field.IsHidden).Except(excluded).Select(field => field with { NeedsTable = false })];
         _rows.Session.CountTerms(star.At, fields.Length);
         return fields.Length > 0 ? fields : throw star.At.Error("* selects no column");
     }

@@ -1,7 +1,5 @@
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Sql.Expressions;
-using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
@@ -19,15 +17,29 @@ internal sealed class SqlCatalog(StatementContext context)
     // A table of which only rollups remain is still found, and its reads warn. Storage does not cache these listings, so they come second.
     private readonly SchemaReader _withRollups = new(context) { IncludesRollups = true };
     private readonly Dictionary<string, StoredTable?> _tables = [];
+    private readonly Dictionary<string, SqlCatalog> _policies = [];
 
-    private Scope[] Scopes => field ??= new PolicyReader(context).InPolicy(_schema.DatabaseName(named: null), context.Policy);
+    /// <summary>The name of the database.</summary>
+    public string Database => _schema.DatabaseName(named: null);
 
-    /// <summary>Returns a plan that reads a whole table into new columns; null if there is no such table.</summary>
-    public Plan? Find(string schema, string table)
+    /// <summary>The retention policies of the database, each of which can be the schema in a table's name.</summary>
+    public string[] PolicyNames => field ??= new PolicyReader(context).NamesIn(Database);
+
+    private Scope[] Scopes => field ??= new PolicyReader(context).InPolicy(Database, context.Policy);
+
+    /// <exception cref="StatementException">The database or the retention policy does not exist.</exception>
+    public void RequireDatabase() => _ = Scopes;
+
+    /// <summary>Returns the tables of one of the <see cref="PolicyNames"/>.</summary>
+    public SqlCatalog InPolicy(string name) =>
+        _policies.TryGetValue(name, out SqlCatalog? known) ? known : _policies[name] = new SqlCatalog(context with { Policy = name });
+
+    /// <summary>Returns null if there is no such table.</summary>
+    public CatalogTable? Find(string schema, string table)
     {
-        if (schema != DataSchema)
+        if (schema == InformationPlan.Schema)
         {
-            return schema == InformationPlan.Schema ? InformationPlan.Find(table, this) : null;
+            return InformationPlan.Find(table, this) is { } view ? CatalogTable.Of(view) : null;
         }
 
         if (!_tables.TryGetValue(table, out StoredTable? stored))
@@ -35,9 +47,7 @@ internal sealed class SqlCatalog(StatementContext context)
             _tables.Add(table, stored = Read(table));
         }
 
-        return stored is null
-            ? null
-            : new ScanPlan(new TableSelection(stored, TimeRange.All), [.. stored.Columns.Select(own => new ColumnRef(own.Name, own.Type, own.Role))]);
+        return stored is null ? null : CatalogTable.Of(stored);
     }
 
     /// <summary>Returns the sorted names of the tables that have data.</summary>
@@ -56,7 +66,8 @@ internal sealed class SqlCatalog(StatementContext context)
 
         // A table that is empty in this policy keeps its fields, so that a query runs and is told where the points are.
         Measurement[] stored = Array.ConvertAll(parts, _schema.WithStoredFields);
-        parts = stored.All(part => part.Fields.IsEmpty) ? parts : stored;
+        (FieldEntry[] all, bool isEmpty) = ([.. parts.SelectMany(part => part.Fields.Values)], stored.All(part => part.Fields.IsEmpty));
+        parts = isEmpty ? parts : stored;
         HashSet<string> tags = [.. List(schema => parts.SelectMany(part => schema.TagKeys(part, [], TimeRange.All)))];
         var table = new TableBuilder();
         foreach (string field in parts.SelectMany(part => part.Fields.Keys).Distinct())
@@ -69,7 +80,25 @@ internal sealed class SqlCatalog(StatementContext context)
             }
         }
 
-        return table.Build(name, parts, tags);
+        HashSet<string> fields = [.. parts.SelectMany(part => part.Fields.Keys)];
+        foreach (IGrouping<string, FieldEntry> empty in all.Where(entry => !fields.Contains(entry.Name)).GroupBy(entry => entry.Name))
+        {
+            table.AddEmptyField([.. empty]);
+        }
+
+        // A tag without rows yields to a field of its name, so that deleting the rows corrects a mistaken role.
+        tags.UnionWith(parts.SelectMany(part => part.RecordedTags).Where(tag => !fields.Contains(tag)));
+        return table.Build(name, parts, tags) with { Omission = isEmpty ? FindRowsInOtherPolicies(parts) : null };
+    }
+
+    private string? FindRowsInOtherPolicies(Measurement[] parts)
+    {
+        if (!string.IsNullOrEmpty(context.Policy) || parts.SelectMany(new PolicyReader(context).Holding).FirstOrDefault() is not { } policy)
+        {
+            return null;
+        }
+
+        return $"the rows of {parts[0].Name}, which are not in the default retention policy: read FROM \"{policy}\".\"{parts[0].Name}\"";
     }
 
     private T[] List<T>(Func<SchemaReader, IEnumerable<T>> list) => list(_schema).ToArray() is [_, ..] found ? found : [.. list(_withRollups)];

@@ -10,7 +10,12 @@ namespace Tsdb.Sql.Catalog;
 /// <summary>Gives each name of a measurement one column of one type, and notes what that hides. Single use.</summary>
 internal sealed class TableBuilder
 {
-    private readonly List<SqlColumn> _columns = [new("time", SqlType.Timestamp, ColumnRole.Time)];
+    public const string Time = "time";
+
+    private const string RenamedPrefix = "exported_"; // as for a tag db
+
+    private readonly List<SqlColumn> _columns = [];
+    private readonly List<ScanField> _empty = [];
     private readonly List<ScanField> _fields = [];
     private readonly List<ScanField> _hidden = [];
     private readonly List<(string Field, string Text)> _warnings = [];
@@ -29,7 +34,7 @@ internal sealed class TableBuilder
             bool isConverted = other == FieldType.Bool && type.IsNumber && entries.All(entry => entry.NumericType != FieldType.Bool);
             _hidden.AddRange(isConverted ? [] : [As(other)]);
             _warnings.Add((name, $"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {(isConverted ? "0 and 1" : "NULL")}: "
-                + $"InfluxQL selects them with \"{name}\"::{other.Keyword}"));
+                + (isConverted ? $"InfluxQL selects them with \"{name}\"::boolean" : $"\"{name}\"::text reads all its values")));
         }
 
         if (hidesTag)
@@ -41,14 +46,28 @@ internal sealed class TableBuilder
         ScanField As(FieldType read) => new(name, read) { IsInferred = read != FieldType.Float64, IsStrict = true };
     }
 
-    // Numbers come first, since they show most cheaply that a row exists.
-    public StoredTable Build(string name, Measurement[] parts, IEnumerable<string> tags) => new(
-        name,
-        parts,
-        [.. _fields.OrderBy(field => field.Type), .. _hidden],
-        [
-            .. _columns.Concat(tags.Select(tag => new SqlColumn(tag, SqlType.Text, ColumnRole.Tag))).DistinctBy(column => column.Name)
-                .OrderBy(column => column.Name, Utf8Order.Instance),
-        ],
-        _warnings.ToLookup(warning => warning.Field, warning => warning.Text));
+    /// <summary>Adds a field that has no series in the table's retention policy.</summary>
+    public void AddEmptyField(FieldEntry[] entries) =>
+        _empty.Add(new ScanField(entries[0].Name, entries.SelectMany(entry => entry.Types).Aggregate(FieldType.None, FieldTypes.Combine)));
+
+    public StoredTable Build(string name, Measurement[] parts, IEnumerable<string> tags)
+    {
+        SqlColumn[] stored = [.. _columns.Concat(tags.Select(tag => new SqlColumn(tag, SqlType.Text, ColumnRole.Tag))).DistinctBy(column => column.Name)];
+        HashSet<string> names = [.. stored.Select(column => column.Name), Time];
+        string? renamed = stored.Any(column => column.Name == Time) ? Time : null;
+        while (renamed is not null && !names.Add(renamed))
+        {
+            renamed = RenamedPrefix + renamed;
+        }
+
+        IEnumerable<SqlColumn> columns = stored.Select(column => column.Name == Time ? column with { Name = renamed! } : column)
+            .Append(new SqlColumn(Time, SqlType.Timestamp, ColumnRole.Time));
+        ScanField[] fields = [.. _fields.OrderBy(field => field.Type), .. _hidden]; // numbers show most cheaply that a row exists
+        ILookup<string, string> warnings = _warnings.ToLookup(warning => warning.Field, warning => warning.Text);
+        return new StoredTable(name, parts, fields, [.. columns.OrderBy(column => column.Name, Utf8Order.Instance)], warnings)
+        {
+            RenamedTime = renamed,
+            EmptyFields = [.. _empty.Where(field => !names.Contains(field.Name))],
+        };
+    }
 }

@@ -50,6 +50,12 @@ internal abstract record Expr(SqlType Type)
 /// <summary>A column of a plan node. It equals only itself, so rewriting a plan renumbers nothing.</summary>
 internal sealed record ColumnRef(string Name, SqlType Type, ColumnRole Role = ColumnRole.Computed) : Expr(Type)
 {
+    /// <summary>For a scan's field with several types: a further column of that scan for each type, this column's first.</summary>
+    public IReadOnlyList<ColumnRef> Variants { get; init; } = [];
+
+    /// <summary>True for one of the <see cref="Variants"/>. The query has chosen its type, and needs no warning of the others.</summary>
+    public bool IsVariant { get; init; }
+
     public bool Equals(ColumnRef? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => RuntimeHelpers.GetHashCode(this);

@@ -1,4 +1,5 @@
 using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Sql.Expressions;
@@ -22,11 +23,7 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
     /// <summary>Returns the parts of the table, and warns of what a read of some columns leaves out.</summary>
     public MeasurementTable[] Open(IEnumerable<ColumnRef> columns, BatchMemory memory, StatementContext context)
     {
-        foreach (string warning in columns.SelectMany(column => Table.Warnings[column.Name]))
-        {
-            context.Notes.Warn(warning);
-        }
-
+        AddNotes([.. columns], context.Notes);
         Predicate<SourceSeries>? includes = null;
         if (TagCondition is not null)
         {
@@ -40,10 +37,45 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
         {
             policies.WarnOfUnassigned(part.Scope, Range, FindIn);
             policies.AdviseOfUndeclared(part.Scope, Range, FindIn);
+            new SchemaReader(context).NoteOtherDatabaseLabels(part, Range);
             LabelMatcher[] matchers = [.. Matchers.Select(matcher => matcher.WithName(part.LabelOf(matcher.Name)))];
             return new MeasurementTable(part, matchers, Range, memory, context) { Includes = includes };
         });
 
         IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);
+    }
+
+    /// <summary>Looks for NaN and native histograms now, which a scan notes only when it meets them. Line protocol can write neither.</summary>
+    public void FindOmissions(StatementContext context)
+    {
+        if (Table.Parts.All(part => !part.Scope.Schema.FieldsOf(part.Name).IsEmpty))
+        {
+            return;
+        }
+
+        using var memory = new BatchMemory(context.Budget);
+        var request = new ScanRequest(Range) { IsByColumn = true, Shortcut = (_, _, in _, plainType) => plainType != FieldType.None };
+        foreach (MeasurementTable table in Open([], memory, context))
+        {
+            _ = table.Scan(new ScanColumns(Table.Fields, Table.Fields.Length)).Read(request).Count();
+        }
+    }
+
+    private void AddNotes(ColumnRef[] columns, ReadingNotes notes)
+    {
+        foreach (string warning in columns.Where(column => !column.IsVariant).SelectMany(column => Table.Warnings[column.Name]))
+        {
+            notes.Warn(warning);
+        }
+
+        foreach (string field in columns.Select(column => column.Name).Intersect(Table.EmptyFields.Select(field => field.Name)))
+        {
+            notes.Advise($"the field {field} of {Table.Name} has no values in this retention policy");
+        }
+
+        if (Table.Omission is { } omission)
+        {
+            notes.NoteOmitted(omission);
+        }
     }
 }

@@ -57,7 +57,8 @@ internal sealed class Token(TokenKind kind, string text, string source, TextSpan
 
     public QuerySyntaxException Error(string reason) => new(source, span, reason);
 
-    public QuerySyntaxException Unsupported(string construct) => Error($"{construct} is not supported");
+    public QuerySyntaxException Unsupported(string construct, string? instead = null) =>
+        Error($"{construct} is not supported{(instead is null ? "" : $": {instead}")}");
 
     /// <summary>Rejects a text that UTF-8 cannot encode.</summary>
     public void RequireUnicode(string value)

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
@@ -10,7 +11,7 @@ using Tsdb.Tables.Values;
 
 namespace Tsdb.Tables.Fields;
 
-/// <summary>Turns the float samples of a field into values of its type. NaN, which includes staleness markers, is null.</summary>
+/// <summary>Turns the float samples of a field into values of its type. NaN, which includes staleness markers, is null. Notes what it skips.</summary>
 /// <param name="exactAt">Returns the exact copy of a wide integer, or null.</param>
 /// <param name="memory">Owns the buffers.</param>
 /// <param name="context">The statement's context.</param>
@@ -19,6 +20,8 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
 {
     private readonly ColumnBuffer _values = new(memory);
     private IColumnReader _runs = null!;
+    private ISeriesCursor? _unchecked; // until its histograms are looked for, which a remote cursor has after the floats
+    private bool _hasNotedNaN;
     private long[] _timesNs = [];
     private (ulong Id, int Count) _timeColumn; // identifies the contents of _timesNs
     private bool _hasFloats; // of the current run, in _values
@@ -31,7 +34,7 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
     public override void Open(SourceSeries series, StoredField field, ISeriesCursor cursor)
     {
         base.Open(series, field, cursor);
-        (_runs, _hasNext) = (cursor.Columns, null);
+        (_runs, _hasNext, _unchecked, _hasNotedNaN) = (cursor.Columns, null, field.IsMetric ? cursor : null, false);
     }
 
     public override ColumnRun? DescribeNext() => Times.IsEmpty && (_hasNext ??= _runs.MoveNext()) ? _runs.Current : null;
@@ -64,6 +67,7 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
             return _timesNs.AsMemory(0, run.Count);
         }
 
+        NoteHistograms();
         return default;
     }
 
@@ -93,6 +97,25 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
         FieldType.Unsigned64 => double.IsInteger(number) && number is >= 0 and <= ulong.MaxValue,
         _ => true,
     };
+
+    private void NoteNaN(double number)
+    {
+        if (!_hasNotedNaN && !StalenessMarker.Is(number))
+        {
+            _hasNotedNaN = true;
+            Context.Notes.NoteOmitted($"the NaN samples of {Field.Entry.MetricName}, which PromQL reads");
+        }
+    }
+
+    private void NoteHistograms()
+    {
+        if (_unchecked is { MayHaveHistograms: true } cursor && cursor.Histograms.MoveNext())
+        {
+            Context.Notes.NoteOmitted($"the native histograms of {Field.Entry.MetricName}, which PromQL reads");
+        }
+
+        _unchecked = null;
+    }
 
     private bool IsExcluded(in ColumnRun run) => Field.Needed is { } needed && run.Statistics is { } known && !needed.Overlaps(known.Min, known.Max);
 
@@ -124,7 +147,13 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
 
     private FieldValue ValueOf(long timeNs, double number)
     {
-        if (double.IsNaN(number) || (Field.BooleanPeriods is { } periods && !IsAmongBooleans(periods, timeNs, number)))
+        if (double.IsNaN(number))
+        {
+            NoteNaN(number);
+            return default;
+        }
+
+        if (Field.BooleanPeriods is { } periods && !IsAmongBooleans(periods, timeNs, number))
         {
             return default;
         }

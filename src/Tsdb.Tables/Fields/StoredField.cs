@@ -16,6 +16,9 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>True to read the typed namespace: strings, or else the exact copies of wide integers.</summary>
     public bool IsTyped { get; init; } = Request.Type == FieldType.Text;
 
+    /// <summary>True if it may be a metric of another protocol than lines, and so have native histograms.</summary>
+    public bool IsMetric { get; init; }
+
     /// <summary>Set if Booleans are read from a field that has numbers too: the periods in which they were written.</summary>
     public TimeRange[]? BooleanPeriods { get; init; }
 

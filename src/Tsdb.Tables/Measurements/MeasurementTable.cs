@@ -50,7 +50,11 @@ internal sealed class MeasurementTable(
         }
 
         bool hasNumbersToo = field.Type == FieldType.Bool && entry.NumericType != FieldType.Bool;
-        return new StoredField(column, field, entry) { BooleanPeriods = hasNumbersToo ? FindBooleans(entry) : null };
+        return new StoredField(column, field, entry)
+        {
+            BooleanPeriods = hasNumbersToo ? FindBooleans(entry) : null,
+            IsMetric = field.Name == SchemaNames.ValueField || !measurement.Scope.Schema.FieldsOf(Name).ContainsKey(field.Name),
+        };
     }
 
     /// <summary>Returns one selection of some fields of the same namespace. It may also match other series.</summary>

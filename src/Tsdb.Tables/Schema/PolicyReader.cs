@@ -73,6 +73,17 @@ internal sealed class PolicyReader(StatementContext context)
         return earlier;
     }
 
+    /// <summary>Returns the names of the declared and undeclared policies of a database.</summary>
+    /// <exception cref="StatementException">There is no such database.</exception>
+    public string[] NamesIn(string database) =>
+        [.. _schema.ExistingScopes(database).SelectMany(scope => scope.Policies.Concat(Undeclared(scope))).Select(policy => policy.Name).Distinct()];
+
+    /// <summary>Returns the names of the declared policies in which a measurement has series.</summary>
+    public IEnumerable<string> Holding(Measurement measurement) =>
+        from policy in measurement.Scope.Policies
+        where _schema.HasSeries(measurement with { Scope = measurement.Scope with { Policy = policy.Label } }, [], TimeRange.All)
+        select policy.Name;
+
     /// <summary>Warns if a read of one policy may miss some of its points, and advises if it includes those of another.</summary>
     public void WarnOfUnassigned(Scope scope, TimeRange range, Func<Scope, IEnumerable<Measurement>> find)
     {
@@ -100,7 +111,7 @@ internal sealed class PolicyReader(StatementContext context)
             if (find(scope with { Policy = policy.Label }).Any(found => _schema.HasSeries(found, [], range)))
             {
                 context.Notes.Advise($"points that were written to the undeclared retention policy {policy.Name} are left out: name it in FROM to read "
-                    + "them (for SQL, in the parameter rp), and correct the writer, or declare it with CREATE RETENTION POLICY");
+                    + "them, and correct the writer, or declare it with CREATE RETENTION POLICY");
             }
         }
     }

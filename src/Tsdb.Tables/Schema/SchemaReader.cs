@@ -175,6 +175,28 @@ internal sealed class SchemaReader(StatementContext context)
         SeriesSelection Of(bool isTyped, TimeRange part) => Selection([.. measurement.Selector(field, isTyped), .. matchers], part);
     }
 
+    /// <summary>Notes the series of a measurement that an ordinary label <c>db</c> keeps out of the default database.</summary>
+    public void NoteOtherDatabaseLabels(Measurement measurement, TimeRange range)
+    {
+        const int MaxListed = 5;
+        if (measurement.Scope.Database is not "")
+        {
+            return;
+        }
+
+        LabelMatcher[] labeled =
+        [
+            LabelMatcher.OneOf(LabelNames.MetricName, measurement.Fields.Values.Select(field => field.MetricName)),
+            LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, ["", SchemaNames.DefaultDatabase]),
+        ];
+        IReadOnlyList<string> values = Store.Series.LabelValues(SchemaNames.DatabaseLabel, Selection(labeled, range), context.Stop);
+        if (values.Count > 0 && values.Except(Store.Databases.Listed).Take(MaxListed).ToArray() is [_, ..] others)
+        {
+            context.Notes.NoteOmitted($"the series of {measurement.Name} that have a label db, such as {string.Join(", ", others)}: "
+                + "name that value as the database, or use PromQL");
+        }
+    }
+
     /// <summary>Reads a field's strings, or its other values, to count them.</summary>
     public ValueTally Tally(Measurement measurement, string field, bool ofStrings, LabelMatcher[] matchers, TimeRange range)
     {

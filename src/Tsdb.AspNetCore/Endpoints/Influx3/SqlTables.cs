@@ -36,6 +36,7 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
                 long rowBytes = Math.Max(coveredRowBytes, columns.Sum(LongestTextOf));
                 memory.Take(RowCopies * (rowBytes - coveredRowBytes));
                 coveredRowBytes = rowBytes;
+                cursor.FindOmissions(); // most formats have no place for hints once the response has started
                 TableRows[] rows = [.. RowsOf(held), new TableRows(cursor.Current.Count, columns)];
                 yield return new TablePart(layout, rows, cursor.Warnings, cursor.Hints, IsLast: false);
                 Array.ForEach(held, buffer => buffer.Clear());

@@ -2,6 +2,7 @@ using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Model.Schema;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx3;
@@ -83,12 +84,18 @@ internal sealed class TableResponse(HttpContext context, TableFormat format)
         await _writer!.EndAsync(stop);
     }
 
-    // A late hint does not cut the result off, because the result is complete without it.
+    // A late hint does not cut the result off, because released clients expect that result.
     private void Advise(string hint)
     {
-        if (!context.Response.HasStarted)
+        if (context.Response.HasStarted)
         {
-            WarningHeader.AddHint(context.Response, hint);
+            return;
+        }
+
+        WarningHeader.AddHint(context.Response, hint);
+        if (hint.StartsWith(QueryHint.Prefix + QueryHint.Omitted, StringComparison.Ordinal))
+        {
+            WarningHeader.Add(context.Response, hint[QueryHint.Prefix.Length..]); // the result is incomplete, and no released client throws for this header
         }
     }
 
