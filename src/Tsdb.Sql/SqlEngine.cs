@@ -54,7 +54,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
             var session = new BindingSession(context.ForQuery(), limits.Syntax)
             {
                 Parameters = request.Values,
-                Optimize = plan => request.PushesDown ? Optimizer.Optimize(plan, context.Budget) : plan,
+                Optimize = plan => request.PushesDown ? Optimizer.Optimize(plan, context.Budget, request.HeldBytes) : plan,
                 RunsSubqueries = runsSubqueries,
             };
             cursor.Prepare(text, session, request.RequiresDatabase);

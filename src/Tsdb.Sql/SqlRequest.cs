@@ -33,5 +33,8 @@ internal sealed record SqlRequest
     /// <summary>False to read whole tables, which must give the same result.</summary>
     public bool PushesDown { get; init; } = true;
 
+    /// <summary>The size of an input from which a join or window streams, which must give the same rows; null for a part of the memory limit.</summary>
+    public long? HeldBytes { get; init; }
+
     public int BatchRows { get; init; } = 4096;
 }

@@ -16,6 +16,9 @@ namespace Tsdb.Sql.Binding;
 /// <summary>What all parts of one query share while they are bound. The limits count each use of a common table expression.</summary>
 internal sealed class BindingSession(StatementContext context, SyntaxLimits limits)
 {
+    private const int TermBytes = 64;
+    private const int TextBytes = 16; // for each character: a plan's text and a result's header hold it several times
+
     private readonly Dictionary<Expr, long> _sizes = new(ReferenceEqualityComparer.Instance); // of the folded expressions, as trees
     private int _operators;
     private long _terms;
@@ -40,7 +43,11 @@ internal sealed class BindingSession(StatementContext context, SyntaxLimits limi
         RuntimeHelpers.EnsureSufficientExecutionStack();
         context.Stop.ThrowIfCancellationRequested();
         at.RequireWithin(_terms += count, limits.MaxTokens, "terms, once expanded,", nameof(limits.MaxLength));
+        context.Budget.Take(TermBytes * count);
     }
+
+    /// <summary>Charges one use of a name or a string. A short query can repeat a long one thousands of times.</summary>
+    public void CountText(int length) => context.Budget.Take((long)TextBytes * length);
 
     /// <summary>Counts another use of a bound expression.</summary>
     public Expr Reuse(Token at, Expr expression)

@@ -35,6 +35,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     public Expr BindItem(Node node)
     {
         Session.CountTerms(node.At);
+        Session.CountText(node is NameNode or LiteralNode ? node.At.Text.Length : 0);
         if (node is OperatorNode or CaseNode or CastNode { Operand: not LiteralNode } or FunctionNode { Over: not null })
         {
             Session.CountOperator(node.At);
@@ -73,8 +74,9 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     public Plan BindColumn(SubqueryNode subquery) =>
         BindQuery(subquery) is { Output.Count: 1 } plan ? plan : throw subquery.At.Error("the subquery must have one column, which is not a struct");
 
-    private static Constant ConstantOf(Token parameter, FieldValue value)
+    private Constant ConstantOf(Token parameter, FieldValue value)
     {
+        Session.CountText(value.TextLength);
         parameter.RequireUnicode(value.Type == FieldType.Text ? value.AsString() : "");
         return Constant.Of(value);
     }

@@ -48,16 +48,31 @@ internal static class JoinBinder
             throw at.Unsupported("ASOF with RIGHT JOIN or FULL JOIN");
         }
 
-        Compare[] comparisons = [.. conditions.Select(condition => condition switch
+        Compare?[] across = [.. conditions.Select(condition => Across(plan, condition))];
+        Expr[] equalities = [.. across.OfType<Compare>().Where(compare => compare.Operator == Comparator.Equal)];
+        Expr[] others = [.. conditions.Where((_, i) => across[i]?.Operator != Comparator.Equal)];
+        foreach ((Expr condition, Compare? inequality) in conditions.Zip(across).Where(pair => pair.Second?.Operator >= Comparator.Less))
         {
-            Compare compare when Reads(compare.Left, plan.Left) && Reads(compare.Right, plan.Right) => SameKind(compare),
-            Compare compare when Reads(compare.Left, plan.Right) && Reads(compare.Right, plan.Left) => SameKind(compare.Mirror()),
-            _ => throw at.Error("each condition of ASOF JOIN must compare the two tables: move others to WHERE or a subquery"),
-        })];
-        return Array.FindAll(comparisons, compare => compare.Operator != Comparator.Equal) is [{ Operator: not Comparator.NotEqual } inequality]
-            ? plan with { AsOf = inequality, Condition = Expr.And(comparisons.Where(compare => compare.Operator == Comparator.Equal)) }
-            : throw at.Error("ASOF JOIN needs exactly one inequality: <, <=, > or >=");
+            Expr[] tolerances = [.. others.Where(other => !ReferenceEquals(other, condition))];
+            if (tolerances.All(tolerance => AsOfTolerance.Limits(tolerance, inequality!)))
+            {
+                return plan with { AsOf = inequality, Condition = Expr.And([.. equalities, .. tolerances]) };
+            }
+        }
+
+        const string Tolerance = "a tolerance such as t.time - q.time <= INTERVAL '1 minute'";
+        throw across.Contains(null)
+            ? at.Error($"each condition of ASOF JOIN must compare the two tables, or be {Tolerance}: move others to a subquery, or use CASE on the result")
+            : at.Error($"ASOF JOIN needs exactly one inequality: <, <=, > or >=, and may have {Tolerance}");
     }
+
+    // Returns a comparison of the two tables, with the left one first; null for another condition.
+    private static Compare? Across(JoinPlan plan, Expr condition) => condition switch
+    {
+        Compare compare when Reads(compare.Left, plan.Left) && Reads(compare.Right, plan.Right) => SameKind(compare),
+        Compare compare when Reads(compare.Left, plan.Right) && Reads(compare.Right, plan.Left) => SameKind(compare.Mirror()),
+        _ => null,
+    };
 
     private static Compare SameKind(Compare compare) =>
         compare.Left.Type.Kind == compare.Right.Type.Kind ? compare : (Compare)compare.Map(side => side.To(SqlType.Int64));

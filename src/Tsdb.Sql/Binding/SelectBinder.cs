@@ -42,6 +42,7 @@ internal sealed class SelectBinder
         Expr? having = _select.Having is null ? null : BindHaving(binder, _select.Having);
         Node[] keyNodes = [.. _select.OrderBy.Select(item => item.Value), .. _select.DistinctOn ?? []];
         Expr[] keys = Array.ConvertAll(keyNodes, node => BindSortKey(binder, node));
+        _items.ForEach(item => _rows.Session.CountText(item.Name.Length + (item.Table?.Length ?? 0)));
 
         // Only now are all aggregates and windows known.
         plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);

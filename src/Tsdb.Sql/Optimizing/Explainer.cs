@@ -19,7 +19,7 @@ internal static class Explainer
     {
         for (var pending = new Stack<(Plan Plan, int Depth)>([(root, 0)]); pending.TryPop(out (Plan Plan, int Depth) next);)
         {
-            yield return new string(' ', 2 * next.Depth) + Describe(next.Plan);
+            yield return new string(' ', 2 * next.Depth) + Describe(next.Plan) + (next.Plan.Fallback is null ? "" : " streams=[if large]");
             foreach (Plan input in next.Plan.Inputs.Reverse())
             {
                 pending.Push((input, next.Depth + 1));

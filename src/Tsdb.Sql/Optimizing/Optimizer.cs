@@ -6,7 +6,16 @@ namespace Tsdb.Sql.Optimizing;
 /// <summary>Rewrites a plan so that it reads less. No rule changes a result or adds an error.</summary>
 internal static class Optimizer
 {
+    private const long MaxHeldBytes = 64 << 20;
+    private const int HeldCopies = 8; // buffers have spare room, and sorting and results take about as much again
+
     /// <summary>Returns a plan with the same columns.</summary>
-    public static Plan Optimize(Plan plan, QueryBudget budget) =>
-        Shortcuts.Apply(ColumnPruning.Exactly(new ConditionPushDown(budget).Apply(plan, []), plan.Output));
+    /// <param name="plan">The plan.</param>
+    /// <param name="budget">The query's budget.</param>
+    /// <param name="heldBytes">The <see cref="Fallback.AfterBytes"/>; null to derive it from the budget.</param>
+    public static Plan Optimize(Plan plan, QueryBudget budget, long? heldBytes)
+    {
+        plan = Shortcuts.Apply(ColumnPruning.Exactly(new ConditionPushDown(budget).Apply(plan, []), plan.Output));
+        return new TimeStreaming(heldBytes ?? Math.Min(MaxHeldBytes, budget.MaxBytes / HeldCopies)).Apply(plan);
+    }
 }

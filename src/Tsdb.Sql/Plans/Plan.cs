@@ -14,9 +14,17 @@ internal abstract record Plan
 
     public virtual IReadOnlyList<Plan> Inputs => [];
 
+    /// <summary>Set only by the last step of the optimizer.</summary>
+    public Fallback? Fallback { get; init; }
+
     /// <summary>Returns a copy with each input replaced.</summary>
     public virtual Plan MapInputs(Func<Plan, Plan> map) => this;
 }
+
+/// <summary>Another way to get the rows of a node that holds one of its inputs: in bounded memory, from scans in the order of time.</summary>
+/// <param name="Plan">A plan with the same columns.</param>
+/// <param name="AfterBytes">The size of the held input at which the node gives up, and this plan starts over. Smaller inputs are faster to hold.</param>
+internal sealed record Fallback(Plan Plan, long AfterBytes);
 
 /// <summary>A leaf that produces its own rows.</summary>
 internal abstract record SourcePlan : Plan
@@ -62,6 +70,9 @@ internal sealed record GapFillPlan(
 internal sealed record WindowPlan(Plan Input, IReadOnlyList<Expr> PartitionBy, IReadOnlyList<SortKey> OrderBy, IReadOnlyList<WindowCall> Calls)
     : UnaryPlan(Input)
 {
+    /// <summary>True if the input is sorted by the first key, which is a time, and no call reaches arbitrarily far.</summary>
+    public bool IsStreamed { get; init; }
+
     public override IReadOnlyList<ColumnRef> Output => [.. Input.Output, .. Calls.Select(call => call.Column)];
 }
 
@@ -90,8 +101,11 @@ internal enum JoinKind
 /// <summary>A join; without a condition, of all pairs.</summary>
 internal sealed record JoinPlan(Plan Left, Plan Right, JoinKind Kind, Expr? Condition) : Plan
 {
-    /// <summary>The inequality of an as-of join, with its sides in the order of the inputs. The condition then has only such equalities.</summary>
+    /// <summary>The inequality of an as-of join, with its sides in the order of the inputs. The condition has equalities and a tolerance.</summary>
     public Compare? AsOf { get; init; }
+
+    /// <summary>True if both inputs are sorted by their sides of <see cref="AsOf"/>, so that the partner of a left row comes before it.</summary>
+    public bool IsStreamed { get; init; }
 
     public override IReadOnlyList<ColumnRef> Output => [.. Left.Output, .. Right.Output];
 

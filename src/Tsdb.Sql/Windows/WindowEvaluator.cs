@@ -70,8 +70,8 @@ internal sealed class WindowEvaluator
         _ => call.Arguments.Where((_, index) => index != 1), // the second is a constant
     };
 
-    // Returns the n of Navigate: the call's second argument or else 1, negated for the functions that count backward.
-    private static long PositionOf(AggregateCall call)
+    /// <summary>Returns the n of <see cref="Navigate"/>: the call's second argument or else 1, negated for the functions that count backward.</summary>
+    public static long PositionOf(AggregateCall call)
     {
         long position = call.Arguments.Count > 1 ? WindowFunctions.IntegerOf(call.Arguments[1])!.Value : 1;
         return call.Name is "lag" or "last_value" ? -position : position;
@@ -80,7 +80,8 @@ internal sealed class WindowEvaluator
     private static RowRange SideOf(int row, RowRange partition, bool isBefore) =>
         isBefore ? new RowRange(partition.Start, row) : new RowRange(row + 1, partition.End);
 
-    private IEnumerable<RowRange> Partitions()
+    /// <summary>Returns the positions of each partition in <see cref="Order"/>.</summary>
+    public IEnumerable<RowRange> Partitions()
     {
         for (int i = 1; i < _partitions.Length; i++)
         {
