@@ -1,4 +1,5 @@
 using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Values;
@@ -12,6 +13,7 @@ internal static class AggregateFunctions
     {
         ["mean"] = "avg",
         ["stddev_samp"] = "stddev",
+        ["variance"] = "var",
         ["var_samp"] = "var",
         ["var_sample"] = "var",
         ["var_population"] = "var_pop",
@@ -60,7 +62,8 @@ internal static class AggregateFunctions
     }
 
     public static StatementException Mismatch(string name, IReadOnlyList<Expr> arguments) =>
-        new($"the function {name} does not take the arguments ({string.Join(", ", arguments.Select(argument => argument.Type))})");
+        new($"the function {name} does not take the arguments ({string.Join(", ", arguments.Select(argument => argument.Type))})"
+            + FunctionReference.UsageOf(name));
 
     /// <summary>Returns the arguments that are not constant options.</summary>
     public static IEnumerable<Expr> ValuesOf(AggregateCall call) =>

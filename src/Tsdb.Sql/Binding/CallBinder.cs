@@ -15,6 +15,14 @@ internal static class CallBinder
 {
     public static readonly string[] FillNames = ["locf", "interpolate"];
 
+    // Functions of InfluxQL, PostgreSQL and TimescaleDB whose names resemble none of ours.
+    private static readonly Dictionary<string, string> Replacements = new()
+    {
+        ["time"] = "date_bin",
+        ["time_bucket_gapfill"] = "date_bin_gapfill",
+        ["generate_series"] = "date_bin_gapfill",
+    };
+
     public static Expr Bind(ExpressionBinder binder, FunctionNode node)
     {
         string name = node.Name;
@@ -48,8 +56,8 @@ internal static class CallBinder
         bool isFill = FillNames.Contains(node.Name);
         if (!isFill && !ScalarFunctions.Names.Contains(node.Name))
         {
-            string? similar = AggregateFunctions.Names.Concat(ScalarFunctions.Names).Concat(WindowFunctions.Names).FirstOrDefault(name =>
-                name == $"selector_{node.Name}" || (Math.Abs(name.Length - node.Name.Length) <= 1 && Spelling.Distance(name, node.Name) <= name.Length / 5));
+            string? similar = Replacements.GetValueOrDefault(node.Name) ?? AggregateFunctions.Names.Concat(ScalarFunctions.Names).Concat(WindowFunctions.Names)
+                .FirstOrDefault(name => name == $"selector_{node.Name}" || IsMisspelling(node.Name, name));
             throw node.At.Error($"the function {node.At} is not supported{(similar is null ? "" : $"; did you mean {similar}?")}");
         }
 
@@ -59,10 +67,18 @@ internal static class CallBinder
         }
 
         Expr[] arguments = Array.ConvertAll<Node, Expr>(node.Arguments, isFill ? binder.BindItem : binder.Bind);
+        if (CallHints.Find(node, arguments) is { } hint)
+        {
+            binder.Session.Context.Notes.Advise(hint);
+        }
+
         return isFill
             ? binder.Groups?.AddFill(node.At, arguments) ?? throw node.At.Error($"{node.Name} is not allowed here")
             : ScalarFunctions.Bind(binder.Invoke(node.Name, arguments));
     }
+
+    private static bool IsMisspelling(string written, string name) =>
+        Math.Abs(name.Length - written.Length) <= 1 && Spelling.Distance(name, written) <= name.Length / 5;
 
     private static Expr Collect(AggregateCall call, Func<AggregateCall, ColumnRef> add) => call.Name.StartsWith("selector_", StringComparison.Ordinal)
         ? new SelectorValue(add(call), add(call with { SelectsTime = true, Type = call.Arguments[1].Type }))

@@ -39,7 +39,7 @@ internal static class ScalarFunctions
         if (call.Count < function.MinArguments || call.Count > function.MaxArguments)
         {
             string expected = call.Count < function.MinArguments ? $"at least {function.MinArguments}" : $"at most {function.MaxArguments}";
-            throw new StatementException($"the number of arguments of {call.Name} must be {expected}, not {call.Count}");
+            throw new StatementException($"the number of arguments of {call.Name} must be {expected}, not {call.Count}{FunctionReference.UsageOf(call.Name)}");
         }
 
         return function.Bind(call with { Name = function.Names.Split(' ')[0] });

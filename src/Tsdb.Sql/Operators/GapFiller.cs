@@ -32,6 +32,9 @@ internal sealed class GapFiller
         _knownBefore = NonNull.CountBefore(NonNull.List([values], memory.Reserve(ref _known, values.Count)), values.Count, memory);
     }
 
+    /// <summary>True once <c>locf</c> has left a bin empty, because its group has no earlier value in the time range.</summary>
+    public bool LacksPrevious { get; private set; }
+
     public ColumnVector Fill(ReadOnlySpan<GapSlot> slots)
     {
         _results.Clear();
@@ -53,6 +56,7 @@ internal sealed class GapFiller
             }
             else
             {
+                LacksPrevious |= _fill.Kind == FillKind.Previous;
                 _results.Extend(1, _fill.Kind == FillKind.Zero ? _fill.Column.Type.Storage : FieldType.None)[0] = 0;
             }
         }

@@ -45,7 +45,14 @@ internal static class GapFilling
             }
 
             ColumnVector[] filled = Array.ConvertAll(fillers, filler => filler.Fill(slots.AsSpan(0, count)));
-            yield return new RowBatch(count, [filledTimes.Values, .. picker.Pick(keys, keyRows.AsSpan(0, count)).Columns, .. filled]);
+            var result = new RowBatch(count, [filledTimes.Values, .. picker.Pick(keys, keyRows.AsSpan(0, count)).Columns, .. filled]);
+            if (Array.Exists(fillers, filler => filler.LacksPrevious))
+            {
+                context.Notes.Advise("locf does not look before the time range, so the first bins are NULL: start the range earlier in a subquery, "
+                    + "and select the wanted bins outside it");
+            }
+
+            yield return result;
         }
     }
 

@@ -117,7 +117,8 @@ internal sealed class Lexer(string text, SyntaxLimits limits)
 
         bool hasSuffix = Take(IsWordPart).Length > 0;
         Token number = Make(TokenKind.Number, text[_start.._end]);
-        return hasSuffix ? throw number.Error($"{number} is not a number; a length of time is written INTERVAL '1 hour'") : number;
+        const string Advice = "a length of time is written INTERVAL '1 hour', and rows are grouped by it with GROUP BY date_bin(INTERVAL '1 hour', time)";
+        return hasSuffix ? throw number.Error($"{number} is not a number; {Advice}") : number;
     }
 
     private string Take(Func<char, bool> belongs)

@@ -109,6 +109,7 @@ internal static class OperandGrammar
         ({ Kind: SqlKind.Timestamp } type, [LiteralNode { At.Text: "0" or "3" or "6" or "9" } digits], null) => new(type, digits),
         ({ Kind: SqlKind.Text }, [_], null) => new(SqlType.Text),
         ({ } type, null, null) => new(type),
+        _ when name.Text == "time" => throw name.Unsupported("the type time", "use to_char(time, '%H:%M:%S') or date_part('hour', time)"),
         _ => throw name.Unsupported($"the type {name}{(sizes is null ? "" : " with a size")} {suffix}".TrimEnd()),
     };
 

@@ -19,6 +19,7 @@ internal static class QueryGrammar
             ("(", _) => at.OpensQuery ? Subquery : Joins!.InParentheses(),
             ("lateral", _) => throw at.Unsupported("LATERAL"),
             ("values", "(") => ValueRows!,
+            ("generate_series", "(") => throw at.Unsupported($"the table function {at}", "date_bin_gapfill adds missing times, and VALUES lists others"),
             (_, "(") => throw at.Unsupported($"the table function {at}"),
             _ => TableName,
         })
@@ -102,12 +103,14 @@ internal static class QueryGrammar
 
     private static readonly Parser<QueryNode> Statement = Choose<QueryNode>(at => (at.Keyword, at.Next.Keyword) switch
     {
-        ("explain", "analyze" or "verbose") or ("show", not ("tables" or "columns" or "")) => throw at.Unsupported($"{at} {at.Next}"),
+        ("explain", "analyze" or "verbose") => throw at.Unsupported($"{at} {at.Next}", "EXPLAIN shows the plan, and what each scan reads"),
+        ("show", not ("tables" or "columns" or "")) => throw at.Unsupported($"{at} {at.Next}"),
         ("explain", _) => After("explain", FullQuery).Select(query => new ExplainNode(at, query)),
         ("show", "columns") => After("show", After("columns", Key("from", "in"))).Then(_ => TableName).Select(table => new ShowNode(at, table)),
         ("show", _) => After("show", Key("tables")).Return(new ShowNode(at, null)),
         ("describe", _) => throw at.Error("DESCRIBE is not supported: use SHOW COLUMNS FROM"),
-        ("insert" or "update" or "delete" or "create" or "drop" or "alter" or "truncate" or "copy" or "set" or "merge", _) =>
+        ("delete", _) => throw at.Error("DELETE is not supported: SQL is read-only. InfluxQL's DELETE takes conditions on time and tags, but not on fields"),
+        ("insert" or "update" or "create" or "drop" or "alter" or "truncate" or "copy" or "set" or "merge", _) =>
             throw at.Error($"{at.Text.ToUpperInvariant()} is not supported: SQL is read-only"),
         _ => FullQuery,
     });
@@ -125,10 +128,12 @@ internal static class QueryGrammar
         var at = (Token)result.Remainder;
         return result.WasSuccessful ? result.Value : throw (at.Keyword switch
         {
-            "except" or "intersect" or "lateral" or "qualify" or "fetch" or "into" or "pivot" or "unpivot" or "tablesample" or "collate" or "groups"
+            "qualify" => at.Unsupported("QUALIFY", "select the window function in a subquery and test it in WHERE, or use DISTINCT ON"),
+            "except" or "intersect" or "lateral" or "fetch" or "into" or "pivot" or "unpivot" or "tablesample" or "collate" or "groups"
                 or "exclude" or "fill" => at.Unsupported(at.Text.ToUpperInvariant()),
             "natural" or "semi" or "anti" => at.Unsupported($"{at.Text.ToUpperInvariant()} JOIN"),
             "^" or "#" or "->" or "=>" or "=~" or "@" => at.Unsupported($"the operator {at}"),
+            _ when at.Kind == TokenKind.String => at.Error($"expected {result.Message}, found {at}; an alias in single quotes needs AS"),
             _ => at.Error($"expected {result.Message}, found {at}"),
         });
     }

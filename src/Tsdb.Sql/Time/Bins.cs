@@ -25,7 +25,7 @@ internal sealed record Bins(int Months, long StepNs, long OriginNs, DateTimeZone
         long changeNs = WallClock.OffsetPeriod(timeNs, Zone).StartNs;
 
         // An hour that the clock repeats has its own bins, but a repeated midnight starts no second day.
-        if (localNs - offsetNs >= changeNs)
+        if (localNs - offsetNs > changeNs || (localNs - offsetNs == changeNs && !OutlastsRepetition(changeNs, offsetNs)))
         {
             return Months == 0 && StepNs < WallClock.DayNs ? localNs - offsetNs : WallClock.ToUtc(localNs, Zone);
         }
@@ -68,4 +68,8 @@ internal sealed record Bins(int Months, long StepNs, long OriginNs, DateTimeZone
         bin -= WallClock.AddMonths(OriginNs, bin * Months) > localNs ? 1 : 0;
         return WallClock.AddMonths(OriginNs, (bin + binsLater) * Months);
     }
+
+    // When 02:00 to 03:00 is repeated, the bin from 02:00 to 04:00 starts at the earlier 02:00, and has three hours.
+    private bool OutlastsRepetition(long changeNs, long offsetNs) =>
+        Months == 0 && WallClock.OffsetNs(changeNs - 1, Zone) - offsetNs is > 0 and long repeatedNs && StepNs > repeatedNs && StepNs < WallClock.DayNs;
 }

@@ -4,7 +4,7 @@ using Tsdb.AspNetCore.Json;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
-/// <summary>Writes a table as CSV with a header. A null is an empty cell, and an empty string is quoted. Not thread-safe.</summary>
+/// <summary>Writes a table as CSV with a header. A null is an empty cell, unless it is alone, and an empty string is quoted. Not thread-safe.</summary>
 internal sealed class CsvTableWriter : ITableWriter
 {
     private static readonly SearchValues<char> Special = SearchValues.Create(",\"\r\n");
@@ -45,7 +45,8 @@ internal sealed class CsvTableWriter : ITableWriter
     {
         if (!cells.TryGetText(row, out ReadOnlySpan<byte> text))
         {
-            _output.Raw(cells.FormatScalar(row));
+            ReadOnlySpan<byte> scalar = cells.FormatScalar(row);
+            _output.Raw(scalar.IsEmpty && _columns.Length == 1 ? "\"\""u8 : scalar); // readers skip a blank line
         }
         else if (CsvEncoder.IsPlain(text))
         {

@@ -11,9 +11,9 @@ export const functions = [
   "length ln locf log log10 log2 lower lpad ltrim make_date max mean median min nanvl now nth_value ntile nullif nvl nvl2 octet_length percent_rank",
   "percentile_cont pi position pow power quantile_cont radians rank regexp_like regexp_replace regr_avgx regr_avgy regr_count regr_intercept regr_r2",
   "regr_slope regr_sxx regr_sxy regr_syy repeat replace reverse right round row_number rpad rtrim selector_first selector_last selector_max selector_min sign",
-  "signum sin sinh split_part sqrt starts_with stddev stddev_pop stddev_samp string_agg strpos substr substring sum tan tanh to_char to_date to_local_time",
-  "to_timestamp to_timestamp_micros to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime today trim trunc tz upper var var_pop",
-  "var_population var_samp var_sample",
+  "signum sin sinh split_part sqrt starts_with stddev stddev_pop stddev_samp string_agg strpos substr substring sum tan tanh time_bucket to_char to_date",
+  "to_local_time to_timestamp to_timestamp_micros to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime today trim trunc tz upper var",
+  "var_pop var_population var_samp var_sample variance",
 ].flatMap((line) => line.split(" "));
 
 const words = keywords.map((word) => word.toUpperCase());

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import manual from "../../../../../docs/using/sql.md?raw";
+import manual from "../../../../../docs/using/sql-functions.md?raw";
 import { gridOf, newest, resampled } from "../influxql/drawing";
 import { mergedRows } from "../influxql/rows";
 import { errorRange } from "../promql/selectors";
@@ -65,8 +65,8 @@ test.each([
 ])("completion of %s", (text, expected) => expect(expectationAt(text.replace("|", ""), text.indexOf("|"))).toMatchObject(expected));
 
 test("completion offers the functions of the manual's generated list", () => {
-  const section = manual.split("\n## ").find((text) => text.startsWith("Functions")) ?? "";
-  expect(functions).toEqual([...new Set(section.match(/(?<=`)\w+(?=`)/g))].sort());
+  const firstCells = manual.match(/^\| `.*? \|/gm)?.join("") ?? "";
+  expect(functions).toEqual([...new Set(firstCells.match(/(?<=`)\w+/g))].sort());
 });
 
 function responseOf(types: Record<string, string>, ...rows: unknown[]) {
