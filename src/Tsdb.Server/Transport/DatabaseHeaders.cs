@@ -5,6 +5,12 @@ namespace Tsdb.Server.Transport;
 /// <summary>The headers in which Flight SQL clients name a database, as InfluxDB 3 reads them.</summary>
 internal static class DatabaseHeaders
 {
+    /// <summary>The header that names a retention policy.</summary>
+    public const string Policy = "rp";
+
+    /// <summary>The header with the type under which an ODBC driver expects tables.</summary>
+    public const string TableType = "x-influxdata-base-table-type";
+
     public static IReadOnlyList<string> Names { get; } = ["database", "bucket", "bucket-name", "iox-namespace-name"];
 
     /// <summary>Returns the database; null if there is none.</summary>

@@ -10,6 +10,12 @@ namespace Tsdb.AspNetCore.Endpoints.Influx3;
 /// <param name="Values">Returns the value of a placeholder.</param>
 internal sealed record SqlQuery(string Text, string? Database, Func<string, BoundValue?>? Values = null)
 {
+    /// <summary>The retention policy, unless the parameter <c>rp</c> names one.</summary>
+    public string? Policy { get; init; }
+
+    /// <inheritdoc cref="Sql.SqlRequest.RequiresDatabase"/>
+    public bool RequiresDatabase { get; init; }
+
     public static SqlQuery Of(RequestParameters parameters) =>
         new(parameters.Text("q"), parameters.Find("db"), BoundParameters.Parse(parameters.Find("params"), allowsNull: true));
 }

@@ -43,7 +43,7 @@ internal sealed class TableQueries(
             context.RequestAborted));
     }
 
-    public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format)
+    public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format, string? policy = null)
     {
         string text = parameters.Text("q");
         InfluxScript script = Parse(context, text, parameters.Find("params"));
@@ -60,7 +60,7 @@ internal sealed class TableQueries(
         var request = new InfluxQueryParameters
         {
             Database = parameters.Find("db"),
-            RetentionPolicy = parameters.Find("rp"),
+            RetentionPolicy = parameters.Find("rp") ?? policy,
             Running = new VisibleQueries(context, active, access, time),
             AllowsPartial = host.AllowsPartial(context),
         };
@@ -77,7 +77,8 @@ internal sealed class TableQueries(
         var request = new SqlRequest
         {
             Database = query.Database ?? SchemaNames.DefaultDatabase,
-            RetentionPolicy = RequestParameters.Of(context).Find("rp"),
+            RetentionPolicy = RequestParameters.Of(context).Find("rp") ?? query.Policy,
+            RequiresDatabase = query.RequiresDatabase,
             Values = query.Values,
             IsStreamed = true, // the gate times the whole response
             AllowsPartial = host.AllowsPartial(context),

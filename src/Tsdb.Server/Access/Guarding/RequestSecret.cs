@@ -1,3 +1,5 @@
+using Tsdb.Server.Transport;
+
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Extracts the secret from a request's credentials.</summary>
@@ -12,14 +14,14 @@ internal static class RequestSecret
     /// </summary>
     public static string? Find(HttpRequest request)
     {
-        string? sent = InHeader(request.Headers.Authorization.ToString()) ?? request.Query["p"].FirstOrDefault();
+        string? sent = InHeader(HeaderOf(request)) ?? request.Query["p"].FirstOrDefault();
         return string.IsNullOrWhiteSpace(sent) ? null : sent.Trim();
     }
 
     /// <summary>Returns the credentials of Basic authentication, exactly as they were sent; null if there are none.</summary>
     public static (string User, string Password)? FindBasic(HttpRequest request)
     {
-        string header = request.Headers.Authorization.ToString();
+        string header = HeaderOf(request);
         return header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) && Decode(header[Basic.Length..]).Split(':', 2) is [var user, var password]
             ? (user, password)
             : null;
@@ -32,6 +34,8 @@ internal static class RequestSecret
         : header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) ? PasswordOf(Decode(header[Basic.Length..]))
         : null;
 
+    private static string HeaderOf(HttpRequest request) => HandshakeToken.Unwrap(request.Headers.Authorization.ToString());
+
     // The user name is ignored, unless the password is empty: some clients send the token as the user name.
     private static string PasswordOf(string credentials)
     {
@@ -41,7 +45,8 @@ internal static class RequestSecret
 
     private static string Decode(string base64)
     {
-        byte[] bytes = new byte[base64.Length];
-        return Convert.TryFromBase64String(base64.Trim(), bytes, out int length) ? System.Text.Encoding.UTF8.GetString(bytes, 0, length) : "";
+        string padded = base64.Trim().PadRight((base64.Trim().Length + 3) / 4 * 4, '='); // Arrow's client for Go omits the padding
+        byte[] bytes = new byte[padded.Length];
+        return Convert.TryFromBase64String(padded, bytes, out int length) ? System.Text.Encoding.UTF8.GetString(bytes, 0, length) : "";
     }
 }

@@ -18,7 +18,7 @@ internal static class RequestHead
     private static readonly string[] ForwardedHeaders =
     [
         "Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "tracestate",
-        "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader, .. DatabaseHeaders.Names,
+        "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader, .. DatabaseHeaders.Names, DatabaseHeaders.Policy, DatabaseHeaders.TableType,
     ];
 
     /// <summary>Returns true unless the request declares that it has no body.</summary>

@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Endpoints.Influx3;
 using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 using Tsdb.Model.Schema;
 using Tsdb.Server.Endpoints.Influx3.Tables;
+using Tsdb.Server.Transport;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 
@@ -53,8 +54,9 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
     {
         string columns = string.Join(", ", _sources);
         string filter = _conditions.Count > 0 ? $" WHERE {string.Join(" AND ", _conditions)}" : "";
-        string text = $"SELECT DISTINCT {columns} FROM information_schema.tables{filter} ORDER BY {columns}";
-        return queries.RunSqlAsync(context, new SqlQuery(text, database, _values.GetValueOrDefault), ArrowFormats.Flight, tables =>
+        string text = $"SELECT DISTINCT {columns} FROM {SourceFor(context)}{filter} ORDER BY {columns}";
+        var query = new SqlQuery(text, database, _values.GetValueOrDefault) { Policy = PolicyOf(context) };
+        return queries.RunSqlAsync(context, query, ArrowFormats.Flight, tables =>
         {
             IEnumerable<TablePart> parts = tables.Read(text).Select(part => part with { Layout = new ResultLayout(_columns) });
             return _columns[^1].IsBinary ? parts.SelectMany(part => WithSchemas(part, tables)) : parts;
@@ -85,6 +87,19 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
     }
 
     private static string Quoted(ColumnVector name) => $"\"{name[0].AsString().Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    // ODBC knows tables by the type TABLE.
+    private string SourceFor(HttpContext context)
+    {
+        if (context.Request.Headers[DatabaseHeaders.TableType].ToString() is not { Length: > 0 } type)
+        {
+            return "information_schema.tables";
+        }
+
+        _values["base_type"] = new BoundScalar(FieldValue.From(type));
+        return "(SELECT table_catalog, table_schema, table_name, CASE table_type WHEN 'BASE TABLE' THEN $base_type ELSE table_type END AS table_type "
+            + "FROM information_schema.tables)";
+    }
 
     private ResultColumn NextColumn(string name, bool isNullable) => new(name, SqlType.Text, ColumnRole.Computed, _columns.Count) { IsNullable = isNullable };
 

@@ -1,6 +1,7 @@
 using Apache.Arrow;
 using Tsdb.AspNetCore.Endpoints.Influx3;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Influx3;
 
@@ -8,6 +9,10 @@ namespace Tsdb.Server.Endpoints.Influx3;
 internal abstract class FlightCommand
 {
     public static RequestException Unsupported(string subject) => new(StatusCodes.Status501NotImplemented, $"{subject} is not supported.");
+
+    /// <summary>Returns the retention policy of the ticket, the URL or the headers; null if none names one.</summary>
+    public static string? PolicyOf(HttpContext context) =>
+        RequestParameters.Of(context).Find("rp") ?? context.Request.Headers[DatabaseHeaders.Policy].FirstOrDefault(name => name is { Length: > 0 });
 
     /// <summary>Finds the schema of the result, and responds with it.</summary>
     public abstract Task DescribeAsync(HttpContext context, TableQueries queries, Func<Schema, Task> respond);

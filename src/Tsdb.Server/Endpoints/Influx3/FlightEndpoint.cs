@@ -50,6 +50,12 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
             throw new RequestException(StatusCodes.Status400BadRequest, "Flight requires HTTP/2, also from a proxy.");
         }
 
+        if (context.GetRouteValue("method") is "Handshake")
+        {
+            await HandshakeAsync(context);
+            return;
+        }
+
         Func<HttpContext, FlightMessage, Task> serve = context.GetRouteValue("method") switch
         {
             "DoGet" => DoGetAsync,
@@ -62,6 +68,18 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
         using PooledBytes body = await JsonParameters.ReadAsync(context, options.Http.MaxRequestBytes);
         context.Response.ContentType = FlightErrorForm.ContentType;
         await serve(context, new FlightMessage(GrpcFrame.MessageOf(body.Memory)));
+    }
+
+    // The route's policy has checked the credentials. The request is a stream, which a client may keep open until it has the response.
+    private static Task HandshakeAsync(HttpContext context)
+    {
+        context.Response.ContentType = FlightErrorForm.ContentType;
+        if (context.Request.Headers.Authorization.ToString() is { Length: > 0 } credentials)
+        {
+            context.Response.Headers.Authorization = HandshakeToken.For(credentials);
+        }
+
+        return RespondAsync(context, new ProtobufWriter());
     }
 
     // Ticket { ticket = 1 }
@@ -83,7 +101,7 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
         return ticket.Find(LanguageMember)?.ToLowerInvariant() switch
         {
             null or "sql" => new StatementCommand(SqlQuery.Of(ticket) with { Database = DatabaseOf(context) }).RunAsync(context, queries),
-            "influxql" => queries.RunInfluxQLAsync(context, ticket, ArrowFormats.Flight),
+            "influxql" => queries.RunInfluxQLAsync(context, ticket, ArrowFormats.Flight, FlightCommand.PolicyOf(context)),
             var other => throw RequestException.InvalidParameter(LanguageMember, $"expected sql or influxql, got \"{other}\""),
         };
     }
@@ -95,6 +113,11 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
         return DescribeAsync(context, CommandOf(context, command), schema =>
         {
             var members = new JsonObject { ["database"] = DatabaseOf(context), [CommandMember] = Base64Url.EncodeToString(command.Bytes.Span) };
+            if (FlightCommand.PolicyOf(context) is { } policy)
+            {
+                members["rp"] = policy;
+            }
+
             ProtobufWriter ticket = FlightMessage.Of(System.Text.Encoding.UTF8.GetBytes(members.ToJsonString()));
             ProtobufWriter info = FlightMessage.Of(schema, descriptor.Bytes, FlightMessage.Of(ticket.WrittenMemory).WrittenMemory);
             info.Integer(TotalRecordsField, Unknown);
@@ -143,6 +166,9 @@ internal sealed class FlightEndpoint(TableQueries queries, ServerOptions options
             "CommandGetDbSchemas" => CatalogCommand.Schemas(message, database),
             "CommandGetTables" => CatalogCommand.Tables(message, database),
             "CommandGetTableTypes" => CatalogCommand.TableTypes(database),
+            "CommandGetPrimaryKeys" => ConstantCommand.PrimaryKeys(),
+            "CommandGetImportedKeys" or "CommandGetExportedKeys" or "CommandGetCrossReference" => ConstantCommand.ForeignKeys(),
+            "CommandGetXdbcTypeInfo" => ConstantCommand.Types(message),
             "CommandGetSqlInfo" => new SqlInfoCommand(message.Integers(1)),
             _ => throw FlightCommand.Unsupported(type),
         };

@@ -22,9 +22,12 @@ internal sealed class StatementCommand(SqlQuery query) : FlightCommand
 
     /// <inheritdoc/>
     public override Task DescribeAsync(HttpContext context, TableQueries queries, Func<Schema, Task> respond) =>
-        queries.DescribeSqlAsync(context, query, layout => respond(ArrowSchemas.Of(layout, new TableMessages())));
+        queries.DescribeSqlAsync(context, In(context), layout => respond(ArrowSchemas.Of(layout, new TableMessages())));
 
     /// <inheritdoc/>
     public override Task RunAsync(HttpContext context, TableQueries queries) =>
-        queries.RunSqlAsync(context, query, ArrowFormats.Flight, tables => tables.Read(query.Text));
+        queries.RunSqlAsync(context, In(context), ArrowFormats.Flight, tables => tables.Read(query.Text));
+
+    // A driver tests its connection with SELECT 1, which must fail if its database is misspelled.
+    private SqlQuery In(HttpContext context) => query with { Policy = PolicyOf(context), RequiresDatabase = query.Database is not null };
 }
