@@ -6,6 +6,8 @@ namespace Tsdb.Sql.Tests;
 /// <summary>A whole result. A selector's struct takes two cells.</summary>
 internal sealed record Answer(IReadOnlyList<SqlColumn> Columns, List<object?[]> Rows, IReadOnlyList<string> Warnings)
 {
+    public IReadOnlyList<string> Hints { get; init; } = [];
+
     public static Answer Read(SqlCursor cursor)
     {
         SqlType[] types = [.. cursor.Columns.SelectMany(column => column.IsSelector ? [column.Type, SqlType.Timestamp] : new[] { column.Type })];
@@ -25,7 +27,7 @@ internal sealed record Answer(IReadOnlyList<SqlColumn> Columns, List<object?[]> 
             }
         }
 
-        return new Answer(cursor.Columns, rows, [.. cursor.Warnings]);
+        return new Answer(cursor.Columns, rows, [.. cursor.Warnings]) { Hints = cursor.Hints };
     }
 
     /// <summary>Describes the first difference in values or types; null if there is none. Unless order matters, it sorts both lists.</summary>

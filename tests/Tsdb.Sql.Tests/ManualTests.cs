@@ -1,60 +1,114 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using Tsdb.Sql.Functions;
+using Tsdb.Sql.Time;
+using Tsdb.Sql.Types;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Sql.Tests;
 
-public sealed class ManualTests
+/// <summary>Runs the examples of the manual, and compares the printed results. With <c>TSDB_RECORD=1</c>, it rewrites those.</summary>
+public sealed partial class ManualTests
 {
-    private const long MinuteNs = 60_000_000_000;
-    private const long HourNs = 60 * MinuteNs;
-    private const long DayNs = 1_774_742_400_000_000_000; // 2026-03-29, which has 23 hours in Berlin
+    private const string Range = "time >= '2026-03-29T10:00:00Z' AND time < '2026-03-29T10:04:00Z'";
 
-    private static readonly string Page = Path.Combine(RepositoryPaths.Root, "docs", "using", "sql.md");
+    private const string Example = """
+        t x=1,n=6i,s="a" 1774778400000000000
+        t n=3i,s="b" 1774778460000000000
+        t x=2,n=7i,s="b" 1774778520000000000
+        t x=6,n=14i,s="c" 1774778580000000000
+        """;
 
     [Test]
-    public async Task Recipes_AsPrinted_GiveWhatTheyDescribe()
+    public async Task Recipes_OnTheSample_HaveThePrintedResults()
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync($"""
-            trades,symbol=ACME price=5 {DayNs}
-            trades,symbol=ACME price=9 {DayNs + 1}
-            trades,symbol=ACME price=3 {DayNs + 2}
-            trades,symbol=ACME price=4 {DayNs + MinuteNs}
-            quotes,symbol=ACME bid=8 {DayNs + 1}
-            quotes,symbol=BOLT bid=1 {DayNs + 2}
-            quotes,symbol=ACME bid=2 {DayNs + 3}
-            energy,meter=main kwh=100 {DayNs - HourNs}
-            energy,meter=main kwh=110 {DayNs + (9 * HourNs)}
-            energy,meter=main kwh=123 {DayNs + (22 * HourNs)}
-            energy,meter=main kwh=147 {DayNs + (46 * HourNs)}
-            climate,room=hall heating=true,temp=10 {DayNs}
-            climate,room=hall temp=20 {DayNs + (2 * HourNs)}
-            climate,room=hall heating=false {DayNs + (3 * HourNs)}
-            climate,room=hall heating=true {DayNs + (5 * HourNs)}
-            """);
-        IEnumerable<string> recipes = (await File.ReadAllTextAsync(Page)).Split("```sql").Skip(1).Select(block => block.Split("```")[0]);
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "data-samples", "sql-recipes.lp")));
 
-        Assert.That(recipes.Select(recipe => test.Query(recipe).ToString()), Is.EqualTo(new[]
+        AssertCurrent("sql.md", page =>
         {
-            $"{DayNs} 5 9 3 3, {DayNs + MinuteNs} 4 4 4 4",
-            $"{DayNs} 5 null, {DayNs + 1} 9 8, {DayNs + 2} 3 8, {DayNs + MinuteNs} 4 2",
-            $"{DayNs - HourNs} 23, {DayNs + (22 * HourNs)} 24",
-            "hall 3",
-            $"{DayNs} 10, {DayNs + HourNs} 15, {DayNs + (2 * HourNs)} 20",
-        }));
+            Assert.That(Recipe().Count(page), Is.GreaterThan(4));
+            return Recipe().Replace(page, recipe => $"```sql\n{recipe.Groups[1].Value}```\n\n{TableOf(test, recipe.Groups[1].Value)}");
+        });
     }
 
     [Test]
-    public void Functions_InTheManual_AreThoseOfTheEngine()
+    public void Reference_DescribesEachFunctionOnce() => Assert.That(
+        FunctionReference.Read().SelectMany(function => function.Names), Is.EquivalentTo(SqlEngine.Functions.SelectMany(kind => kind.Names).Distinct()));
+
+    [Test]
+    public async Task Reference_InTheManual_HasTheResultsOfItsExamples()
     {
-        string page = File.ReadAllText(Page).ReplaceLineEndings("\n");
-        int start = page.IndexOf("-->", StringComparison.Ordinal);
-        int end = page.IndexOf("\n## ", start, StringComparison.Ordinal);
-        IEnumerable<string> lines = SqlEngine.Functions.Select(kind => $"- {kind.Kind}: `{string.Join("`, `", kind.Names.Order(StringComparer.Ordinal))}`\n");
-        string generated = $"{page[..start]}-->\n\n{string.Concat(lines)}{page[end..]}";
+        await using TestDatabase test = await TestDatabase.OpenAsync(Example);
+        ILookup<string, FunctionText> byKind = FunctionReference.Read().ToLookup(own => SqlEngine.Functions.First(kind => kind.Names.Contains(own.Names[0])).Kind);
+        var text = new StringBuilder(TableOf(test, "SELECT time, n, s, x FROM t ORDER BY time"));
+        foreach (IGrouping<string, FunctionText> kind in byKind)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"\n## {kind.Key}\n\n| Function | Returns | Example | Result |\n| --- | --- | --- | --- |\n");
+            text.AppendJoin("", kind.Select(function => RowOf(test, kind.Key, function)));
+        }
+
+        AssertCurrent("sql-functions.md", page => $"{page[..page.IndexOf("-->", StringComparison.Ordinal)]}-->\n\n{text}");
+    }
+
+    [GeneratedRegex(@"```sql\n([^`]*)```\n\n(\|.*\n)*")]
+    private static partial Regex Recipe();
+
+    private static void AssertCurrent(string name, Func<string, string> generate)
+    {
+        string path = Path.Combine(RepositoryPaths.Root, "docs", "using", name);
+        string page = File.ReadAllText(path).ReplaceLineEndings("\n");
+        string generated = generate(page);
         if (Environment.GetEnvironmentVariable("TSDB_RECORD") is "1")
         {
-            File.WriteAllText(Page, page = generated);
+            File.WriteAllText(path, page = generated);
         }
 
         Assert.That(page, Is.EqualTo(generated), "Run this test with TSDB_RECORD=1.");
+    }
+
+    private static string RowOf(TestDatabase test, string kind, FunctionText function)
+    {
+        string rest = kind switch
+        {
+            _ when function.Example.Contains("_gapfill", StringComparison.Ordinal) => $"FROM t WHERE {Range} GROUP BY 1 ORDER BY 1",
+            "Aggregate" => "FROM t",
+            "Window" => "FROM t ORDER BY time",
+            _ => "",
+        };
+        IEnumerable<string> rows = Read(test, $"SELECT {function.Example} {rest}").Skip(1).Select(row => string.Join(' ', kind == "Gap filling" ? row[1..] : row));
+        string aliases = string.Concat(function.Names.Skip(1).Select(alias => $", `{alias}`"));
+        return $"| `{function.Names[0]}({function.Parameters})`{aliases} | *{function.Result}*. {function.Summary} | `{function.Example}` "
+            + $"| {string.Join(", ", rows)} |\n";
+    }
+
+    private static string TableOf(TestDatabase test, string query)
+    {
+        List<string[]> rows = Read(test, query);
+        rows.Insert(1, [.. rows[0].Select(_ => "---")]);
+        return string.Concat(rows.Select(row => $"| {string.Join(" | ", row)} |\n"));
+    }
+
+    // The header comes first.
+    private static List<string[]> Read(TestDatabase test, string query)
+    {
+        using SqlCursor cursor = test.Database.Open.Sql.Open(query, TestDatabase.Request, CancellationToken.None);
+        List<string[]> rows = [[.. cursor.Columns.Select(column => column.Name)]];
+        while (cursor.MoveNext())
+        {
+            rows.AddRange(Enumerable.Range(0, cursor.Current.Count).Select(row => cursor.Columns.Select((column, i) => CellOf(column, i, row)).ToArray()));
+        }
+
+        Assert.That(cursor.Warnings, Is.Empty, query);
+        return rows;
+
+        string CellOf(SqlColumn column, int i, int row) => column.Type.Kind switch
+        {
+            _ when cursor.Current.Columns[i].IsNull(row) => "NULL",
+            SqlKind.Timestamp => TimeText.Timestamp(cursor.Current.Columns[i].Bits[row], column.Type.Zone),
+            SqlKind.Date => TimeText.Date(cursor.Current.Columns[i].Bits[row]),
+            _ => cursor.Current.Columns[i][row].ToString(),
+        };
     }
 }

@@ -17,7 +17,11 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
 
     /// <summary>The ways to execute a query, which must all give the same result.</summary>
     public static readonly SqlRequest[] Modes =
-        [.. from rows in BatchSizes from pushesDown in new[] { false, true } select Request with { BatchRows = rows, PushesDown = pushesDown }];
+    [
+        .. from rows in BatchSizes
+           from pushesDown in new[] { false, true }
+           select Request with { BatchRows = rows, PushesDown = pushesDown, HeldBytes = rows == 3 ? 0 : null }, // one mode streams whatever can
+    ];
 
     public TimeSeriesDatabase Database => database;
 
@@ -37,10 +41,11 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
 
     public static string NameOf(SqlRequest mode) => $"{(mode.PushesDown ? "with" : "without")} push-down in batches of {mode.BatchRows}";
 
-    public async Task WriteAsync(string lines)
+    public async Task WriteAsync(string lines, string? policy = null)
     {
         var body = PipeReader.Create(new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(lines)));
-        WriteReport report = await database.WriteLineProtocolAsync(body, new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = "d" });
+        var request = new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = "d", RetentionPolicy = policy };
+        WriteReport report = await database.WriteLineProtocolAsync(body, request);
         Assert.That(report.Errors, Is.Empty);
     }
 

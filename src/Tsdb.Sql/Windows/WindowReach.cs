@@ -24,10 +24,15 @@ internal sealed record WindowReach(Reach Before, Reach After)
     /// <summary>Returns null if a call may depend on its whole partition.</summary>
     public static WindowReach? Of(WindowPlan window)
     {
+        if (window.OrderBy is not [{ Value.Type.Kind: SqlKind.Timestamp }, ..])
+        {
+            return null;
+        }
+
         WindowReach?[] calls = [.. window.Calls.Select(Of)];
-        return window.OrderBy is [{ Value.Type.Kind: SqlKind.Timestamp }, ..] && !calls.Contains(null)
-            ? calls.Aggregate(new WindowReach(Reach.None, Reach.None), (all, one) => new(all.Before.Union(one!.Before), all.After.Union(one.After)))
-            : null;
+        return calls.Contains(null)
+            ? null
+            : calls.Aggregate(new WindowReach(Reach.None, Reach.None), (all, one) => new(all.Before.Union(one!.Before), all.After.Union(one.After)));
     }
 
     private static WindowReach? Of(WindowCall window)

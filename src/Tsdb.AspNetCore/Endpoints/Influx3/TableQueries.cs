@@ -43,7 +43,10 @@ internal sealed class TableQueries(
             context.RequestAborted));
     }
 
-    public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format, string? policy = null)
+    public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format) =>
+        RunInfluxQLAsync(context, parameters, format, parameters.Find("rp"));
+
+    public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format, string? policy)
     {
         string text = parameters.Text("q");
         InfluxScript script = Parse(context, text, parameters.Find("params"));
@@ -60,7 +63,7 @@ internal sealed class TableQueries(
         var request = new InfluxQueryParameters
         {
             Database = parameters.Find("db"),
-            RetentionPolicy = parameters.Find("rp") ?? policy,
+            RetentionPolicy = policy,
             Running = new VisibleQueries(context, active, access, time),
             AllowsPartial = host.AllowsPartial(context),
         };

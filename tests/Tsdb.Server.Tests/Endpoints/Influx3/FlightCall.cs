@@ -14,6 +14,8 @@ namespace Tsdb.Server.Tests.Endpoints.Influx3;
 /// <param name="Messages">The FlightData messages.</param>
 internal sealed record FlightCall(string Status, string Message, string Warnings, List<byte[]> Messages)
 {
+    public string Authorization { get; init; } = "";
+
     public static Task<FlightCall> QueryAsync(RunningServer server, string query) => SendAsync(server, Framed(TicketOf(query)));
 
     public static string TicketOf(string query) => new JsonObject { ["database"] = "d", ["sql_query"] = query, ["query_type"] = "influxql" }.ToJsonString();
@@ -50,7 +52,10 @@ internal sealed record FlightCall(string Status, string Message, string Warnings
             messages.Add(rest.Slice(5, BinaryPrimitives.ReadInt32BigEndian(rest.Span[1..])).ToArray());
         }
 
-        return new FlightCall(FieldOf("grpc-status"), Uri.UnescapeDataString(FieldOf("grpc-message")), FieldOf("Warning"), messages);
+        return new FlightCall(FieldOf("grpc-status"), Uri.UnescapeDataString(FieldOf("grpc-message")), FieldOf("Warning"), messages)
+        {
+            Authorization = FieldOf("authorization"),
+        };
 
         string FieldOf(string name) =>
             string.Join(',', response.Headers.Concat(response.TrailingHeaders).Where(field => field.Key == name).SelectMany(field => field.Value));

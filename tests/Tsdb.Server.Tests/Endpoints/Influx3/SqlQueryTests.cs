@@ -45,6 +45,7 @@ public sealed class SqlQueryTests
         Assert.That((await GetAsync(EveryType, format)).Text, Does.Contain(expected.ReplaceLineEndings("\n")));
 
     [TestCase("SELECT f FROM m WHERE f > 9", "csv", "f\n")]
+    [TestCase("SELECT rack FROM m ORDER BY time", "csv", "rack\n\"\"\n1\n")]
     [TestCase("SELECT NULL::timestamp AS t, '' AS s, 'NaN'::double AS f", "json", """[{"s":""}]""")]
     [TestCase("SELECT NULL AS n, 'NaN'::double AS f, '-inf'::double AS g", "typed", "[null,\"NaN\",\"-Infinity\"]\n{\"warnings\":[]}\n")]
     [TestCase("SELECT $none IS NULL AS n, f FROM m WHERE f IN ($some)", """csv&params={"none":null,"some":[2.5,null]}""", "n,f\ntrue,2.5\n")]
@@ -97,7 +98,7 @@ public sealed class SqlQueryTests
     [TestCase("public|iox|N\"x|BASE TABLE", "CommandGetTables", null, "iox", "N%")]
     [TestCase("", "CommandGetTables", null, null, "m' OR '' = '", null, 1)]
     [TestCase("public|iox|N\"x|BASE TABLE|k time v; public|iox|m|BASE TABLE|f rack s time u", "CommandGetTables", null, null, null, "BASE TABLE", 1)]
-    [TestCase("status 12: CommandGetPrimaryKeys is not supported.", "CommandGetPrimaryKeys")]
+    [TestCase("status 12: CommandStatementUpdate is not supported.", "CommandStatementUpdate")]
     public async Task FlightSql_Command_HasItsRows(string expected, string command, params object?[] fields) =>
         Assert.That(await _client.RunAsync(command, fields), Is.EqualTo(expected));
 
