@@ -38,7 +38,7 @@ public sealed class GroupDownTests
         await cluster.MoveAsync(1, "rebalance");
         ServerProcess healthy = cluster.Servers[3 - down];
         await healthy.Client.UntilAsync($"count(mock) == {TargetCount * SeriesCount}");
-        await healthy.SendAsync("POST /write", Lines());
+        await healthy.SendAsync("POST /write", Lines(value: 2));
 
         await (isKilled ? cluster.KillAsync(down) : cluster.SignalAsync("STOP", down));
         DateTimeOffset end = TimeProvider.System.GetUtcNow().AddSeconds(seconds);
@@ -63,6 +63,7 @@ public sealed class GroupDownTests
         Assert.That(await healthy.MetricAsync("prometheus_target_scrapes_sample_unstored_total"), Is.AtLeast(TargetCount * SeriesCount * seconds / 4));
         Assert.That(await healthy.MetricAsync("cluster_group_down", $"group=\"{down}\""), Is.EqualTo(1));
         Assert.That(mock.ListResolved(), Is.Empty);
+        await CheckPartialTablesAsync(healthy);
 
         await (isKilled ? cluster.StartAsync(down) : cluster.SignalAsync("CONT", down));
         await Eventually.HoldsAsync(() => Task.FromResult(mock.ListResolved().Any()), Eventually.MaxWait, cluster.Describe);
@@ -72,7 +73,18 @@ public sealed class GroupDownTests
         Assert.That(mock.Notifications.Select(sent => sent.Json), Has.All.Contains($"\"TsdbShardGroupDown\",\"group\":\"{down}\""));
     }
 
-    private static StringContent Lines() => ShardedCluster.Lines(50, i => $"m,i={i} v=1");
+    private static StringContent Lines(int value = 1) => ShardedCluster.Lines(50, i => $"m,i={i} v={value}");
+
+    private static async Task CheckPartialTablesAsync(ServerProcess server)
+    {
+        const string Query = "db=tsdb&q=SELECT count(v) AS n FROM m WHERE v = 2";
+        JsonNode sql = JsonNode.Parse(await server.SendAsync($"GET /api/v3/query_sql?{Query}&partial=allow"))!;
+        JsonNode influxQL = JsonNode.Parse(await server.SendAsync($"GET /query?{Query}&partial=allow"))!["results"]![0]!;
+
+        Assert.That((int)sql[0]!["n"]!, Is.InRange(1, 49).And.EqualTo((int)influxQL["series"]![0]!["values"]![0]![1]!));
+        Assert.That($"{influxQL["messages"]}", Does.Contain("unavailable"));
+        Assert.That((await server.TrySendAsync($"GET /api/v3/query_sql?{Query}")).Status, Is.EqualTo(503));
+    }
 
     private static async Task<TimeSpan> TimeRejectionAsync(ServerProcess server, string path, HttpContent body)
     {

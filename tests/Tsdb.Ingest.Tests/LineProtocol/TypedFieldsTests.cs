@@ -102,7 +102,7 @@ public sealed class TypedFieldsTests
         WriteReport report = fixture.Write($"m s=\"a\\\\cd\" 1\nm s=\"abcd\" 1\n{line}\n", WriterFixture.Request with { DatabaseLabel = "d" });
 
         Assert.That(report.Message, Is.EqualTo($"partial write: 1 of 3 lines rejected, 0 samples and 2 strings written; line 3: {reason}"));
-        Assert.That(fixture.Catalog.Read("d").Entries.Count(entry => entry is not PolicyEntry), Is.EqualTo(1));
+        Assert.That(fixture.Catalog.Read("d").Entries.Count(entry => entry is not PolicyEntry && entry != TagEntry.AllRecorded), Is.EqualTo(1));
         Assert.That((fixture.Appender.Samples.Length, fixture.TypedValues.Length), Is.EqualTo((0, 2)));
     }
 

@@ -21,13 +21,16 @@ public sealed class DriverTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
-    [TestCase("CommandGetPrimaryKeys", "key_sequence")]
-    [TestCase("CommandGetImportedKeys", "delete_rule")]
-    [TestCase("CommandGetExportedKeys", "delete_rule")]
-    [TestCase("CommandGetCrossReference", "delete_rule")]
-    [TestCase("CommandGetXdbcTypeInfo", "BIGINT UNSIGNED")]
-    public async Task Command_OfADatabaseBrowser_HasAResult(string command, string expected) =>
-        Assert.That(await new FlightSqlClient(_server, ("database", "d")).RunAsync(command), Does.Contain(expected));
+    [TestCase("CommandGetPrimaryKeys")]
+    [TestCase("CommandGetImportedKeys")]
+    [TestCase("CommandGetExportedKeys")]
+    [TestCase("CommandGetCrossReference")]
+    public async Task GetKeys_Always_SucceedsWithoutRows(string command) =>
+        Assert.That(await new FlightSqlClient(_server, ("database", "d")).RunAsync(command), Is.Empty);
+
+    [Test]
+    public async Task GetXdbcTypeInfo_Always_ListsTheTypes() =>
+        Assert.That(await new FlightSqlClient(_server, ("database", "d")).RunAsync("CommandGetXdbcTypeInfo"), Does.Contain("BIGINT UNSIGNED"));
 
     [Test]
     public async Task GetTables_WithTheTypeOfOdbc_ListsTables()
@@ -54,7 +57,7 @@ public sealed class DriverTests
     public async Task Handshake_WithCredentials_ReturnsABearerTokenThatQueriesAccept(string scheme, bool isUnpadded)
     {
         string hash = Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(Token)));
-        await using RunningServer server = await RunningServer.StartAsync(("StaticTokens", $"boss:read:{hash}"));
+        await using RunningServer server = await RunningServer.StartAsync(("StaticTokens", $"boss:read,admin:{hash}"));
         string secret = scheme == "Bearer" ? Token : Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"user:{Token}"));
 
         FlightCall accepted = await CallAsync(new(scheme, isUnpadded ? secret.TrimEnd('=') : secret));

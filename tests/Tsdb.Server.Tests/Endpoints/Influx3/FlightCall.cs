@@ -87,6 +87,7 @@ internal sealed record FlightCall(string Status, string Message, string Warnings
             Date32Array dates => dates.Values[row],
             StructArray members => $"({RowsOf([new RecordBatch(batch.Schema, members.Fields, batch.Length)]).ElementAt(row)})",
             BinaryArray schemas => string.Join(' ', Read(schemas.GetBytes(row).ToArray()).Schema.FieldsList.Select(field => field.Name)),
+            Int32Array integers => integers.Values[row],
             UInt64Array integers => integers.Values[row],
             _ => ((PrimitiveArray<long>)array).Values[row],
         }));
