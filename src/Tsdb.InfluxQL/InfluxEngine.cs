@@ -134,11 +134,11 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     }
 
     /// <inheritdoc cref="TagLearner.Learn"/>
-    public void LearnTags(CancellationToken cancellationToken)
+    public void LearnTags(IEnumerable<string> databases, CancellationToken cancellationToken)
     {
         StatementContext context = Open(new InfluxQueryParameters(), cancellationToken);
         using QueryBudget budget = context.Budget;
-        new TagLearner(context).Learn();
+        new TagLearner(context).Learn(databases);
     }
 
     /// <summary>Returns the selectors of a deletion from one retention policy of a database, which need not exist.</summary>

@@ -7,7 +7,7 @@ internal interface ISchemaCatalog
     /// <summary>Changes when a field is removed or changes its type, or a policy changes, which invalidates what writers have cached.</summary>
     long Generation { get; }
 
-    /// <summary>Says that entries were lost to corruption, until an operator has acknowledged it; null otherwise.</summary>
+    /// <summary>Says why entries may be missing: this is an old copy, or corruption has not been acknowledged yet. Otherwise null.</summary>
     string? LossWarning => null;
 
     /// <summary>True if entries are or were lost, so that a database that release 0.5.0 separated may no longer be marked.</summary>
@@ -18,6 +18,9 @@ internal interface ISchemaCatalog
 
     /// <summary>Those for which <see cref="DatabaseSchema.IsSeparate"/> holds, unordered. Never blocks.</summary>
     IReadOnlyCollection<string> SeparateDatabases => [];
+
+    /// <summary>Those that have a measurement, unordered. Never blocks.</summary>
+    IReadOnlyCollection<string> DatabasesWithTables => [];
 
     /// <summary>Those for which <see cref="DatabaseSchema.LacksTags"/> holds, unordered. Never blocks.</summary>
     IReadOnlyCollection<string> DatabasesLackingTags => [];

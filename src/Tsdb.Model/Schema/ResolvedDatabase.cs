@@ -10,7 +10,7 @@ internal sealed record ResolvedDatabase(string Name, bool IsShared)
     /// <summary>The value of the database label that writes add, which is also the key of their schema in the catalog; empty for none.</summary>
     public string Label => IsShared ? "" : Name;
 
-    /// <summary>The values of the database label that reads select. Empty for a shared database, which reads <see cref="DatabaseResolver.Exclusion"/>.</summary>
+    /// <summary>The values of the database label that reads select. Empty for a shared one, which reads <see cref="DatabaseResolver.Exclusion"/>.</summary>
     public IReadOnlyList<string> ReadLabels => (IsShared, Name) switch
     {
         (true, _) => [],

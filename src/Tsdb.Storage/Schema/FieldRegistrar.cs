@@ -14,7 +14,7 @@ internal sealed class FieldRegistrar(int maxFields, TimeProvider time, ILogger l
 
     /// <summary>Returns the state with a registration, which never replaces anything that is known.</summary>
     /// <param name="state">The present state.</param>
-    /// <param name="wanted">A tag, a database tag, a policy, or a field with the types to add, which gets its metric name if it claims it and that is free.</param>
+    /// <param name="wanted">A tag of either kind, a policy, or a field with the types to add, which gets its metric name if it claims a free one.</param>
     public SchemaState Register(SchemaState state, SchemaEdit wanted)
     {
         DatabaseSchema schema = state.Of(wanted.Tenant).Read(wanted.Change.Database);

@@ -24,11 +24,13 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     public IReadOnlyCollection<string> Databases => [.. ReadLatest().Of(tenant).Databases.Keys];
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<string> SeparateDatabases => [.. Cached.Of(tenant).Databases.Where(entry => entry.Value.IsSeparate).Select(entry => entry.Key)];
+    public IReadOnlyCollection<string> SeparateDatabases => CachedWhere(schema => schema.IsSeparate);
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<string> DatabasesLackingTags =>
-        [.. Cached.Of(tenant).Databases.Where(entry => entry.Value.LacksTags).Select(entry => entry.Key)];
+    public IReadOnlyCollection<string> DatabasesWithTables => CachedWhere(schema => !schema.Measurements.IsEmpty);
+
+    /// <inheritdoc/>
+    public IReadOnlyCollection<string> DatabasesLackingTags => CachedWhere(schema => schema.LacksTags);
 
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }
@@ -127,4 +129,7 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
 
     /// <inheritdoc cref="ChangeAsync"/>
     protected abstract ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken);
+
+    private string[] CachedWhere(Predicate<DatabaseSchema> holds) =>
+        [.. Cached.Of(tenant).Databases.Where(entry => holds(entry.Value)).Select(entry => entry.Key)];
 }

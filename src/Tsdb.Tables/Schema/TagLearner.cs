@@ -12,9 +12,9 @@ internal sealed class TagLearner(StatementContext context)
     private ISchemaCatalog Catalog => context.Store.Schema;
 
     /// <summary>Blocks until the tags are durable. A database with unreadable data stays unmarked, so that the next call reads it again.</summary>
-    public void Learn()
+    public void Learn(IEnumerable<string> databases)
     {
-        foreach (string database in Catalog.DatabasesLackingTags)
+        foreach (string database in databases)
         {
             Scope[] scopes = _schema.ScopesOf(database is "" ? SchemaNames.DefaultDatabase : database);
             foreach (TagEntry tag in scopes.Where(scope => scope.CatalogName == database).SelectMany(StoredTags))
