@@ -36,7 +36,7 @@ internal sealed class TableStore(OpenDatabase open) : ITableStore
             return this;
         }
 
-        notes.Warn("the shard group with the schema catalog is unavailable: the query uses this node's last copy, which may lack recent changes");
+        notes.Warn(schema.LossWarning!);
         return new TableStore(open) { Schema = schema, Databases = new DatabaseResolver(schema, names, open.Options.AddDatabaseLabel) };
     }
 

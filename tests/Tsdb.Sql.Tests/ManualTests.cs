@@ -41,7 +41,8 @@ public sealed partial class ManualTests
     public async Task Reference_InTheManual_HasTheResultsOfItsExamples()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(Example);
-        ILookup<string, FunctionText> byKind = FunctionReference.Read().ToLookup(own => SqlEngine.Functions.First(kind => kind.Names.Contains(own.Names[0])).Kind);
+        ILookup<string, FunctionText> byKind =
+            FunctionReference.Read().ToLookup(own => SqlEngine.Functions.First(kind => kind.Names.Contains(own.Names[0])).Kind);
         var text = new StringBuilder(TableOf(test, "SELECT time, n, s, x FROM t ORDER BY time"));
         foreach (IGrouping<string, FunctionText> kind in byKind)
         {
@@ -77,7 +78,8 @@ public sealed partial class ManualTests
             "Window" => "FROM t ORDER BY time",
             _ => "",
         };
-        IEnumerable<string> rows = Read(test, $"SELECT {function.Example} {rest}").Skip(1).Select(row => string.Join(' ', kind == "Gap filling" ? row[1..] : row));
+        IEnumerable<string> rows =
+            Read(test, $"SELECT {function.Example} {rest}").Skip(1).Select(row => string.Join(' ', kind == "Gap filling" ? row[1..] : row));
         string aliases = string.Concat(function.Names.Skip(1).Select(alias => $", `{alias}`"));
         return $"| `{function.Names[0]}({function.Parameters})`{aliases} | *{function.Result}*. {function.Summary} | `{function.Example}` "
             + $"| {string.Join(", ", rows)} |\n";

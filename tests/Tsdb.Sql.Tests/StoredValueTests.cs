@@ -42,7 +42,45 @@ public sealed class StoredValueTests
         Answer answer = test.Query("SELECT state::text IS NULL, count(*) FROM valve GROUP BY state ORDER BY 2");
 
         Assert.That(answer.ToString(), Is.EqualTo("False 1i, True 3i"));
-        Assert.That(answer.Warnings, Has.One.Contain("\"state\"::text reads all its values"));
+        Assert.That(answer.Warnings, Has.One.Contain("\"state\"::text reads them"));
+    }
+
+    [Test]
+    public async Task MixedField_WithANumberAndAStringInOneRow_ReadsTheStringWhereOneIsAskedFor()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m s=1 1\nm s=\"b\" 1");
+
+        Assert.That(test.Query("SELECT s::text, s::double, s = 'b', s LIKE 'b%', s = '1' FROM m").ToString(), Is.EqualTo("b 1 True True False"));
+    }
+
+    [TestCase("v > '100'")]
+    [TestCase("v BETWEEN '10' AND '99'")]
+    public async Task MixedField_OrderedAgainstAQuotedNumber_ComparesItsNumbersWithAWarning(string condition)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=9 1\nm v=\"50\" 2\nm v=\"err\" 3");
+
+        Answer answer = test.Query($"SELECT time FROM m WHERE {condition}");
+
+        Assert.That((answer.Rows.Count, answer.Warnings.Count), Is.EqualTo((0, 1)));
+    }
+
+    [TestCase("SELECT v::bigint FROM m WHERE time < '1970-01-01T00:00:00.000000004Z' ORDER BY time", "9007199254740993i, 2i, 9223372036854775807i")]
+    [TestCase("SELECT v::text FROM m ORDER BY time", "9007199254740993, 2.5, 9223372036854775807, 18446744073709551615")]
+    [TestCase("SELECT count(*) FROM m WHERE v > 2", "4i")]
+    public async Task FloatField_CastToAnIntegerOrText_HasItsWideIntegersExactly(string query, string rows)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            "m v=9007199254740993i 1\nm v=2.5 2\nm v=9223372036854775807i 3\nm v=18446744073709551615u 4");
+
+        Assert.That(TestDatabase.Modes.Select(mode => test.Query(query, mode).ToString()), Is.All.EqualTo(rows));
+    }
+
+    [Test]
+    public async Task MixedField_WithBooleansAmongItsNumbers_WarnsOfThemInACast()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=true 1\nm v=2.5 2\nm v=\"a\" 3");
+
+        Assert.That(test.Query("SELECT v::text FROM m").Warnings, Has.Count.EqualTo(1).And.One.Contain("0 and 1"));
     }
 
     [Test]
@@ -78,6 +116,7 @@ public sealed class StoredValueTests
         await using (TestDatabase first = await TestDatabase.OpenAsync("alarms,machine=a,db=x code=7i 1", options => options with { FileSystem = disk }))
         {
             await first.RunInfluxQLAsync("DELETE FROM alarms");
+            Assert.That(first.Query("SHOW COLUMNS FROM alarms").Rows, Has.Count.EqualTo(4));
         }
 
         await using TestDatabase test = await TestDatabase.OpenAsync("alarms code=8i 2", options => options with { FileSystem = disk });
@@ -111,6 +150,18 @@ public sealed class StoredValueTests
 
         Assert.That(test.Query("SELECT machine FROM alarms").Rows, Is.Empty);
         Assert.That(catalog.DatabasesLackingTags, Is.Empty);
+    }
+
+    [Test]
+    public async Task Tag_WrittenAfterARollback_IsLearnedByARepetition()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("alarms,machine=a code=7i 1");
+        await new TableStore(test.Database.Open).Schema.ChangeAsync([new("d", new TagEntry("alarms", "", "machine"), IsRemoval: true)], default);
+
+        await test.Database.Open.TryLearnTagsAsync(repeats: true, default);
+        await test.RunInfluxQLAsync("DELETE FROM alarms");
+
+        Assert.That(test.Query("SELECT machine FROM alarms").Rows, Is.Empty);
     }
 
     [TestCase("SELECT count(*) FROM rpc", "the NaN samples of rpc")]

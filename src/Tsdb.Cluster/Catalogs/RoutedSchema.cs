@@ -23,7 +23,9 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     : SchemaView(tenant.Id), IDatabaseList
 {
     /// <inheritdoc/>
-    public override string? LossWarning => tenant.Schema.LossWarning;
+    public override string? LossWarning => Fixed is null
+        ? tenant.Schema.LossWarning
+        : "the shard group with the schema catalog is unavailable: the query uses this node's last copy, which may lack recent changes";
 
     /// <inheritdoc/>
     public override bool MayLackMarkers => tenant.Schema.MayLackMarkers;

@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.Writing;
 /// <summary>Resolves the parameters <c>db</c> and <c>rp</c> in the protocols that have neither.</summary>
 internal static class SampleDatabases
 {
-    /// <summary>Like <see cref="DatabaseResolver.FindForSamplesAsync"/>, but returns null if both names are absent: the series then keep their labels.</summary>
+    /// <summary>Like <see cref="DatabaseResolver.FindForSamplesAsync"/>, but null if both names are absent: the series then keep their labels.</summary>
     /// <exception cref="MalformedMessageException">There is no default policy.</exception>
     public static async ValueTask<ResolvedDatabase?> ResolveSamplesAsync(
         this DatabaseResolver databases, string? name, string? policy, bool registers, CancellationToken cancellationToken)

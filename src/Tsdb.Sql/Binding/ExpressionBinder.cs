@@ -149,7 +149,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     {
         Expr? operand = node.Operand is null ? null : Bind(node.Operand);
         IEnumerable<Expr> conditions = node.Branches.Select(branch =>
-            operand is null ? BindCondition(branch.Condition) : Mixed.Apply([operand, Bind(branch.Condition)], Equal, comparesNumbers: true));
+            operand is null ? BindCondition(branch.Condition) : Mixed.Apply([operand, Bind(branch.Condition)], Equal, MixedFields.OperatorKind.Equality));
         Node otherwise = node.Else ?? new LiteralNode(node.At, default);
         return new Case([.. conditions], Coercions.UnifyBranches([.. node.Branches.Select(branch => Bind(branch.Result)), Bind(otherwise)]));
 

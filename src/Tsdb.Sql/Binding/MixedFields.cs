@@ -5,9 +5,18 @@ using Tsdb.Sql.Types;
 namespace Tsdb.Sql.Binding;
 
 /// <summary>Reads the values of a field that lack the type of its column, where a cast or a comparison asks for their type.</summary>
+/// <remarks>A row can have a value of each type, since a string does not overwrite a number. The column shows its own, so a cast prefers the others.</remarks>
 /// <param name="plain">The columns that stand for a key of their groups. Their other values are not available.</param>
 internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 {
+    /// <summary>Comparisons are null for null, and compare a number with a string as numbers.</summary>
+    public enum OperatorKind
+    {
+        Equality,
+        Order,
+        Other,
+    }
+
     public static MixedFields All { get; } = new(new HashSet<Expr>());
 
     /// <summary>Returns a cast of a mixed field that includes its values of the target type; null for any other cast.</summary>
@@ -21,22 +30,24 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 
         if (type == SqlType.Text)
         {
-            return new Coalesce([.. variants.Select(variant => variant.To(type))]);
+            return new Coalesce([.. variants.Reverse().OrderBy(variant => variant.Type != type).Select(variant => variant.To(type))]);
         }
 
         if (type.IsNumber && value.Type.IsNumber)
         {
-            return variants[0].To(type, isTry);
+            // The other numeric variants are the integers that the column rounds.
+            Expr[] numbers = [.. variants.Reverse().Where(variant => variant.Type.IsNumber).Select(variant => variant.To(type, isTry))];
+            return numbers.Length > 1 && type != value.Type ? new Coalesce([.. numbers]) : numbers[^1];
         }
 
-        return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([variants[0].To(type, isTry: true), own]) : null;
+        return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
     }
 
     /// <summary>Binds an operator. A mixed field among operands that are all strings, or all Booleans, is read as that type.</summary>
     /// <param name="operands">The operands.</param>
     /// <param name="bind">Binds the operator to operands.</param>
-    /// <param name="comparesNumbers">True if the operator is null for null, and compares a number with a string as numbers.</param>
-    public Expr Apply(Expr[] operands, Func<Expr[], Expr> bind, bool comparesNumbers)
+    /// <param name="kind">The kind of the operator.</param>
+    public Expr Apply(Expr[] operands, Func<Expr[], Expr> bind, OperatorKind kind)
     {
         int place = Array.FindIndex(operands, operand => VariantsOf(operand).Count > 0);
         if (place < 0)
@@ -46,16 +57,18 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 
         Expr field = operands[place];
         Expr[] others = [.. operands.Where((other, i) => i != place && other.Type != SqlType.Null)];
-        if (others.Select(other => other.Type).Distinct().ToArray() is not [var type] || type == field.Type
+        if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || type == field.Type
             || VariantsOf(field).FirstOrDefault(variant => variant.Type == type) is not { } own)
         {
             return bind(operands);
         }
 
-        // In state = '1', the numbers are still compared as numbers, so that 1.0 matches.
-        return comparesNumbers && field.Type.IsNumber && others.All(IsNumberText)
-            ? new Coalesce([BindWith(VariantsOf(field)[0]), BindWith(own)])
-            : BindWith(Cast(field, type, isTry: true)!);
+        return (kind, field.Type.IsNumber && others.All(IsNumberText)) switch
+        {
+            (OperatorKind.Order, true) => bind(operands), // v > '100' is a threshold, which 'error' does not exceed
+            (OperatorKind.Equality, true) => new Coalesce([BindWith(own), BindWith(VariantsOf(field)[0])]), // state = '1' also matches 1.0
+            _ => BindWith(Cast(field, type, isTry: true)!),
+        };
 
         Expr BindWith(Expr replacement) => bind([.. operands[..place], replacement, .. operands[(place + 1)..]]);
     }

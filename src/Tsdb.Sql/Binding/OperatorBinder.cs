@@ -22,11 +22,17 @@ internal static class OperatorBinder
             binder.Mixed.Apply(
                 [binder.Bind(value), .. items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.Bind(item)])],
                 operands => In(operands[0], operands.Skip(1)),
-                comparesNumbers: true),
+                MixedFields.OperatorKind.Equality),
         _ => binder.Mixed.Apply(
             Array.ConvertAll(node.Operands, binder.Bind),
             operands => Apply(binder.Invoke(node.Name, operands)),
-            comparesNumbers: node.Name == "between" || Compare.Symbols.Contains(node.Name)),
+            KindOf(node.Name)),
+    };
+
+    private static MixedFields.OperatorKind KindOf(string name) => name switch
+    {
+        "<" or "<=" or ">" or ">=" or "between" => MixedFields.OperatorKind.Order,
+        _ => Compare.Symbols.Contains(name) ? MixedFields.OperatorKind.Equality : MixedFields.OperatorKind.Other,
     };
 
     public static Expr Member(Expr value, string? name) => (value, name) switch

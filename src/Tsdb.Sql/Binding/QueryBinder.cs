@@ -165,7 +165,8 @@ internal sealed record QueryBinder(BindingSession Session)
         string[] names = ["table_catalog", "table_schema", "table_name", "column_name", "data_type", "is_nullable"];
         SelectItem[] items = [.. names.Select(name => new SelectItem(new NameNode(at, null, name)))];
         (SqlCatalog catalog, string schema) = SchemaOf(table);
-        return (this with { Catalog = catalog }).Bind(new SelectNode(at, items, new TableNode(at, ["information_schema", "columns"]))
+        QueryBinder binder = this with { Catalog = catalog.Listing(table.Path[^1]) };
+        return binder.Bind(new SelectNode(at, items, new TableNode(at, ["information_schema", "columns"]))
         {
             Where = new OperatorNode(at, "and", Is("table_schema", schema), Is("table_name", table.Path[^1])),
         });

@@ -99,7 +99,8 @@ internal sealed class SelectBinder
         Relation input = _rows.Input;
         input.RequireTable(star.At, star.Table);
         IEnumerable<NamedValue> excluded = (star.Excluded ?? []).Select(name => input.Get(new NameNode(name, star.Table, name.Text)));
-        NamedValue[] fields = [.. input.FieldsOf(star.Table).Where(field => !field.IsHidden).Except(excluded).Select(field => field with { NeedsTable = false })];
+        IEnumerable<NamedValue> shown = input.FieldsOf(star.Table).Where(field => !field.IsHidden);
+        NamedValue[] fields = [.. shown.Except(excluded).Select(field => field with { NeedsTable = false })];
         _rows.Session.CountTerms(star.At, fields.Length);
         return fields.Length > 0 ? fields : throw star.At.Error("* selects no column");
     }

@@ -25,6 +25,8 @@ internal sealed class SqlCatalog(StatementContext context)
     /// <summary>The retention policies of the database, each of which can be the schema in a table's name.</summary>
     public string[] PolicyNames => field ??= new PolicyReader(context).NamesIn(Database);
 
+    private string[] AlwaysListed { get; init; } = [];
+
     private Scope[] Scopes => field ??= new PolicyReader(context).InPolicy(Database, context.Policy);
 
     /// <exception cref="StatementException">The database or the retention policy does not exist.</exception>
@@ -33,6 +35,9 @@ internal sealed class SqlCatalog(StatementContext context)
     /// <summary>Returns the tables of one of the <see cref="PolicyNames"/>.</summary>
     public SqlCatalog InPolicy(string name) =>
         _policies.TryGetValue(name, out SqlCatalog? known) ? known : _policies[name] = new SqlCatalog(context with { Policy = name });
+
+    /// <summary>Returns a catalog that lists a table even if it has no data.</summary>
+    public SqlCatalog Listing(string table) => new(context) { AlwaysListed = [table] };
 
     /// <summary>Returns null if there is no such table.</summary>
     public CatalogTable? Find(string schema, string table)
@@ -52,7 +57,7 @@ internal sealed class SqlCatalog(StatementContext context)
 
     /// <summary>Returns the sorted names of the tables that have data.</summary>
     public IEnumerable<string> TableNames(Func<string, bool>? isWanted = null) =>
-        Scopes.SelectMany(scope => _schema.Listed(scope, TimeRange.All, isWanted ?? (_ => true))).Select(table => table.Name).Distinct()
+        Scopes.SelectMany(scope => _schema.Listed(scope, TimeRange.All, isWanted ?? (_ => true))).Select(table => table.Name).Union(AlwaysListed)
             .Order(Utf8Order.Instance);
 
     /// <summary>Returns null if there is no such table.</summary>

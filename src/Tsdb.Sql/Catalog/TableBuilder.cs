@@ -18,7 +18,8 @@ internal sealed class TableBuilder
     private readonly List<ScanField> _empty = [];
     private readonly List<ScanField> _fields = [];
     private readonly List<ScanField> _hidden = [];
-    private readonly List<(string Field, string Text)> _warnings = [];
+    private readonly List<ScanField> _wide = [];
+    private readonly List<(string Field, FieldWarning Warning)> _warnings = [];
 
     /// <param name="entries">The field in each scope.</param>
     /// <param name="held">The types of its stored values.</param>
@@ -33,13 +34,16 @@ internal sealed class TableBuilder
         {
             bool isConverted = other == FieldType.Bool && type.IsNumber && entries.All(entry => entry.NumericType != FieldType.Bool);
             _hidden.AddRange(isConverted ? [] : [As(other)]);
-            _warnings.Add((name, $"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {(isConverted ? "0 and 1" : "NULL")}: "
-                + (isConverted ? $"InfluxQL selects them with \"{name}\"::boolean" : $"\"{name}\"::text reads all its values")));
+            string effect = isConverted ? $"0 and 1: InfluxQL selects them with \"{name}\"::boolean" : $"NULL: \"{name}\"::text reads them";
+            _warnings.Add((name, new($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {effect}", IsOfColumnType: !isConverted)));
         }
+
+        IEnumerable<FieldType> rounded = entries.SelectMany(entry => entry.Types).Where(other => other.IsInteger && type == FieldType.Float64);
+        _wide.AddRange(rounded.Distinct().Select(integer => new ScanField(name, integer) { IsWideOnly = true }));
 
         if (hidesTag)
         {
-            _warnings.Add((name, $"{name} is both a field and a tag, and means the field: InfluxQL selects the tag with \"{name}\"::tag"));
+            _warnings.Add((name, new($"{name} is both a field and a tag, and means the field: InfluxQL selects the tag with \"{name}\"::tag")));
         }
 
         // Wide integers would keep their type among inferred floats.
@@ -63,10 +67,11 @@ internal sealed class TableBuilder
         IEnumerable<SqlColumn> columns = stored.Select(column => column.Name == Time ? column with { Name = renamed! } : column)
             .Append(new SqlColumn(Time, SqlType.Timestamp, ColumnRole.Time));
         ScanField[] fields = [.. _fields.OrderBy(field => field.Type), .. _hidden]; // numbers show most cheaply that a row exists
-        ILookup<string, string> warnings = _warnings.ToLookup(warning => warning.Field, warning => warning.Text);
+        ILookup<string, FieldWarning> warnings = _warnings.ToLookup(own => own.Field, own => own.Warning);
         return new StoredTable(name, parts, fields, [.. columns.OrderBy(column => column.Name, Utf8Order.Instance)], warnings)
         {
             RenamedTime = renamed,
+            WideIntegers = _wide.ToLookup(field => field.Name),
             EmptyFields = [.. _empty.Where(field => !names.Contains(field.Name))],
         };
     }

@@ -17,7 +17,8 @@ internal sealed record Invocation(string Name, IReadOnlyList<Expr> Arguments, lo
         var (from, to) when from == to => this[index],
         (SqlKind.Null, _) or (_, SqlKind.Text) or (SqlKind.Int64 or SqlKind.UInt64, SqlKind.Int64 or SqlKind.Float64)
             or (SqlKind.Text or SqlKind.Date, SqlKind.Timestamp) or (SqlKind.Text, SqlKind.Duration) => this[index].To(type),
-        _ => throw new StatementException($"argument {index + 1} of {Name} must be {type}, not {this[index].Type}: add a cast{FunctionReference.UsageOf(Name)}"),
+        _ => throw new StatementException(
+            $"argument {index + 1} of {Name} must be {type}, not {this[index].Type}: add a cast{FunctionReference.UsageOf(Name)}"),
     };
 
     public Constant ConstantAt(int index, SqlType type) => As(index, type) is Constant { Value.IsNull: false } constant

@@ -114,7 +114,8 @@ internal static class TimeFunctions
         return (call with { Name = "parse_time" }).Apply(SqlType.Timestamp, kernel, SqlType.Text);
 
         long Read(string text) => parsers.Select(parser => parser.TryParse(text)).FirstOrDefault(timeNs => timeNs is not null)
-            ?? throw new StatementException($"'{text[..Math.Min(text.Length, 60)]}' is not a time in the format '{string.Join("' or '", formats)}'");
+            ?? throw new StatementException($"'{text[..Math.Min(text.Length, 60)]}' is not a time in the format '{string.Join("' or '", formats)}'"
+                + (formats.Any(format => format.Contains("%f", StringComparison.Ordinal)) ? ": %f takes 9 digits, and %.f a point with any number" : ""));
     }
 
     private static string RequireShort(Invocation call, string pattern) => pattern.Length <= MaxFormatLength

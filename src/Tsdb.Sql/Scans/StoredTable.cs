@@ -5,13 +5,18 @@ using Tsdb.Tables.Schema;
 
 namespace Tsdb.Sql.Scans;
 
+/// <summary>What a reader of a field must be told.</summary>
+/// <param name="Text">The warning.</param>
+/// <param name="IsOfColumnType">True if it does not apply where the query has chosen one of the field's types.</param>
+internal sealed record FieldWarning(string Text, bool IsOfColumnType = false);
+
 /// <summary>A measurement as a table.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Parts">The measurement in each scope of the database and retention policy.</param>
 /// <param name="Fields">The fields that make its rows. One that has several types comes first with that of its column.</param>
 /// <param name="Columns">The columns, sorted by name.</param>
-/// <param name="Warnings">What a reader of each field must be told.</param>
-internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[] Fields, SqlColumn[] Columns, ILookup<string, string> Warnings)
+/// <param name="Warnings">By field.</param>
+internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[] Fields, SqlColumn[] Columns, ILookup<string, FieldWarning> Warnings)
 {
     private readonly ILookup<string, ScanField> _byName = Fields.ToLookup(field => field.Name);
 
@@ -21,12 +26,17 @@ internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[]
     /// <summary>The fields that have values only in other retention policies, or none any more. A query can name them, but <c>*</c> omits them.</summary>
     public ScanField[] EmptyFields { get; init; } = [];
 
+    /// <summary>By field, the <see cref="ScanField.IsWideOnly">integers</see> that its column of floats rounds. They make no rows of their own.</summary>
+    public required ILookup<string, ScanField> WideIntegers { private get; init; }
+
     /// <summary>What any reader must be told that the table leaves out; null if nothing.</summary>
     public string? Omission { get; init; }
 
     /// <summary>Returns each type of a field that has several, that of its column first; otherwise nothing.</summary>
-    public ScanField[] TypesOf(string field) => _byName[field].Skip(1).Any() ? [.. _byName[field]] : [];
+    public ScanField[] TypesOf(string field) => AllTypesOf(field).Skip(1).Any() ? [.. AllTypesOf(field)] : [];
 
     public ScanField FieldOf(ColumnRef column) =>
-        _byName[column.Name].FirstOrDefault(field => SqlType.Of(field.Type) == column.Type) ?? EmptyFields.First(field => field.Name == column.Name);
+        AllTypesOf(column.Name).FirstOrDefault(field => SqlType.Of(field.Type) == column.Type) ?? EmptyFields.First(field => field.Name == column.Name);
+
+    private IEnumerable<ScanField> AllTypesOf(string field) => _byName[field].Concat(WideIntegers[field]);
 }

@@ -63,9 +63,9 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
 
     private void AddNotes(ColumnRef[] columns, ReadingNotes notes)
     {
-        foreach (string warning in columns.Where(column => !column.IsVariant).SelectMany(column => Table.Warnings[column.Name]))
+        foreach (FieldWarning warning in columns.SelectMany(column => Table.Warnings[column.Name].Where(own => !(column.IsVariant && own.IsOfColumnType))))
         {
-            notes.Warn(warning);
+            notes.Warn(warning.Text);
         }
 
         foreach (string field in columns.Select(column => column.Name).Intersect(Table.EmptyFields.Select(field => field.Name)))

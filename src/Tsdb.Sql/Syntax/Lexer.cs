@@ -117,7 +117,8 @@ internal sealed class Lexer(string text, SyntaxLimits limits)
 
         bool hasSuffix = Take(IsWordPart).Length > 0;
         Token number = Make(TokenKind.Number, text[_start.._end]);
-        const string Advice = "a length of time is written INTERVAL '1 hour', and rows are grouped by it with GROUP BY date_bin(INTERVAL '1 hour', time)";
+        const string Advice = "a length of time is an INTERVAL, as in GROUP BY date_bin(INTERVAL '1 hour', time), "
+            + "or in the tolerance of an ASOF JOIN: AND a.time - b.time <= INTERVAL '1 minute'";
         return hasSuffix ? throw number.Error($"{number} is not a number; {Advice}") : number;
     }
 

@@ -91,7 +91,7 @@ internal static class OperandGrammar
         {
             [_] => null,
             [_, _] or ["iox" or "information_schema", _, _] or ["public", "iox" or "information_schema", _, _] => path[^2].Text,
-            _ => throw path[0].Error($"unknown schema {path[0]}"),
+            _ => throw path[0].Error($"unknown schema {path[0]}: write the column as {path[^2]}.{path[^1]}"),
         };
         return path[^1].Keyword == "*"
             ? Key("exclude", "except").Then(_ => OneOf("a name", NameList, Identifier.Select(name => new[] { name }))).OrNull()

@@ -26,6 +26,11 @@ internal sealed class TimeParser
             throw new StatementException($"the format '{format}' needs a year, a month and a day, as in '%Y-%m-%d %H:%M:%S'");
         }
 
+        if (parts.Contains("half") && !parts.Contains("halfHour"))
+        {
+            throw new StatementException($"the format '{format}' has %p, and so needs %I, the hour from 1 to 12");
+        }
+
         if (parts.Contains("halfHour") && !parts.Contains("half"))
         {
             throw new StatementException($"the format '{format}' has an hour from 1 to 12, and so needs %p");

@@ -79,7 +79,7 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
         }
 
         Span<long> bits = _values.Bits;
-        if (Field.BooleanPeriods is not null || !TryConvertAll(bits))
+        if (Field.BooleanPeriods is not null || Field.Request.IsWideOnly || !TryConvertAll(bits))
         {
             for (int i = 0; i < bits.Length; i++)
             {
@@ -153,6 +153,11 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
             return default;
         }
 
+        if (Field.Request.IsWideOnly)
+        {
+            return ExactCopyOf(timeNs, number) is var wide && wide.Type == Wanted ? wide : default;
+        }
+
         if (Field.BooleanPeriods is { } periods && !IsAmongBooleans(periods, timeNs, number))
         {
             return default;
@@ -170,14 +175,17 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
             return FieldValue.From(number);
         }
 
-        // An exact copy that does not round to the float is outdated.
-        if (Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(Series, Field, timeNs) is { IsNumber: true } exact && exact.AsDouble() == number)
+        if (ExactCopyOf(timeNs, number) is { IsNumber: true } exact)
         {
             return Wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, Wanted);
         }
 
         return Wanted == FieldType.Bool ? FieldValue.From(number != 0) : FieldTypes.Cast(FieldValue.From(number), Wanted);
     }
+
+    // An exact copy that does not round to the float is outdated.
+    private FieldValue ExactCopyOf(long timeNs, double number) =>
+        Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(Series, Field, timeNs) is { IsNumber: true } copy && copy.AsDouble() == number ? copy : default;
 
     private bool IsAmongBooleans(TimeRange[] periods, long timeNs, double number) =>
         (Field.Request.IsInferred || Fits(number, FieldType.Bool)) && Array.Exists(periods, period => period.Contains(timeNs));

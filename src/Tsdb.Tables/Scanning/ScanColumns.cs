@@ -13,6 +13,9 @@ internal sealed record ScanField(string Name, FieldType Type)
     /// <summary>True to leave out a value that does not fit the type, with a warning.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>True to read only the integers of this type that a float cannot hold.</summary>
+    public bool IsWideOnly { get; init; }
+
     /// <summary>True to read a tag of a subquery like a field.</summary>
     public bool IsTag { get; init; }
 

@@ -28,7 +28,7 @@ internal interface ITableStore
     /// <summary>The oldest timestamp that the retention lets a write have.</summary>
     long OldestAcceptedNs { get; }
 
-    /// <summary>Returns this store or, with a warning, one with the last known catalog if the shard group that owns it is unavailable. Only for queries.</summary>
+    /// <summary>Returns this store or, with a warning, one with the last known catalog if its shard group is unavailable. Only for queries.</summary>
     ITableStore ForPartialRead(ReadingNotes notes);
 
     ValueTask AddDatabaseAsync(string name);

@@ -51,7 +51,8 @@ internal sealed class ConstantCommand(Schema schema, Dictionary<string, object?>
             new(Type("TIMESTAMP", code: 93, size: 29, prefix: "TIMESTAMP '")) { ["sql_data_type"] = DateTimeType, ["datetime_subcode"] = 3 },
         ];
         int? wanted = message.Integers(1) is [.., var code] ? unchecked((int)code) : null;
-        return new ConstantCommand(new Schema(columns, metadata: null), System.Array.FindAll(types, type => wanted is null || wanted.Equals(type["data_type"])));
+        return new ConstantCommand(
+            new Schema(columns, metadata: null), System.Array.FindAll(types, type => wanted is null || wanted.Equals(type["data_type"])));
     }
 
     /// <inheritdoc/>
