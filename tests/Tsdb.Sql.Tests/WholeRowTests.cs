@@ -10,11 +10,22 @@ namespace Tsdb.Sql.Tests;
 public sealed class WholeRowTests
 {
     private const int Devices = 6;
+    private const int Readers = 6;
+    private const int Kinds = 6; // of reads
+    private const int MaxReadsPerRound = 10_000; // each compaction rewrites all rows, so a long round would be slow
 
     private static readonly int Reads = TestSize.Of(quick: 1000, full: 100_000, "TSDB_WHOLE_ROW_READS");
 
     [Test]
     public async Task Read_DuringWrites_HasNoPartialRow([Values(1, 8)] int shards)
+    {
+        for (int left = Reads; left > 0; left -= MaxReadsPerRound)
+        {
+            await RunRoundAsync(shards, Math.Min(left, MaxReadsPerRound));
+        }
+    }
+
+    private static async Task RunRoundAsync(int shards, int reads)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(
             Lines(0, 1), options => options with { TimeProvider = TimeProvider.System, Storage = options.Storage with { ShardCount = shards } });
@@ -28,10 +39,7 @@ public sealed class WholeRowTests
         ];
         try
         {
-            for (int read = 0; read < Reads && !Array.Exists(background, task => task.IsFaulted); read++)
-            {
-                await CheckAsync(test, read, sinceNs: Volatile.Read(ref latest[0]) - 20);
-            }
+            await Task.WhenAll(Enumerable.Range(0, Readers).Select(_ => Task.Run(ReadAsync)));
         }
         finally
         {
@@ -40,6 +48,14 @@ public sealed class WholeRowTests
         }
 
         Assert.That(latest[0], Is.GreaterThan(20), "The writers did not run.");
+
+        async Task ReadAsync()
+        {
+            while (Interlocked.Decrement(ref reads) is >= 0 and int read && !Array.Exists(background, task => task.IsFaulted))
+            {
+                await CheckAsync(test, read % Kinds, sinceNs: Volatile.Read(ref latest[0]) - 20);
+            }
+        }
     }
 
     private static string Lines(int writer, long n) => string.Concat(
@@ -70,10 +86,10 @@ public sealed class WholeRowTests
         }
     }
 
-    private static async Task CheckAsync(TestDatabase test, int read, long sinceNs)
+    private static async Task CheckAsync(TestDatabase test, int kind, long sinceNs)
     {
         string recent = $"time >= to_timestamp_nanos({sinceNs})";
-        switch (read % 6)
+        switch (kind)
         {
             case 0:
                 AssertWhole(test.Query("SELECT a, b, c, s, t FROM m ORDER BY time DESC LIMIT 1").Rows);
