@@ -1,4 +1,6 @@
 using Tsdb.Embedded;
+using Tsdb.Model.Histograms;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Testing.Files;
 
@@ -167,6 +169,8 @@ public sealed class StoredValueTests
     [TestCase("SELECT count(*) FROM rpc", "the NaN samples of rpc")]
     [TestCase("SELECT value FROM rpc ORDER BY time DESC LIMIT 1", "the NaN samples of rpc")]
     [TestCase("SELECT sum(value) FROM calls", "the series of calls that have a label db, such as orders")]
+    [TestCase("SELECT count(*) FROM latency", "the native histograms of latency")]
+    [TestCase("SELECT value FROM latency ORDER BY time DESC LIMIT 1", "the native histograms of latency")]
     [TestCase("SELECT sum(value) FROM up", null)]
     public async Task Metric_WithSamplesThatNoRowShows_SaysSo(string query, string? omitted)
     {
@@ -175,6 +179,8 @@ public sealed class StoredValueTests
         DateTimeOffset time = DateTimeOffset.UnixEpoch;
         database.Write("rpc", time, 0.3);
         database.Write("rpc", time.AddSeconds(1), double.NaN);
+        database.Write("latency", time, 1);
+        database.Write(LabelSet.OfMetric("latency"), time.AddSeconds(1), new IntegerHistogram { Schema = 0, Count = 1, ZeroCount = 1 });
         database.Write("calls", time, 1);
         database.Write("calls", time, 2, ("db", "orders"));
         database.Write("up", time, 1);

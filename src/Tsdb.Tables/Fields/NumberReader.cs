@@ -27,6 +27,9 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
     private bool _hasFloats; // of the current run, in _values
     private bool? _hasNext; // set if _runs has moved ahead
 
+    /// <summary>True if the selection has only the first or last samples of each series.</summary>
+    public bool ReadsEnds { private get; init; }
+
     public override bool HasNoNulls => PlainTypeOf(_runs.Current) != FieldType.None;
 
     private FieldType Wanted => Field.Request.Type;
@@ -107,9 +110,11 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
         }
     }
 
+    // Storage skips the blocks beyond the ends of a series, and searching them all would slow each read of the latest rows of lines.
     private void NoteHistograms()
     {
-        if (_unchecked is { MayHaveHistograms: true } cursor && cursor.Histograms.MoveNext())
+        bool isOfLines = ReadsEnds && Field.IsInCatalog && SampleCount > 0;
+        if (!isOfLines && _unchecked is { MayHaveHistograms: true } cursor && cursor.Histograms.MoveNext())
         {
             Context.Notes.NoteOmitted($"the native histograms of {Field.Entry.MetricName}, which PromQL reads");
         }

@@ -19,6 +19,9 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>True if it may be a metric of another protocol than lines, and so have native histograms.</summary>
     public bool IsMetric { get; init; }
 
+    /// <summary>True if lines have written it.</summary>
+    public bool IsInCatalog { get; init; }
+
     /// <summary>Set if Booleans are read from a field that has numbers too: the periods in which they were written.</summary>
     public TimeRange[]? BooleanPeriods { get; init; }
 

@@ -134,7 +134,7 @@ internal sealed class FieldSelection : IDisposable
 
     private StoredReader CreateReader() => _fields[0].IsTyped
         ? new OpaqueReader(_memory, _context) { Shortcut = _request.Shortcut }
-        : new NumberReader(FindExact, _memory, _context) { Shortcut = _request.Shortcut };
+        : new NumberReader(FindExact, _memory, _context) { Shortcut = _request.Shortcut, ReadsEnds = _request.Ends is not null };
 
     private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs) =>
         (_exact ??= new ExactIntegers(_table, _fields, _request, _context)).Find(series, field.Column, timeNs);

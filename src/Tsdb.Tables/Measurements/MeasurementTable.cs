@@ -50,10 +50,12 @@ internal sealed class MeasurementTable(
         }
 
         bool hasNumbersToo = field.Type == FieldType.Bool && entry.NumericType != FieldType.Bool;
+        bool isInCatalog = measurement.Scope.Schema.FieldsOf(Name).ContainsKey(field.Name);
         return new StoredField(column, field, entry)
         {
             BooleanPeriods = hasNumbersToo ? FindBooleans(entry) : null,
-            IsMetric = field.Name == SchemaNames.ValueField || !measurement.Scope.Schema.FieldsOf(Name).ContainsKey(field.Name),
+            IsMetric = field.Name == SchemaNames.ValueField || !isInCatalog,
+            IsInCatalog = isInCatalog,
         };
     }
 
