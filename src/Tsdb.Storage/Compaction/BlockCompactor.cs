@@ -29,6 +29,7 @@ internal sealed class BlockCompactor : IDisposable
     private readonly Block[] _inputs; // a downloaded copy takes the place of a tiered one
     private readonly List<Block> _downloads = [];
     private readonly ISeriesMask?[] _masks; // of each input
+    private readonly WindowRows?[] _windowRows; // of each input that has needed them so far
     private readonly SequenceNumber _deletionsThrough;
     private readonly BlockFiles _files;
     private readonly InputPages _pages;
@@ -57,6 +58,7 @@ internal sealed class BlockCompactor : IDisposable
 
         // The outputs do not inherit the deletions that came with a block, so these are applied even by a repair, which passes no masks.
         _masks = [.. inputs.Select(input => SampleMasks.Join(masks.Of(input), BlockDeletions.Of(input).Mask))];
+        _windowRows = new WindowRows?[inputs.Count];
         _deletionsThrough = deletionsThrough;
         _files = files;
         _opaque = new OpaqueRewriter(files.SealsFieldValues);
@@ -158,9 +160,22 @@ internal sealed class BlockCompactor : IDisposable
             ? ShardFilter.Includes(Shards, row)
             : RollupLabel.IsWatermark(row) || ShardFilter.Includes(Shards, RollupLabel.SeriesOf(row)));
 
+    private IEnumerable<int> RowsOf(int input)
+    {
+        Block block = _inputs[input];
+        if (_rollups is null && !block.Meta.Range.Overlaps(Window))
+        {
+            return [];
+        }
+
+        return _rollups is null && WindowRows.Suits(block, _job.Windows)
+            ? (_windowRows[input] ??= new WindowRows(block, _job.Windows)).In(_window)
+            : Enumerable.Range(0, block.SeriesCount);
+    }
+
     private void BeginWindow()
     {
-        _rows = new RowMerge(_inputs, _rollups is null ? Window : TimeRange.All);
+        _rows = new RowMerge(_inputs, RowsOf);
         _plan = new TrainingPlan((double)_job.SampleCount / _job.Windows.Count);
         _training = new TrainingSink();
     }
@@ -180,7 +195,7 @@ internal sealed class BlockCompactor : IDisposable
     private void BeginWriting(CodebookSet codebooks)
     {
         _training = null;
-        _rows = new RowMerge(_inputs, _rollups is null ? Window : TimeRange.All);
+        _rows = new RowMerge(_inputs, RowsOf);
         SequenceNumber min = _job.Inputs.Min(input => input.MinSequence);
         SequenceNumber max = _job.Inputs.Max(input => input.MaxSequence);
         _writer = _files.Create(TenantId.Default, _job.Level, min, max, codebooks);

@@ -50,6 +50,28 @@ public sealed class BlockCompactorTests
     }
 
     [Test]
+    public void Compact_OneDistantSample_VisitsEachSeriesOnlyInItsOwnWindow()
+    {
+        const int SeriesCount = 1600;
+        using var harness = new CompactionHarness();
+        IEnumerable<TestSeries> recent = Enumerable.Range(0, SeriesCount).Select(i => A.Series("m", ("id", $"{i:D4}")).From(99_500).Values(1));
+        Block input = harness.Write([A.Series("a").From(0).Values(1), .. recent], sequence: 1);
+        TimeRange[] windows = [.. Enumerable.Range(0, 100).Select(i => new TimeRange(i * 1000, (i * 1000) + 999))];
+        using var compactor = new BlockCompactor(new CompactionJob([input.Meta], windows, Level: 1), [input], new SampleMasks([]), default, harness.Files);
+
+        int steps = 0;
+        while (compactor.Advance())
+        {
+            steps++;
+        }
+
+        IReadOnlyList<Block> outputs = compactor.TakeOutputs();
+        Assert.That(outputs.Select(output => output.SeriesCount), Is.EqualTo([1, SeriesCount]));
+        Assert.That(steps, Is.LessThan(500), "A step takes 16 series, and there are two passes.");
+        outputs.ToList().ForEach(output => output.Release());
+    }
+
+    [Test]
     public void Compact_OutputMeta_SpansInputs()
     {
         using var harness = new CompactionHarness();

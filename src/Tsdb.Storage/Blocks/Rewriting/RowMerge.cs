@@ -1,5 +1,4 @@
 using System.Buffers;
-using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing.Lookup;
 
@@ -13,10 +12,10 @@ internal sealed class RowMerge
 
     /// <summary>Creates an iterator positioned before the first series.</summary>
     /// <param name="blocks">The blocks, held by the caller.</param>
-    /// <param name="range">The series of blocks outside this range are left out.</param>
-    public RowMerge(IReadOnlyList<Block> blocks, TimeRange range)
+    /// <param name="rowsOf">Returns the rows to visit, ascending, of the block at an index.</param>
+    public RowMerge(IReadOnlyList<Block> blocks, Func<int, IEnumerable<int>> rowsOf)
     {
-        _sources = [.. blocks.Select(block => new Source(block, block.Meta.Range.Overlaps(range) ? block.SeriesCount : 0))];
+        _sources = [.. blocks.Select((block, index) => new Source(block, rowsOf(index).GetEnumerator()))];
         _merge = new KeyMerge<Source>(_sources);
     }
 
@@ -32,24 +31,23 @@ internal sealed class RowMerge
     /// <summary>Advances to the next series; returns false at the end.</summary>
     public bool MoveNext() => _merge.MoveNext();
 
-    private sealed class Source(Block block, int count) : IKeySequence
+    private sealed class Source(Block block, IEnumerator<int> rows) : IKeySequence
     {
         private readonly ArrayBufferWriter<byte> _labels = new(512);
-        private int _next;
 
-        public uint Row => (uint)_next - 1;
+        public uint Row => (uint)rows.Current;
 
         public ReadOnlySpan<byte> Key => _labels.WrittenSpan;
 
         public bool MoveNext()
         {
-            if (_next == count)
+            if (!rows.MoveNext())
             {
                 return false;
             }
 
             _labels.ResetWrittenCount();
-            block.CopyLabels((uint)_next++, _labels);
+            block.CopyLabels(Row, _labels);
             return true;
         }
     }
