@@ -54,7 +54,7 @@ internal sealed record FlightCall(string Status, string Message, string Warnings
 
         return new FlightCall(FieldOf("grpc-status"), Uri.UnescapeDataString(FieldOf("grpc-message")), FieldOf("Warning"), messages)
         {
-            Authorization = FieldOf("authorization"),
+            Authorization = FieldOf("Authorization"),
         };
 
         string FieldOf(string name) =>
