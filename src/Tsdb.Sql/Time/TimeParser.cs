@@ -125,7 +125,8 @@ internal sealed class TimeParser
 
         if (Find(match, "dayOfYear") is { } number)
         {
-            return number >= 1 && number <= (DateTime.IsLeapYear(year) ? 366 : 365) ? new DateOnly(year, 1, 1).AddDays((int)number - 1) : null;
+            int daysInYear = DateTime.IsLeapYear(year) ? 366 : 365;
+            return number >= 1 && number <= daysInYear ? new DateOnly(year, 1, 1).AddDays((int)number - 1) : null;
         }
 
         int month = (int)(Find(match, "month") ?? ((MonthNames.IndexOf(match.Groups["monthName"].Value, StringComparison.OrdinalIgnoreCase) / NameLength) + 1));

@@ -33,7 +33,9 @@ internal sealed record SchemaTable
         }
 
         DatabaseSchema after = change.IsRemoval ? before.Without(change.Entry) : before.With(change.Entry);
-        int growth = (change.IsRemoval ? 0 : 1) - (former is null ? 0 : 1);
+        int countBefore = former is null ? 0 : 1;
+        int countAfter = change.IsRemoval ? 0 : 1;
+        int growth = countAfter - countBefore;
         return new SchemaTable
         {
             Databases = change.IsRemoval && !after.Entries.Any() ? Databases.Remove(change.Database) : Databases.SetItem(change.Database, after),

@@ -4,7 +4,7 @@ using Tsdb.Tables.Storage;
 
 namespace Tsdb.Tables.Schema;
 
-/// <summary>Copies the tags of the rows that releases up to 0.5.0 wrote from the index to the catalog, once for each database.</summary>
+/// <summary>Copies the tags of the rows that releases up to 0.5.0 wrote from the index to the catalog.</summary>
 internal sealed class TagLearner(StatementContext context)
 {
     private readonly SchemaReader _schema = new(context) { IncludesRollups = true };

@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
@@ -43,6 +44,22 @@ public sealed class ReadPointTests
                 Assert.That(Print(bed, point), Is.EqualTo(seen), $"TSDB_SEED={TestSize.Seed}");
             }
         }
+    }
+
+    [Test]
+    public async Task Select_AfterACompactionOfAnEarlierDeletion_StillHidesItsSamples([Values(2, 3)] long lastDeletedNs)
+    {
+        await using EngineHarness bed = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        await bed.WriteAsync((Series[0], 1, 1), (Series[0], 2, 2), (Series[0], 3, 3));
+        await bed.Engine.FlushAsync(CancellationToken.None);
+        await bed.Engine.DeleteAsync([[LabelMatcher.OneOf("id", ["0"])]], new TimeRange(1, lastDeletedNs), CancellationToken.None);
+        using IReadPoint point = bed.Engine.Series.TakeReadPoint()!;
+        string before = Print(bed, point);
+
+        await bed.Engine.FlushAsync(CancellationToken.None);
+        await bed.Engine.CompactAsync(CancellationToken.None);
+
+        Assert.That(Print(bed, point), Is.EqualTo(before));
     }
 
     [Test]
