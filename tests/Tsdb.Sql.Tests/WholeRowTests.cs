@@ -12,6 +12,7 @@ public sealed class WholeRowTests
     private const int Devices = 6;
     private const int Readers = 6;
     private const int Kinds = 6; // of reads
+    private const int MinWrites = 50;
     private const int MaxReadsPerRound = 10_000; // each compaction rewrites all rows, so a long round would be slow
 
     private static readonly int Reads = TestSize.Of(quick: 1000, full: 100_000, "TSDB_WHOLE_ROW_READS");
@@ -31,6 +32,7 @@ public sealed class WholeRowTests
             Lines(0, 1), options => options with { TimeProvider = TimeProvider.System, Storage = options.Storage with { ShardCount = shards } });
         using var stop = new CancellationTokenSource();
         var latest = new long[1];
+        int started = 0;
         Task[] background =
         [
             Task.Run(() => WriteAsync(test, writer: 0, latest, stop.Token)),
@@ -47,13 +49,20 @@ public sealed class WholeRowTests
             await Task.WhenAll(background);
         }
 
-        Assert.That(latest[0], Is.GreaterThan(20), "The writers did not run.");
-
+        // On a busy machine the reads can end before the writers get a thread, so the round also waits for their progress.
         async Task ReadAsync()
         {
-            while (Interlocked.Decrement(ref reads) is >= 0 and int read && !Array.Exists(background, task => task.IsFaulted))
+            while (!Array.Exists(background, task => task.IsFaulted))
             {
-                await CheckAsync(test, read % Kinds, sinceNs: Volatile.Read(ref latest[0]) - 20);
+                int read = Interlocked.Increment(ref started);
+                long written = Volatile.Read(ref latest[0]);
+                if (read > reads && written >= MinWrites)
+                {
+                    return;
+                }
+
+                await CheckAsync(test, read % Kinds, sinceNs: written - 20);
+                await Task.Yield(); // the writers share the thread pool
             }
         }
     }
