@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Tsdb.Model.Matching.Expressions;
 
@@ -10,6 +11,8 @@ namespace Tsdb.Model.Matching;
 /// </remarks>
 public sealed class RegexPattern
 {
+    private static readonly SearchValues<char> Special = SearchValues.Create(@"\.+*?()|[]{}^$");
+
     private readonly ValueMatcher _matcher;
     private readonly byte[][]? _values;
     private readonly byte[] _prefix;
@@ -19,7 +22,7 @@ public sealed class RegexPattern
         Text = text;
         var literals = new RegexLiterals(text);
         _values = literals.SetOf(node);
-        _prefix = _values is [var first, ..] ? first[..first.AsSpan().CommonPrefixLength(_values[^1])] : RegexLiterals.PrefixOf(node);
+        _prefix = _values is [_, ..] ? PrefixOf(_values) : RegexLiterals.PrefixOf(node);
         if (_values is not null)
         {
             _matcher = new SetMatcher(_values);
@@ -34,6 +37,8 @@ public sealed class RegexPattern
             _matcher = ListMatcher.TryCreate(node, literals) ?? (ValueMatcher)new RegexAutomaton(RegexProgram.Compile(node));
         }
     }
+
+    private RegexPattern(string text, byte[][] sorted) => (Text, _values, _prefix, _matcher) = (text, sorted, PrefixOf(sorted), new SetMatcher(sorted));
 
     /// <summary>The expression as written.</summary>
     public string Text { get; }
@@ -67,18 +72,21 @@ public sealed class RegexPattern
     /// <summary>Returns the pattern that matches exactly the given values.</summary>
     internal static RegexPattern OneOf(IEnumerable<string> values)
     {
-        var text = new StringBuilder();
-        foreach (string value in values)
+        // Unpaired surrogates are replaced, as in any label value.
+        string[] valid = [.. values.Select(value => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(value)))];
+        if (valid is [])
         {
-            foreach (char c in value)
-            {
-                text.Append('\\', @"\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal) ? 1 : 0).Append(c);
-            }
-
-            text.Append('|');
+            return Parse(@"[^\s\S]");
         }
 
-        // Unpaired surrogates are replaced, as in any label value.
-        return Parse(text.Length == 0 ? @"[^\s\S]" : Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.ToString(0, text.Length - 1))));
+        // A table names each of its fields in every query, and parsing hundreds of them would take longer than a short read.
+        byte[][] sorted = [.. valid.Distinct().Select(Encoding.UTF8.GetBytes)];
+        Array.Sort(sorted, static (left, right) => left.AsSpan().SequenceCompareTo(right));
+        return new RegexPattern(string.Join('|', valid.Select(Escape)), sorted);
     }
+
+    private static string Escape(string value) =>
+        value.AsSpan().ContainsAny(Special) ? string.Concat(value.Select(c => Special.Contains(c) ? $"\\{c}" : $"{c}")) : value;
+
+    private static byte[] PrefixOf(byte[][] sorted) => sorted[0][..sorted[0].AsSpan().CommonPrefixLength(sorted[^1])];
 }
