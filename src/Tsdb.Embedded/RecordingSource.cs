@@ -26,6 +26,17 @@ internal sealed class RecordingSource(ISeriesSource source, TenantId tenant, IRe
         return source.Select(selection, cancellationToken);
     }
 
+    IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)
+    {
+        IRowSet? rows = source.SelectRows(query, cancellationToken);
+        if (rows is not null)
+        {
+            reads.Record(tenant, query.SeriesMatchers());
+        }
+
+        return rows;
+    }
+
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) => source.LabelNames(selection, cancellationToken);
 
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>

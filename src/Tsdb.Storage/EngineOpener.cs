@@ -17,6 +17,7 @@ using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Masking;
 using Tsdb.Storage.Metadata;
+using Tsdb.Storage.Packing;
 using Tsdb.Storage.Recovery;
 using Tsdb.Storage.Repair;
 using Tsdb.Storage.Replication;
@@ -130,6 +131,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         (Shard[] shards, WalShare share, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
         (SchemaStore schema, SoleWriters writers) = OpenSchema(files, policies, losses);
+        published.Files.Packer!.Catalogs = () => schema.State;
         stateFiles.TryWrite();
         clock.Initialize(NewestSampleNs(published.Samples, shards));
         StartRetention(history, published, shards);
@@ -145,6 +147,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Changes = changes,
             Retained = retained,
             Epochs = epochs,
+            Rows = new RowSelector(published.Files.Packer, _changes),
         };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
@@ -274,6 +277,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         {
             Tier = tier,
             SealsFieldValues = options.SealsFieldValues,
+            Packer = new TablePacker(options.Packing),
         };
         BlockSet samples = BlockRecovery.Open(directory, manifest.State.Blocks, blockFiles, _log);
         BlockSet rollups = samples.Split(block => block.RollupNs > 0);

@@ -1,6 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Packing;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Rollups;
 using Tsdb.Storage.Tiering.Store;
@@ -153,6 +154,9 @@ public sealed record StorageOptions
 
     /// <summary>False compacts strings as releases before 0.4.0 did, for tests of their blocks.</summary>
     internal bool SealsFieldValues { get; init; } = true;
+
+    /// <inheritdoc cref="PackingOptions"/>
+    internal PackingOptions Packing { get; init; } = PackingOptions.Default;
 
     internal RetentionSettings RetentionSettings => new(
         RollupSet.PeriodsOf(RollupRules).Select(kept => ((RetentionScope)new RollupScope(kept.Key), new RetentionLimit(kept.Value)))

@@ -5,6 +5,10 @@ namespace Tsdb.Cluster.Nodes;
 internal static class PeerRelease
 {
     private static readonly Version Oldest = new(0, 5, 0);
+    private static readonly Version FirstWithPacks = new(0, 6, 0);
+
+    /// <summary>Returns false if a node that reports a version cannot open blocks with packs.</summary>
+    public static bool ReadsPacks(string version) => !(Version.TryParse(version.Split('-')[0], out Version? release) && release < FirstWithPacks);
 
     /// <summary>Returns why a node is rejected; null if it is not.</summary>
     public static string? FindRejection(string address, string version) => Version.TryParse(version.Split('-')[0], out Version? release) && release < Oldest

@@ -21,6 +21,9 @@ public interface ISeriesSource
     /// <summary>Returns the present moment, for <see cref="SeriesSelection.ReadPoint"/> in any namespace of the same engine; null if it is remote.</summary>
     internal IReadPoint? TakeReadPoint() => null;
 
+    /// <summary>Selects the rows of a table with many short series, in both namespaces; null if reading its series is as fast.</summary>
+    internal IRowSet? SelectRows(RowQuery query, CancellationToken cancellationToken) => null;
+
     /// <summary>Collects the distinct label names of the matching series that have data in the range, sorted bytewise.</summary>
     IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken);
 

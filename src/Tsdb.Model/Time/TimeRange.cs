@@ -8,6 +8,9 @@ public readonly record struct TimeRange(long MinTimeNs, long MaxTimeNs)
     /// <summary>The range that contains every timestamp.</summary>
     public static TimeRange All => new(long.MinValue, long.MaxValue);
 
+    /// <summary>The empty range from which a <see cref="Hull"/> starts.</summary>
+    internal static TimeRange None => new(long.MaxValue, long.MinValue);
+
     /// <summary>The inclusive range between two times. Times outside the 64-bit range, such as <see cref="DateTimeOffset.MinValue"/>, are clamped.</summary>
     public static TimeRange Between(DateTimeOffset start, DateTimeOffset end) => new(Saturated(start), Saturated(end));
 
@@ -22,6 +25,9 @@ public readonly record struct TimeRange(long MinTimeNs, long MaxTimeNs)
 
     /// <summary>The intersection of two ranges; empty if they do not overlap.</summary>
     public TimeRange Intersect(TimeRange other) => new(Math.Max(MinTimeNs, other.MinTimeNs), Math.Min(MaxTimeNs, other.MaxTimeNs));
+
+    /// <summary>The shortest range that contains two others. An empty one must be <see cref="None"/>.</summary>
+    internal TimeRange Hull(TimeRange other) => new(Math.Min(MinTimeNs, other.MinTimeNs), Math.Max(MaxTimeNs, other.MaxTimeNs));
 
     /// <summary>Formats both ends with <see cref="Timestamps.ToText"/>.</summary>
     public override string ToString() => $"{Timestamps.ToText(MinTimeNs)} to {Timestamps.ToText(MaxTimeNs)}";

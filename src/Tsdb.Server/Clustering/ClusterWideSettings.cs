@@ -61,8 +61,14 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         }
     }
 
-    private ServerOptions WithClusterState(ServerOptions own) =>
-        own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
+    private ServerOptions WithClusterState(ServerOptions own) => own with
+    {
+        Storage = own.Storage with
+        {
+            ReadCommittedRetention = ReadRetentionAsync,
+            Packing = own.Storage.Packing with { MayWrite = () => runtime.DoAllReadPacks },
+        },
+    };
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
     private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken)

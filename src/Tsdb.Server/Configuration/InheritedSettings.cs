@@ -50,7 +50,7 @@ internal static class InheritedSettings
     public static ServerOptions Apply(ServerOptions own, IEnumerable<StoredSetting> inherited)
     {
         ServerOptions adopted = SharedSettings.Adopt(own, inherited.Select(entry => (entry.Key, entry.Values)));
-        return adopted with { Storage = adopted.Storage with { ReadCommittedRetention = own.Storage.ReadCommittedRetention } };
+        return adopted with { Storage = adopted.Storage with { ReadCommittedRetention = own.Storage.ReadCommittedRetention, Packing = own.Storage.Packing } };
     }
 
     /// <summary>Describes the settings that a node gets from its cluster or its primary. Other keys are skipped.</summary>

@@ -10,6 +10,7 @@ using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Repair;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Packing;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Tiering.Store;
 
@@ -40,6 +41,9 @@ internal sealed class BlockFiles(DataDirectory dataDirectory, IFileSystem files,
 
     /// <summary>True if compactions write dictionary chunks.</summary>
     public bool SealsFieldValues { get; init; }
+
+    /// <summary>Chooses the tables that flushes and compactions pack; null if they pack none.</summary>
+    public TablePacker? Packer { get; init; }
 
     /// <summary>Creates a block with a new id, in a temporary directory.</summary>
     public BlockWriter Create(

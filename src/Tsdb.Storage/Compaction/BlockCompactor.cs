@@ -10,6 +10,7 @@ using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Masking;
+using Tsdb.Storage.Packing;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
 
@@ -38,6 +39,8 @@ internal sealed class BlockCompactor : IDisposable
     private readonly OpaqueRewriter _opaque;
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<Block> _outputs = [];
+    private readonly Queue<PackJob> _packs = []; // in a second pass, after its series
+    private PackedTables? _tables; // null before the first window
     private int _window;
     private RowMerge? _rows; // null before a pass
     private TrainingPlan? _plan; // in a first pass
@@ -88,8 +91,15 @@ internal sealed class BlockCompactor : IDisposable
             return true;
         }
 
+        if (_packs.TryPeek(out PackJob? pack))
+        {
+            WritePiece(pack);
+            return true;
+        }
+
         if (_rows is null)
         {
+            _tables ??= FindTables(cancellationToken);
             BeginWindow();
         }
 
@@ -160,17 +170,36 @@ internal sealed class BlockCompactor : IDisposable
             ? ShardFilter.Includes(Shards, row)
             : RollupLabel.IsWatermark(row) || ShardFilter.Includes(Shards, RollupLabel.SeriesOf(row)));
 
-    private IEnumerable<int> RowsOf(int input)
+    private PackedTables FindTables(CancellationToken cancellationToken)
     {
-        Block block = _inputs[input];
-        if (_rollups is null && !block.Meta.Range.Overlaps(Window))
+        var tables = new PackedTables(_inputs, _masks, Missing);
+        if (_files.Packer is { } packer && _rollups is null && Shards is null && _job.Inputs[0].RollupNs == 0)
         {
-            return [];
+            foreach (FieldPostings table in packer.FindTables())
+            {
+                tables.Consider(table, packer, cancellationToken);
+            }
         }
 
-        return _rollups is null && WindowRows.Suits(block, _job.Windows)
-            ? (_windowRows[input] ??= new WindowRows(block, _job.Windows)).In(_window)
-            : Enumerable.Range(0, block.SeriesCount);
+        return tables;
+    }
+
+    private IEnumerable<IEnumerable<int>> RowsOf(int input)
+    {
+        Block block = _inputs[input];
+        IEnumerable<IEnumerable<int>> runs = _tables!.OtherRowsOf(input);
+        if (_rollups is not null)
+        {
+            return runs;
+        }
+
+        if (!WindowRows.Suits(block, _job.Windows))
+        {
+            return block.Meta.Range.Overlaps(Window) ? runs : [];
+        }
+
+        WindowRows rows = _windowRows[input] ??= new WindowRows(block, runs.SelectMany(run => run), _job.Windows);
+        return runs.Select(run => rows.In(_window, run));
     }
 
     private void BeginWindow()
@@ -186,9 +215,30 @@ internal sealed class BlockCompactor : IDisposable
         {
             BeginWriting(_training!.Build());
         }
-        else
+        else if (_tables!.All.Count == 0)
         {
             FinishWindow(_writer);
+        }
+        else
+        {
+            foreach ((TenantId tenant, RowSource[] sources) in _tables.All)
+            {
+                _packs.Enqueue(new PackJob(tenant, sources, Window, _files.Packer!.Options.GroupRows, _writer.BeginPacks()));
+            }
+        }
+    }
+
+    private void WritePiece(PackJob pack)
+    {
+        _pages.CountPiece();
+        if (!pack.Advance())
+        {
+            _packs.Dequeue();
+        }
+
+        if (_packs.Count == 0)
+        {
+            FinishWindow(_writer!);
         }
     }
 

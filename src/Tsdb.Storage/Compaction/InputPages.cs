@@ -10,6 +10,7 @@ internal sealed class InputPages(IReadOnlyList<Block> inputs)
 {
     private const long MaxBytes = 512 << 10;
     private const int IndexBytes = 64; // approximate index size of a series
+    private const int PieceBytes = 32 << 10; // approximate size of a row group
 
     private long _readBytes;
 
@@ -27,6 +28,13 @@ internal sealed class InputPages(IReadOnlyList<Block> inputs)
         {
             input.ReleasePages();
         }
+    }
+
+    /// <summary>Like <see cref="CountSeries"/>, for a piece of a pack.</summary>
+    public void CountPiece()
+    {
+        _readBytes += PieceBytes;
+        CountSeries();
     }
 
     /// <summary>Counts chunks that are read.</summary>

@@ -15,12 +15,13 @@ internal sealed class WindowRows
 
     /// <summary>Reads the chunk index of a block.</summary>
     /// <param name="block">The block, held by the caller.</param>
+    /// <param name="rows">The rows that may be asked for.</param>
     /// <param name="windows">The windows.</param>
     /// <exception cref="Model.Errors.CorruptionException">The index is corrupt.</exception>
-    public WindowRows(Block block, IReadOnlyList<TimeRange> windows)
+    public WindowRows(Block block, IEnumerable<int> rows, IReadOnlyList<TimeRange> windows)
     {
         (_rowCount, _windows, _rows) = (block.SeriesCount, [.. windows], new BitArray?[windows.Count]);
-        for (int row = 0; row < _rowCount; row++)
+        foreach (int row in rows)
         {
             ChunkEntryReader entries = block.ChunkEntriesOf((uint)row);
             while (entries.TryRead(out ChunkEntry entry, withStatistics: false))
@@ -36,8 +37,8 @@ internal sealed class WindowRows
     /// <summary>Returns true if a block reaches into several windows. Otherwise one pass reads all its rows anyway.</summary>
     public static bool Suits(Block block, IReadOnlyList<TimeRange> windows) => windows.Count(block.Meta.Range.Overlaps) > 1;
 
-    /// <summary>Returns the rows of a window, ascending.</summary>
-    public IEnumerable<int> In(int window) => _rows[window] is { } rows ? Enumerable.Range(0, _rowCount).Where(rows.Get) : [];
+    /// <summary>Returns those of some rows that are in a window.</summary>
+    public IEnumerable<int> In(int window, IEnumerable<int> rows) => _rows[window] is { } inWindow ? rows.Where(inWindow.Get) : [];
 
     private void Add(int row, TimeRange chunk)
     {

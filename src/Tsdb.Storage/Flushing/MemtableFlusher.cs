@@ -4,11 +4,13 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
-using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Blocks.Rewriting;
+using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;
+using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Packing;
 
 namespace Tsdb.Storage.Flushing;
 
@@ -46,15 +48,23 @@ internal sealed class MemtableFlusher(BlockFiles files)
     {
         var slots = new List<uint>();
         frozen.Memtable.CopySlots(slots);
+        List<(TenantId Tenant, LooseRows Rows)> tables = TakeShortTables(frozen.Memtable, series, slots, cancellationToken);
         var sorted = new SortedSlots(series, slots);
         var blocks = new List<Block>();
         try
         {
             foreach (TimeRange span in BlockSpans.Of(frozen.Memtable.Range))
             {
-                if (WriteBlock(frozen, sorted, span, deletionsThrough, cancellationToken) is { } block)
+                using BlockWriter writer = files.Create(TenantId.Default, level: 0, frozen.MinSequence, frozen.MaxSequence, CodebookSet.Empty);
+                writer.DeletionsThrough = deletionsThrough;
+                WriteSeries(frozen, sorted, span, writer, cancellationToken);
+
+                // A pack has the time range of each row group, so it is not divided.
+                tables.ForEach(table => WritePack(table.Tenant, table.Rows, writer, cancellationToken));
+                tables.Clear();
+                if (writer.SampleCount > 0)
                 {
-                    blocks.Add(block);
+                    blocks.Add(files.Publish(writer));
                 }
             }
         }
@@ -68,10 +78,60 @@ internal sealed class MemtableFlusher(BlockFiles files)
         return blocks;
     }
 
-    private Block? WriteBlock(FrozenMemtable frozen, SortedSlots sorted, TimeRange span, SequenceNumber deletionsThrough, CancellationToken cancellationToken)
+    // Removes the series of the tables that it returns from the slots.
+    private List<(TenantId, LooseRows)> TakeShortTables(ShardMemtable memtable, SeriesTable series, List<uint> slots, CancellationToken cancellationToken)
     {
-        using BlockWriter writer = files.Create(TenantId.Default, level: 0, frozen.MinSequence, frozen.MaxSequence, CodebookSet.Empty);
-        writer.DeletionsThrough = deletionsThrough;
+        List<(TenantId, LooseRows)> tables = [];
+        if (files.Packer is not { } packer || slots.Count < packer.Options.MinTagSets)
+        {
+            return tables;
+        }
+
+        LooseSource[] source = [new(series, FindChunks) { Prefetch = memtable.PrefetchChunks }];
+        int maxSamples = packer.Options.MaxFlushedSamples;
+        HashSet<uint> taken = [];
+        foreach (FieldPostings table in packer.FindTables().Where(table => packer.SeemsShort(table, source, maxSamples)))
+        {
+            LooseRows? rows = packer.TryList(table, source, TimeRange.All, maxSamples, onProgress: null, cancellationToken);
+            if (rows is not null && rows.TagSets.Count >= packer.Options.MinTagSets)
+            {
+                tables.Add((table.Table.Tenant, rows));
+                foreach (LooseSeries packed in rows.Series)
+                {
+                    taken.Add(packed.Series);
+                }
+            }
+        }
+
+        slots.RemoveAll(taken.Contains);
+        return tables;
+
+        bool FindChunks(uint slot, SampleKind kind, TimeRange range, List<ChunkSlice> into)
+        {
+            if (kind == SampleKind.Float)
+            {
+                memtable.CollectChunks(slot, range, rank: 0, into);
+            }
+            else
+            {
+                memtable.CollectOpaque(slot, range, rank: 0, into);
+            }
+
+            return memtable.HasOpaque;
+        }
+    }
+
+    private void WritePack(TenantId tenant, LooseRows rows, BlockWriter writer, CancellationToken cancellationToken)
+    {
+        var job = new PackJob(tenant, [rows], TimeRange.All, files.Packer!.Options.GroupRows, writer.BeginPacks());
+        while (job.Advance())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static void WriteSeries(FrozenMemtable frozen, SortedSlots sorted, TimeRange span, BlockWriter writer, CancellationToken cancellationToken)
+    {
         using var rewriter = new ChunkRewriter(writer);
         var opaqueRewriter = new OpaqueRewriter();
         var chunks = new List<ChunkSlice>();
@@ -95,7 +155,5 @@ internal sealed class MemtableFlusher(BlockFiles files)
                 rewriter.Write(chunks, span);
             }
         }
-
-        return writer.SampleCount > 0 ? files.Publish(writer) : null;
     }
 }

@@ -122,7 +122,7 @@ internal sealed class SeriesNamespace
         }
 
         reader.Complete();
-        return found;
+        return [.. found.Concat(index.PackedNamespaces).Where(space => !space.IsDefault).DistinctBy(space => space.Owner.Value)];
     }
 
     /// <summary>Returns the matcher of a tenant's main namespace that corresponds to a stored matcher of either of its namespaces.</summary>

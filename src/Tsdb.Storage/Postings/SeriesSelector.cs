@@ -16,6 +16,7 @@ internal static class SeriesSelector
         IPairReader reader = index.ReadPairs();
         new SeriesSearch(index, reader, matchers, cancellationToken).Select(result);
         reader.Complete();
+        index.SelectPacked(matchers, result, cancellationToken);
     }
 
     /// <summary>Adds the numbers of the series with <c>name=value</c>; none when no series has it.</summary>

@@ -104,7 +104,7 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
     {
         var shards = new HashSet<VirtualShard>();
         var labels = new ArrayBufferWriter<byte>();
-        (long minTimeNs, long maxTimeNs, long sampleCount) = (long.MaxValue, long.MinValue, 0);
+        (long minTimeNs, long maxTimeNs, long sampleCount, int lastChecked) = (long.MaxValue, long.MinValue, 0, -1);
         for (uint row = 0; row < block.SeriesCount; row++)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -116,10 +116,13 @@ internal sealed class CorruptionDetector(PublishedBlocks published)
                     continue;
                 }
 
-                if (block.Check(entry) is { } corruption)
+                // Consecutive series of a pack share a frame.
+                if (entry.Ordinal != lastChecked && block.Check(entry) is { } corruption)
                 {
                     known.Add(entry, corruption);
                 }
+
+                lastChecked = entry.Ordinal;
 
                 // Includes a chunk that failed earlier and passes now, since it may fail again.
                 if (known.Contains(entry))

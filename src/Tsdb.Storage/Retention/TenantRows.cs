@@ -1,12 +1,13 @@
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
+using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Rollups;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>Maps each row of a block to its tenant. Rows are sorted by labels, owner first, so a namespace's rows are contiguous.</summary>
+/// <summary>Maps each row of a block to its tenant. Rows are sorted by labels, owner first, so a namespace's indexed rows are contiguous.</summary>
 internal sealed class TenantRows
 {
     private readonly List<uint> _firstRows = [];
@@ -25,6 +26,12 @@ internal sealed class TenantRows
             Add(block, RollupLabel.WatermarkRows, owner: null);
         }
 
+        foreach (PackedField packed in block.Packs?.Fields ?? [])
+        {
+            _firstRows.Add(packed.FirstRow);
+            _runs.Add((packed.FirstRow + (uint)packed.Column.SeriesCount - 1, packed.Pack.Tenant));
+        }
+
         block.ConfirmIndex();
     }
 
@@ -40,6 +47,7 @@ internal sealed class TenantRows
     {
         var rows = new PostingBuffer();
         SeriesSelector.Select(block, [matcher], rows);
+        rows.TruncateAt(block.SeriesLimit);
         if (rows.Count > 0)
         {
             _firstRows.Add(rows.Items[0]);

@@ -37,10 +37,33 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <summary>The epochs of the shards' writes; null if this source gives no read points.</summary>
     public WriteEpochs? Epochs { private get; init; }
 
+    /// <summary>Reads tables as rows; null if this source has only series.</summary>
+    public RowSelector? Rows { private get; init; }
+
     private IReadOnlyCollection<Block>? Omitted { get; init; }
 
     /// <inheritdoc/>
-    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs);
+    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs, Changes!.Mark());
+
+    /// <inheritdoc/>
+    IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)
+    {
+        if (Rows is null || query.Selection.ReadPoint is not ReadPoint point)
+        {
+            return null;
+        }
+
+        if (Rollups is not null)
+        {
+            NoteExpired(query.Selection with { Matchers = SeriesNamespace.Of(query.Selection.Tenant).Stored(query.SeriesMatchers()) }, cancellationToken);
+        }
+
+        TimeRange range = retention.Clamp(query.Selection.Range);
+        blocks.WarnOfExcluded(range, query.Selection.Notes);
+        Block[] recent = RecentPacks.BlocksOf(point);
+        using var snapshot = SourceSnapshot.Take(point, masks, recent.Aggregate(range, (all, block) => all.Hull(block.Meta.Range)));
+        return Rows.Select(snapshot, recent, query with { Selection = query.Selection with { Range = range } }, cancellationToken);
+    }
 
     /// <summary>Returns a source that reads as if some blocks did not exist.</summary>
     public EngineSeriesSource Without(IReadOnlyCollection<Block> omitted) => new(shards, blocks, masks, retention, rollups) { Omitted = omitted };
@@ -48,11 +71,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
-        if (Rollups is not null && selection is { AsWritten: true, LabelsOnly: false, Notes.Infos.Count: 0 } && HasOnlyRollups(selection, cancellationToken))
-        {
-            selection.Notes.Inform("some raw samples in the time range have expired and are left out: only their rollups remain, which PromQL reads");
-        }
-
+        NoteExpired(selection, cancellationToken);
         return Open(selection, selection.Notes, !selection.LabelsOnly, cancellationToken);
     }
 
@@ -150,6 +169,14 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         while (!labels.IsEmpty)
         {
             names.Add(CanonicalLabels.TakeFirst(ref labels).Name);
+        }
+    }
+
+    private void NoteExpired(SeriesSelection selection, CancellationToken cancellationToken)
+    {
+        if (Rollups is not null && selection is { AsWritten: true, LabelsOnly: false, Notes.Infos.Count: 0 } && HasOnlyRollups(selection, cancellationToken))
+        {
+            selection.Notes.Inform("some raw samples in the time range have expired and are left out: only their rollups remain, which PromQL reads");
         }
     }
 

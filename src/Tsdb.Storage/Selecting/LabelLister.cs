@@ -1,5 +1,6 @@
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -12,18 +13,18 @@ internal sealed class LabelLister(SourceSnapshot snapshot, SeriesSelection selec
     public void AddValues(string label, Utf8StringSet found)
     {
         byte[] name = Text.UTF8.GetBytes(label);
-        ForEachSource(label, found, source => source.AddValues(name, found));
+        ForEachSource(label, found, source => source.AddValues(name, found), packs => packs.AddValues(name, found));
     }
 
     /// <summary>Adds the stored names of the labels in the selection's namespace to an empty set.</summary>
     public void AddNames(Utf8StringSet found)
     {
         var space = SeriesNamespace.Of(selection.Tenant, selection.IsTyped);
-        ForEachSource(label: null, found, source => source.AddNames(space, found));
+        ForEachSource(label: null, found, source => source.AddNames(space, found), packs => packs.AddNames(space, found));
     }
 
     // Blocks within the range go first: they need no check of the time, and what they list is not searched for in the other sources.
-    private void ForEachSource(string? label, Utf8StringSet found, Action<SourceLabels> list)
+    private void ForEachSource(string? label, Utf8StringSet found, Action<SourceLabels> list, Action<PackedLabels> listPacked)
     {
         using var presence = new SeriesPresence(snapshot, selection with { LabelsOnly = false }, cancellationToken);
         (List<int> within, List<int> others) = (new(snapshot.Blocks.Count), []);
@@ -53,6 +54,10 @@ internal sealed class LabelLister(SourceSnapshot snapshot, SeriesSelection selec
             var labels = new SourceLabels(snapshot, source, selection, presence, cancellationToken);
             list(labels);
             labels.Complete();
+            if (snapshot.IndexOf(source) is Block { Packs: not null })
+            {
+                listPacked(new PackedLabels(snapshot, source, selection, presence, cancellationToken));
+            }
         }
     }
 

@@ -89,6 +89,12 @@ internal sealed class PartJoiner
             joiner.Add(source, matches[source].Items, distinct, numbers, poll);
         }
 
+        bool hasPacked = matches.Index().Any(match => match.Item.Items is [.., uint last] && joiner.IsPacked(match.Index, last));
+        if (hasPacked && !distinct)
+        {
+            joiner.SortByPacks();
+        }
+
         return joiner;
     }
 
@@ -150,6 +156,26 @@ internal sealed class PartJoiner
         }
 
         into.Sort(static (left, right) => left.Block.Meta.MaxSequence.CompareTo(right.Block.Meta.MaxSequence));
+    }
+
+    private bool IsPacked(int source, uint series) => _snapshot.IndexOf(source) is Block block && series >= block.SeriesLimit;
+
+    // A packed series is cheap only after its neighbor, which has decoded their frame. The head has its series in the order of their arrival.
+    private void SortByPacks()
+    {
+        int[] keys = new int[_heads.Count];
+        for (int position = 0; position < keys.Length; position++)
+        {
+            int firstPacked = int.MaxValue;
+            for (int index = _heads[position]; index >= 0; index = _parts[index].Next)
+            {
+                firstPacked = IsPacked(_parts[index].Source, _parts[index].Series) ? Math.Min(firstPacked, index) : firstPacked;
+            }
+
+            keys[position] = firstPacked == int.MaxValue ? _heads[position] : firstPacked;
+        }
+
+        keys.AsSpan().Sort(CollectionsMarshal.AsSpan(_heads));
     }
 
     // With a remembered hash, the labels of a series that no other source has are not read.

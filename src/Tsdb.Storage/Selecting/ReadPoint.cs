@@ -25,6 +25,9 @@ internal sealed class ReadPoint : IReadPoint
         blocks.Hold(TimeRange.All, _blocks);
     }
 
+    /// <summary>A mark of the change journal from just before this moment.</summary>
+    public long Mark { get; private init; }
+
     /// <summary>By shard, oldest first.</summary>
     public List<ShardMemtable>[] Memtables { get; }
 
@@ -38,12 +41,12 @@ internal sealed class ReadPoint : IReadPoint
     public IReadOnlyList<Block> Blocks => _blocks;
 
     /// <summary>Returns the present moment. Waits for the batches that are being applied, but never for the disk.</summary>
-    public static ReadPoint Take(Shard[] shards, BlockSet blocks, WriteEpochs epochs)
+    public static ReadPoint Take(Shard[] shards, BlockSet blocks, WriteEpochs epochs, long mark)
     {
         while (true)
         {
             // After a rotation, an earlier batch may be in a memtable that is not held, or a later one in a block.
-            var point = new ReadPoint(shards, blocks, epochs);
+            var point = new ReadPoint(shards, blocks, epochs) { Mark = mark };
             if (Array.TrueForAll(shards, shard => shard.Memtables.Active == point.Memtables[shard.Index][^1]))
             {
                 return point;

@@ -3,6 +3,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Columns;
+using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;
 using Tsdb.Storage.Postings;
@@ -57,14 +58,14 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
     public void Filter(int source, PostingBuffer matches)
     {
         int limit = selection.LabelsOnly ? selection.Limit : int.MaxValue;
-        if (source < snapshot.Series.Length && matches.Count / 2 > limit)
+        bool isSorted = snapshot.IndexOf(source) is Block { Packs: null };
+        if (!isSorted && matches.Count / 2 > limit)
         {
             KeepFirstByLabels(source, matches, limit);
             return;
         }
 
-        // The rows of a block are sorted by labels.
-        limit = source < snapshot.Series.Length ? int.MaxValue : limit;
+        limit = isSorted ? limit : int.MaxValue;
         Span<uint> series = matches.GetWritableItems();
         int kept = 0;
         for (int i = 0; i < series.Length && kept < limit; i++)
@@ -83,7 +84,7 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         _opaque?.Close();
     }
 
-    private void KeepFirstByLabels(int shard, PostingBuffer matches, int limit)
+    private void KeepFirstByLabels(int source, PostingBuffer matches, int limit)
     {
         var first = new PriorityQueue<uint, byte[]>(LastFirst);
         var labels = new ArrayBufferWriter<byte>(512);
@@ -92,17 +93,17 @@ internal sealed class SeriesPresence(SourceSnapshot snapshot, SeriesSelection se
         {
             Poll();
             labels.ResetWrittenCount();
-            snapshot.Series[shard].CopyLabels(slot, labels);
+            snapshot.IndexOf(source).CopyLabels(slot, labels);
             if (first.Count < limit)
             {
-                if (Has(shard, slot))
+                if (Has(source, slot))
                 {
                     selection.Memory?.Take(labels.WrittenCount);
                     heldBytes += labels.WrittenCount;
                     first.Enqueue(slot, labels.WrittenSpan.ToArray());
                 }
             }
-            else if (first.TryPeek(out _, out byte[]? last) && CanonicalLabels.Compare(labels.WrittenSpan, last) < 0 && Has(shard, slot))
+            else if (first.TryPeek(out _, out byte[]? last) && CanonicalLabels.Compare(labels.WrittenSpan, last) < 0 && Has(source, slot))
             {
                 first.DequeueEnqueue(slot, labels.WrittenSpan.ToArray());
             }

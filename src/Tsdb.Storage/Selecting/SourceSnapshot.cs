@@ -170,6 +170,9 @@ internal sealed class SourceSnapshot : IDisposable
         : source < FirstRollup ? _blocks[source - Series.Length]
         : _rollupIndexes[source - FirstRollup];
 
+    /// <summary>The mask of a source of samples; null if nothing is hidden.</summary>
+    public ISeriesMask? MaskOf(int source) => _masks?[source];
+
     /// <summary>The last write that a source of samples may hold.</summary>
     public SequenceNumber LastWriteOf(int source) =>
         source < Series.Length ? new SequenceNumber(ulong.MaxValue) : _blocks[source - Series.Length].Meta.MaxSequence;

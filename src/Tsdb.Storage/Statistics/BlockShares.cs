@@ -31,17 +31,18 @@ internal sealed class BlockShares(PublishedBlocks published, SampleMasks masks, 
     private static Dictionary<TenantId, long> Divide(Block block, ISeriesMask? mask)
     {
         var rows = new TenantRows(block);
-        var chunkBytes = new Dictionary<TenantId, long>();
+        var chunkBytes = new Dictionary<TenantId, double>();
         double allBytes = 0;
         for (uint row = 0; row < (uint)block.SeriesCount && rows.OwnerOf(row) is { } owner; row++)
         {
             HiddenTimes? hidden = mask?.Of(row);
-            ref long bytes = ref CollectionsMarshal.GetValueRefOrAddDefault(chunkBytes, owner, out _);
+            ref double bytes = ref CollectionsMarshal.GetValueRefOrAddDefault(chunkBytes, owner, out _);
             ChunkEntryReader entries = block.ChunkEntriesOf(row);
             while (entries.TryRead(out ChunkEntry entry))
             {
-                allBytes += entry.FrameBytes;
-                bytes += hidden?.Covers(entry.Range) == true ? 0 : entry.FrameBytes;
+                double ownBytes = (double)entry.FrameBytes * entry.Column.Count / entry.FrameSampleCount;
+                allBytes += ownBytes;
+                bytes += hidden?.Covers(entry.Range) == true ? 0 : ownBytes;
             }
         }
 

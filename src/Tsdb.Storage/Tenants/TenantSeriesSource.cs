@@ -29,6 +29,13 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     }
 
     /// <inheritdoc/>
+    IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)
+    {
+        SeriesSelection selection = Stored(query.Selection with { Matchers = [] }, LabelsOf(query.Selection));
+        return stored.SelectRows(query with { Selection = selection with { Matchers = query.Selection.Matchers } }, cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public IRollupCursor? Select(SeriesSelection selection, RollupWish wish, CancellationToken cancellationToken)
     {
         SeriesNamespace labels = LabelsOf(selection);

@@ -24,6 +24,12 @@ public sealed class PeerReleaseTests
         Assert.That(PeerRelease.FindRejection("a:1", "0.1.0"), Does.Contain("a:1 runs release 0.2.0"));
     }
 
+    [TestCase("0.5.0", ExpectedResult = false)]
+    [TestCase("0.5.9-rc.1", ExpectedResult = false)]
+    [TestCase("0.6.0-rc.1", ExpectedResult = true)]
+    [TestCase("1.0.0", ExpectedResult = true)]
+    public bool ReadsPacks_OfARelease(string version) => PeerRelease.ReadsPacks(version);
+
     [Test]
     public async Task Join_OldNode_IsRejectedByName()
     {

@@ -62,7 +62,7 @@ internal sealed class RestoreTier : IDisposable
         {
             block = _blocks.Open(meta.Id);
             TierLocation location = await new BlockUploader(_blocks, _holder).UploadAsync(block, cancellationToken);
-            meta = meta with { FormatVersion = BlockMeta.CurrentFormatVersion, Tier = location };
+            meta = meta with { FormatVersion = Math.Max(meta.FormatVersion, BlockMeta.DictionaryFormatVersion), Tier = location };
         }
         catch (CorruptionException)
         {

@@ -15,6 +15,8 @@ internal sealed class BlockCorruption(BlockId block, int chunkCount, Action<Corr
 
     public BlockId Block => block;
 
+    public int ChunkCount => chunkCount;
+
     /// <summary>True once a corrupt chunk has been found.</summary>
     public bool IsFound => SampleCount > 0;
 
@@ -47,7 +49,7 @@ internal sealed class BlockCorruption(BlockId block, int chunkCount, Action<Corr
             }
 
             _found[chunk.Ordinal / 32] |= bit;
-            Volatile.Write(ref _sampleCount, _sampleCount + chunk.Column.Count);
+            Volatile.Write(ref _sampleCount, _sampleCount + chunk.FrameSampleCount);
         }
 
         if (isFirst)

@@ -46,8 +46,17 @@ internal readonly record struct ChunkEntry
 
     public SampleKind Kind => (Flags & ChunkFlags.Opaque) != 0 ? SampleKind.Histogram : SampleKind.Float;
 
-    /// <summary>True when the payload holds values alone, and the timestamps are the column's.</summary>
-    public bool IsSealed => Codec is (>= ChunkCodec.Arithmetic and <= ChunkCodec.SplitDoubles) or ChunkCodec.Dictionary;
+    /// <summary>True if its frame belongs to a pack. The ordinal, the offset and the length are then those of the frame, which other series share.</summary>
+    public bool IsPacked { get; init; }
+
+    /// <summary>Reads the samples of one series from such a frame; null for the entry of the whole frame.</summary>
+    public IPackedChunks? Packed { get; init; }
+
+    /// <summary>The number of samples in its frame.</summary>
+    public int FrameSampleCount => Packed?.SampleCount ?? Column.Count;
+
+    /// <summary>True when the payload holds values alone, and the timestamps are those of a column in <c>chunks.dat</c>.</summary>
+    public bool IsSealed => !IsPacked && Codec is (>= ChunkCodec.Arithmetic and <= ChunkCodec.SplitDoubles) or ChunkCodec.Dictionary;
 
     /// <summary>The first and the last timestamp.</summary>
     public TimeRange Range => new(Column.MinTimeNs, Column.MaxTimeNs);
@@ -76,7 +85,7 @@ internal readonly record struct ChunkEntry
         TimestampColumnId = Column.Id,
         TimestampColumn = ColumnNumber,
         Ordinal = Ordinal,
-        Sealed = IsSealed ? columns : null,
+        Sealed = IsSealed ? columns : Packed,
         Summary = Statistics is { } known
             ? new ChunkSummary(known.First, known.Last, known.ResetCount > 0, new RunStatistics(known.Min, known.Max, known.Sum))
             : null,

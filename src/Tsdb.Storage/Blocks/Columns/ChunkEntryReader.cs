@@ -11,6 +11,7 @@ internal ref struct ChunkEntryReader
         | ChunkFlags.HasStalenessMarker | ChunkFlags.HasStatistics;
 
     private readonly TimestampColumns _columns;
+    private readonly ChunkEntry[]? _packed; // in place of the cursor
     private SectionCursor _cursor;
     private int _ordinal;
     private int _left;
@@ -29,6 +30,12 @@ internal ref struct ChunkEntryReader
         _cursor.Require(offset <= long.MaxValue / 2, "a chunk's offset is out of range");
         _offsetBytes = (long)offset;
     }
+
+    /// <summary>Reads the chunks of a packed series, which has no entries in the chunk index.</summary>
+    public ChunkEntryReader(TimestampColumns columns, ChunkEntry[] packed) => (_columns, _packed, _left) = (columns, packed, packed.Length);
+
+    /// <summary>True if the entries have no <see cref="Place"/>.</summary>
+    public readonly bool IsPacked => _packed is not null;
 
     /// <summary>The number of entries not read yet.</summary>
     public readonly int Left => _left;
@@ -55,6 +62,12 @@ internal ref struct ChunkEntryReader
         {
             entry = default;
             return false;
+        }
+
+        if (_packed is not null)
+        {
+            entry = _packed[^_left--];
+            return true;
         }
 
         var flags = (ChunkFlags)_cursor.ReadByte();

@@ -16,23 +16,31 @@ namespace Tsdb.Storage.Blocks.Columns;
 internal sealed unsafe class StoredChunks
 {
     private readonly BlockFile? _chunks; // null in a tiered block
+    private readonly TimestampColumns _columns;
     private readonly ChunkIndex _index;
     private readonly RowMarks _marks;
     private readonly SealedColumns? _sealed; // null in blocks without sealed chunks
     private readonly BlockCorruption _corruption;
+    private readonly Func<uint, ChunkEntry[]>? _packed; // null in blocks without packs
     private readonly CheckedParts _checked; // chunks whose data and timestamp checksums matched
 
-    public StoredChunks(BlockFile index, BlockFile? chunks, BlockCorruption corruption, DecodeCacheBudget budget)
+    /// <param name="index">The index file.</param>
+    /// <param name="chunks">The chunks file; null in a tiered block.</param>
+    /// <param name="corruption">Receives the corrupt chunks.</param>
+    /// <param name="budget">The budget for cached decoded values.</param>
+    /// <param name="packed">Returns the chunks of a series after those of the chunk index; null if there is none.</param>
+    public StoredChunks(BlockFile index, BlockFile? chunks, BlockCorruption corruption, DecodeCacheBudget budget, Func<uint, ChunkEntry[]>? packed)
     {
+        _packed = packed;
         _corruption = corruption;
         _chunks = chunks;
-        var columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
-        _index = new ChunkIndex(index.SectionOf(SectionType.ChunkIndex), columns);
+        _columns = new TimestampColumns(index.SectionOf(SectionType.TimestampColumns), index.EntryOf(SectionType.TimestampColumns).Version);
+        _index = new ChunkIndex(index.SectionOf(SectionType.ChunkIndex), _columns);
         _marks = new RowMarks(index);
         _sealed = index.Has(SectionType.Codebooks)
-            ? new SealedColumns(index.SectionOf(SectionType.Codebooks), columns, chunks, new DecodedValues(_index.ChunkCount, budget))
+            ? new SealedColumns(index.SectionOf(SectionType.Codebooks), _columns, chunks, new DecodedValues(_index.ChunkCount, budget))
             : null;
-        _checked = new CheckedParts(_index.ChunkCount);
+        _checked = new CheckedParts(packed is null ? _index.ChunkCount : corruption.ChunkCount);
     }
 
     public int SeriesCount => _index.RowCount;
@@ -70,6 +78,11 @@ internal sealed unsafe class StoredChunks
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ChunkEntryReader EntriesOf(uint row)
     {
+        if (row >= (uint)_index.RowCount && _packed is not null)
+        {
+            return new ChunkEntryReader(_columns, _packed(row));
+        }
+
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(row, (uint)_index.RowCount);
         return _index.EntriesOf((int)row);
     }
@@ -160,6 +173,19 @@ internal sealed unsafe class StoredChunks
         }
     }
 
+    /// <summary>Returns the verified bytes of a whole packed frame; null if it is corrupt and that is tolerated.</summary>
+    /// <exception cref="CorruptionException">The frame is corrupt.</exception>
+    public ChunkSlice? ReadFrame(in ChunkEntry entry, bool toleratesCorruption)
+    {
+        long lostPages = LostPages.Count;
+        if (_checked.Contains(entry.Ordinal, lostPages) || CheckFirst(entry, lostPages) is not { } corruption)
+        {
+            return entry.ToSlice(File.PointerTo(entry.OffsetBytes, entry.FrameBytes), LostPageStamp.Of(lostPages), rank: 0, columns: null);
+        }
+
+        return toleratesCorruption ? null : throw corruption;
+    }
+
     /// <summary>Reads the timestamps of a sealed chunk.</summary>
     /// <exception cref="CorruptionException">The data is corrupt, or the block has no sealed chunks.</exception>
     public void ReadTimestamps(in ChunkEntry entry, Span<long> timestampsNs)
@@ -191,7 +217,7 @@ internal sealed unsafe class StoredChunks
     {
         ChunkEntryReader entries = EntriesOf(row);
         maySkipOpaque = false;
-        return entries.Left <= RowMarks.ShortRow ? entries : _marks.Seek(row, entries, kind, timeNs, out maySkipOpaque);
+        return entries.Left <= RowMarks.ShortRow || entries.IsPacked ? entries : _marks.Seek(row, entries, kind, timeNs, out maySkipOpaque);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -209,19 +235,28 @@ internal sealed unsafe class StoredChunks
 
     private bool TryCheck(ChunkEntry entry, long lostPages, long rank, MissingChunks? missing)
     {
-        if (Check(entry) is not { } corruption)
+        if (CheckFirst(entry, lostPages) is not { } corruption)
         {
-            _checked.Add(entry.Ordinal, lostPages);
             return true;
         }
 
-        _corruption.Add(entry, corruption);
-        if (missing is null)
+        (missing ?? throw corruption).Add(_corruption.Block, entry, rank);
+        return false;
+    }
+
+    // Remembers the outcome.
+    private CorruptionException? CheckFirst(in ChunkEntry entry, long lostPages)
+    {
+        CorruptionException? corruption = Check(entry);
+        if (corruption is null)
         {
-            throw corruption;
+            _checked.Add(entry.Ordinal, lostPages);
+        }
+        else
+        {
+            _corruption.Add(entry, corruption);
         }
 
-        missing.Add(_corruption.Block, entry, rank);
-        return false;
+        return corruption;
     }
 }

@@ -26,8 +26,11 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks with dictionary chunks, tiered or not.</summary>
     public const int DictionaryFormatVersion = 7;
 
+    /// <summary>The version of blocks with packs, tiered or not.</summary>
+    public const int PackedFormatVersion = 8;
+
     /// <summary>The newest version that this release reads.</summary>
-    public const int CurrentFormatVersion = DictionaryFormatVersion;
+    public const int CurrentFormatVersion = PackedFormatVersion;
 
     /// <summary>The block's id, also its directory name.</summary>
     public required BlockId Id { get; init; }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Blocks.Format;
@@ -23,11 +24,21 @@ internal sealed unsafe class Section
         _offsetBytes = offsetBytes;
     }
 
+    /// <summary>Returns a section with a copy of a payload, which lives as long as the section.</summary>
+    public static Section CopyOf(ReadOnlySpan<byte> payload)
+    {
+        byte[] copy = GC.AllocateUninitializedArray<byte>(payload.Length, pinned: true);
+        payload.CopyTo(copy);
+        return new Section((byte*)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(copy)), copy.Length, "memory", 0) { Copy = copy };
+    }
+
     /// <summary>The payload.</summary>
     public ReadOnlySpan<byte> Bytes => new(_data, _lengthBytes);
 
     /// <summary>The payload's length.</summary>
     public int LengthBytes => _lengthBytes;
+
+    private byte[]? Copy { get; init; } // keeps the bytes alive
 
     /// <summary>The 4 bytes at an offset.</summary>
     public uint UInt32At(int offset) => BinaryPrimitives.ReadUInt32LittleEndian(FieldAt(offset, sizeof(uint)));

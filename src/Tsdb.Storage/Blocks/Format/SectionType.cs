@@ -33,6 +33,12 @@ internal enum SectionType : ushort
     /// <summary>The codebooks of the sealed chunks, if the block has any.</summary>
     Codebooks = 9,
 
+    /// <summary>The tag sets, fields and row groups of the packs, if the block has any.</summary>
+    Packs = 10,
+
+    /// <summary>The times of their rows, and which of these have a value.</summary>
+    PackedTimes = 11,
+
     /// <summary>The first type whose sections may be skipped.</summary>
     FirstOptional = 0x8000,
 

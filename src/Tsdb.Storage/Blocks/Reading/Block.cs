@@ -2,12 +2,14 @@ using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Lookup;
+using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Threads;
@@ -46,11 +48,14 @@ internal sealed class Block : ILabelIndex
         _chunksFile = chunksFile;
         Meta = meta;
         _labels = new BlockLabelIndex(indexFile);
-        Lifetimes = new RowCache(_labels.SeriesCount);
-        LabelHashes = new RowCache(_labels.SeriesCount);
         Corruption = corruption;
-        _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget);
-        if (_labels.SeriesCount != meta.SeriesCount || _chunks.SeriesCount != meta.SeriesCount || _chunks.ChunkCount != meta.ChunkCount)
+        bool hasPacks = indexFile.Has(SectionType.Packs);
+        _chunks = new StoredChunks(indexFile, chunksFile, Corruption, budget, hasPacks ? row => Packs!.FieldOf(row).ChunksOf(row) : null);
+        Packs = hasPacks ? new BlockPacks(indexFile, _labels.SeriesCount, _chunks.ChunkCount) : null;
+        Lifetimes = new RowCache(SeriesCount);
+        LabelHashes = new RowCache(SeriesCount);
+        int chunkCount = _chunks.ChunkCount + (Packs?.FrameCount ?? 0);
+        if (SeriesCount != meta.SeriesCount || _chunks.SeriesCount != _labels.SeriesCount || chunkCount != meta.ChunkCount)
         {
             throw new CorruptionException(indexFile.Path, 0, $"its series and chunk counts differ from those in {BlockNames.Meta}");
         }
@@ -59,7 +64,10 @@ internal sealed class Block : ILabelIndex
     public BlockMeta Meta { get; }
 
     /// <summary>Memory usage excluding mapped files: chunk and label metadata, and column decoding tables.</summary>
-    public long MemoryBytes => _labels.MemoryBytes + _chunks.MemoryBytes + Lifetimes.MemoryBytes + LabelHashes.MemoryBytes;
+    public long MemoryBytes => _labels.MemoryBytes + _chunks.MemoryBytes + Lifetimes.MemoryBytes + LabelHashes.MemoryBytes + (Packs?.MemoryBytes ?? 0);
+
+    /// <summary>The tables that it has as rows; null if there are none.</summary>
+    public BlockPacks? Packs { get; }
 
     /// <summary>The approximate time range of each series, as selections encode it.</summary>
     public RowCache Lifetimes { get; }
@@ -116,8 +124,11 @@ internal sealed class Block : ILabelIndex
     /// <summary>The chunks found to be corrupt so far.</summary>
     public BlockCorruption Corruption { get; }
 
+    /// <summary>The number of series. The indexed ones come first, sorted by labels, and then those of the packs.</summary>
+    public int SeriesCount => _labels.SeriesCount + (Packs?.SeriesCount ?? 0);
+
     /// <inheritdoc/>
-    public int SeriesCount => _labels.SeriesCount;
+    int ILabelIndex.SeriesCount => _labels.SeriesCount;
 
     /// <inheritdoc/>
     public uint SeriesLimit => _labels.SeriesLimit;
@@ -291,19 +302,41 @@ internal sealed class Block : ILabelIndex
     public IPairReader ReadPairs() => _labels.ReadPairs();
 
     /// <inheritdoc/>
-    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)
+    public void SelectPacked(IReadOnlyList<LabelMatcher> matchers, PostingBuffer result, CancellationToken cancellationToken)
     {
-        _labels.CopyLabels(series, canonicalLabels);
+        Packs?.Select(matchers, result, cancellationToken);
         ConfirmIndex();
     }
 
     /// <inheritdoc/>
-    public LabelReader ReadLabels(byte[][]? names) => _labels.ReadLabels(names);
+    public IEnumerable<SeriesNamespace> PackedNamespaces => Packs?.Fields.Select(packed => packed.Namespace) ?? [];
+
+    /// <inheritdoc cref="StoredChunks.ReadFrame"/>
+    public ChunkSlice? ReadFrame(in ChunkEntry entry, bool toleratesCorruption) => _chunks.ReadFrame(entry, toleratesCorruption);
+
+    /// <inheritdoc/>
+    public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)
+    {
+        if (series < SeriesLimit || Packs is null)
+        {
+            _labels.CopyLabels(series, canonicalLabels);
+        }
+        else
+        {
+            Packs.FieldOf(series).CopyLabels(series, canonicalLabels);
+        }
+
+        ConfirmIndex();
+    }
+
+    /// <inheritdoc/>
+    public LabelReader ReadLabels(byte[][]? names) => Packs is null ? _labels.ReadLabels(names) : new CopyingLabelReader(this);
 
     /// <summary>Adds the series of a virtual shard.</summary>
     public void CopyVirtualShard(VirtualShard shard, PostingBuffer postings)
     {
         _labels.CopyVirtualShard(shard, postings);
+        Packs?.CopyVirtualShard(shard, postings);
         ConfirmIndex();
     }
 

@@ -3,6 +3,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Reading;
 
 namespace Tsdb.Storage.Blocks.Repair;
@@ -33,7 +34,7 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
     private void CheckChunks()
     {
         using FileScan chunks = block.ChunksFile.StartScan(onCorruption);
-        for (uint row = 0; row < block.SeriesCount; row++)
+        for (uint row = 0; row < block.SeriesLimit; row++)
         {
             long before = chunks.PositionBytes;
             try
@@ -46,6 +47,15 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
             }
 
             onRead?.Invoke(chunks.PositionBytes - before);
+        }
+
+        try
+        {
+            CheckPacks(chunks);
+        }
+        catch (CorruptionException corruption)
+        {
+            onCorruption(corruption); // the index is corrupt
         }
 
         Compare(chunks, block.ChunksFile.Path, block.Meta.Chunks);
@@ -62,6 +72,22 @@ internal sealed class BlockScrubber(Block block, Action<CorruptionException> onC
                 onCorruption(new CorruptionException(
                     corruption.Path, corruption.OffsetBytes, $"{corruption.Detail}: {entry.Column.Count} samples of {LabelsOf(row)} from {entry.Range}"));
             }
+        }
+    }
+
+    private void CheckPacks(FileScan chunks)
+    {
+        foreach ((PackedField packed, ChunkEntry frame) in block.Packs?.Frames() ?? [])
+        {
+            long before = chunks.PositionBytes;
+            chunks.ReadTo(frame.OffsetBytes + frame.FrameBytes);
+            if (block.Check(frame) is { } corruption)
+            {
+                string lost = $"{frame.Column.Count} samples of {packed.Column.Field.MetricName} from {frame.Range}";
+                onCorruption(new CorruptionException(corruption.Path, corruption.OffsetBytes, $"{corruption.Detail}: {lost}"));
+            }
+
+            onRead?.Invoke(chunks.PositionBytes - before);
         }
     }
 

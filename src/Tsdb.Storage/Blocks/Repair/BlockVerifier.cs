@@ -5,6 +5,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
+using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing.Columns;
 using Tsdb.Storage.Chunks;
@@ -40,6 +41,11 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
             Try(() => CheckOpaque(current));
             Try(() => CheckFloats(current));
         }
+
+        foreach (PackedField[] pack in block.Packs?.All ?? [])
+        {
+            Try(() => PackVerifier.Verify(block, pack));
+        }
     }
 
     private void Try(Action check)
@@ -59,7 +65,7 @@ internal sealed class BlockVerifier(Block block, Action<CorruptionException> onC
         _labels.ResetWrittenCount();
         block.CopyLabels(row, _labels);
         bool isOrdered = CanonicalLabels.IsCanonical(_labels.WrittenSpan)
-            && (row == 0 || CanonicalLabels.Compare(_previousLabels, _labels.WrittenSpan) < 0);
+            && (row == 0 || row >= block.SeriesLimit || CanonicalLabels.Compare(_previousLabels, _labels.WrittenSpan) < 0);
         _previousLabels = _labels.WrittenSpan.ToArray();
         Require(isOrdered, row, "its labels are not in order");
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Blocks.Writing.Lookup;
 
@@ -9,31 +10,47 @@ internal sealed class RowMerge
 {
     private readonly Source[] _sources;
     private readonly KeyMerge<Source> _merge;
+    private readonly List<int> _holders = [];
+    private readonly uint[] _rows; // by block
 
     /// <summary>Creates an iterator positioned before the first series.</summary>
     /// <param name="blocks">The blocks, held by the caller.</param>
-    /// <param name="rowsOf">Returns the rows to visit, ascending, of the block at an index.</param>
-    public RowMerge(IReadOnlyList<Block> blocks, Func<int, IEnumerable<int>> rowsOf)
+    /// <param name="runsOf">Returns the rows to visit of the block at an index, as runs that are each sorted by labels.</param>
+    public RowMerge(IReadOnlyList<Block> blocks, Func<int, IEnumerable<IEnumerable<int>>> runsOf)
     {
-        _sources = [.. blocks.Select((block, index) => new Source(block, rowsOf(index).GetEnumerator()))];
+        _sources = [.. blocks.SelectMany((block, index) => runsOf(index).Select(run => new Source(block, index, run.GetEnumerator())))];
+        _rows = new uint[blocks.Count];
         _merge = new KeyMerge<Source>(_sources);
     }
 
     /// <summary>The blocks that have the current series, by their index, ascending; valid until the next move.</summary>
-    public ReadOnlySpan<int> Holders => _merge.Holders;
+    public ReadOnlySpan<int> Holders => CollectionsMarshal.AsSpan(_holders);
 
     /// <summary>The current series' canonical labels, valid until the next move.</summary>
     public ReadOnlySpan<byte> Labels => _merge.Key;
 
     /// <summary>The current series' row in a block that has it.</summary>
-    public uint RowIn(int holder) => _sources[holder].Row;
+    public uint RowIn(int holder) => _rows[holder];
 
     /// <summary>Advances to the next series; returns false at the end.</summary>
-    public bool MoveNext() => _merge.MoveNext();
+    public bool MoveNext()
+    {
+        bool hasNext = _merge.MoveNext();
+        _holders.Clear();
+        foreach (int holder in _merge.Holders)
+        {
+            _holders.Add(_sources[holder].Index);
+            _rows[_sources[holder].Index] = _sources[holder].Row;
+        }
 
-    private sealed class Source(Block block, IEnumerator<int> rows) : IKeySequence
+        return hasNext;
+    }
+
+    private sealed class Source(Block block, int index, IEnumerator<int> rows) : IKeySequence
     {
         private readonly ArrayBufferWriter<byte> _labels = new(512);
+
+        public int Index => index;
 
         public uint Row => (uint)rows.Current;
 

@@ -12,6 +12,7 @@ using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Writing.Columns;
 using Tsdb.Storage.Blocks.Writing.Files;
 using Tsdb.Storage.Blocks.Writing.Lookup;
+using Tsdb.Storage.Blocks.Writing.Packs;
 using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Blocks.Writing;
@@ -33,6 +34,7 @@ internal sealed class BlockWriter : IDisposable
     private readonly ChunkIndexBuilder _chunkIndex;
     private readonly TimestampColumnsBuilder _columns;
     private readonly ChunkInspector _inspector = new();
+    private BlockPackOutput? _packs; // null until the series are complete and a pack begins
     private string _directory;
     private byte[] _labels = []; // of the current series
     private int _labelsLength = -1; // before the first series
@@ -40,6 +42,7 @@ internal sealed class BlockWriter : IDisposable
     private long _lastTimeNs; // of the current series and kind
     private SampleKind _lastKind; // of the current series
     private TimeRange _range = new(long.MaxValue, long.MinValue);
+    private long _seriesSampleCount;
     private bool _hasHistogramColumns;
     private bool _hasDictionaries;
     private bool _isPublished;
@@ -73,8 +76,8 @@ internal sealed class BlockWriter : IDisposable
     /// <summary>See <see cref="BlockMeta.RolledUp"/>.</summary>
     public IReadOnlyList<string> RolledUp { get; set; } = [];
 
-    /// <summary>Samples added so far.</summary>
-    public long SampleCount { get; private set; }
+    /// <summary>Samples added so far, in series and in finished packs.</summary>
+    public long SampleCount => _seriesSampleCount + (_packs?.Totals.SampleCount ?? 0);
 
     private SealedColumnWriter ColumnWriter => _sealed ?? throw new InvalidOperationException("Sealed chunks require a block with codebooks.");
 
@@ -176,6 +179,13 @@ internal sealed class BlockWriter : IDisposable
         AddSealed(entry, timestampsNs, payload);
     }
 
+    /// <summary>Returns where packs are written. No series may be added afterward.</summary>
+    public IPackOutput BeginPacks()
+    {
+        EndRow();
+        return _packs ??= new BlockPackOutput(_frames, _scratch);
+    }
+
     /// <summary>Completes the block: fsyncs its files and its directory, renames the directory, and fsyncs the parent.</summary>
     /// <remarks>The block is live only once the MANIFEST lists it. After an earlier crash, startup removes the directory.</remarks>
     public BlockMeta Publish()
@@ -199,6 +209,17 @@ internal sealed class BlockWriter : IDisposable
             SampleCount = SampleCount,
             Chunks = chunks,
         };
+        if (_packs is { Totals: { SampleCount: > 0 } packed })
+        {
+            meta = meta with
+            {
+                FormatVersion = BlockMeta.PackedFormatVersion,
+                Range = meta.Range.Hull(packed.Range),
+                SeriesCount = checked(meta.SeriesCount + packed.SeriesCount),
+                ChunkCount = checked(meta.ChunkCount + packed.FrameCount),
+            };
+        }
+
         meta = meta with { Index = WriteIndex(meta) };
         WriteMeta(meta);
         _scratch.Clear();
@@ -270,7 +291,7 @@ internal sealed class BlockWriter : IDisposable
         _hasHistogramColumns |= entry.Codec == ChunkCodec.HistogramColumns;
         _hasDictionaries |= entry.Codec == ChunkCodec.Dictionary;
         _range = new TimeRange(Math.Min(_range.MinTimeNs, entry.Column.MinTimeNs), Math.Max(_range.MaxTimeNs, entry.Column.MaxTimeNs));
-        SampleCount += entry.Column.Count;
+        _seriesSampleCount += entry.Column.Count;
     }
 
     private void EndRow()
@@ -292,6 +313,11 @@ internal sealed class BlockWriter : IDisposable
         if (_sealed is not null)
         {
             file.WriteSection(SectionType.Codebooks, _sealed.Codebooks);
+        }
+
+        if (meta.FormatVersion == BlockMeta.PackedFormatVersion)
+        {
+            _packs!.Write(file);
         }
 
         filter?.Write(file);

@@ -103,7 +103,8 @@ internal sealed class LatestSampleReader(MergedColumnReader merged, TimeRange ra
     private (int Index, long TimestampNs) FindTimestamp(in ChunkSlice chunk, ISharedColumns columns)
     {
         long key = (chunk.Rank << 32) | (uint)chunk.TimestampColumn;
-        if (_knownColumns.TryGetValue(key, out (int Index, long TimestampNs) found))
+        bool isShared = columns is not IPackedChunks; // the number of a packed column is unique only within its frame
+        if (isShared && _knownColumns.TryGetValue(key, out (int Index, long TimestampNs) found))
         {
             return found;
         }
@@ -116,7 +117,7 @@ internal sealed class LatestSampleReader(MergedColumnReader merged, TimeRange ra
             _knownColumns.Clear();
         }
 
-        return _knownColumns[key] = (index, timestampsNs[index]);
+        return isShared ? _knownColumns[key] = (index, timestampsNs[index]) : (index, timestampsNs[index]);
     }
 
     private void Merge(List<ChunkSlice> chunks)

@@ -186,11 +186,14 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
     private void Open(in ChunkSlice chunk)
     {
         _hidden = chunk.Hidden;
-        if (chunk is not { Codec: ChunkCodec.Dictionary, Sealed: not null })
+        if (chunk is not { Codec: ChunkCodec.Dictionary, Sealed: not (null or IPackedChunks) })
         {
-            Confirm(chunk, chunk.Codec == ChunkCodec.Raw
-                ? TryCopyLeaf(chunk)
-                : ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, _samples));
+            Confirm(chunk, chunk switch
+            {
+                { Sealed: IPackedChunks packed } => packed.TryDecodeOpaque(chunk, _samples),
+                { Codec: ChunkCodec.Raw } => TryCopyLeaf(chunk),
+                _ => ChunkDecoder.TryDecode(chunk.Codec, chunk.Bytes, chunk.Unit, chunk.Count, _samples),
+            });
             _position = Cut(_samples.TimestampsNs).From;
             return;
         }

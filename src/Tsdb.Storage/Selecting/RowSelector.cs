@@ -1,0 +1,47 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
+using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Changes;
+using Tsdb.Storage.Packing;
+
+namespace Tsdb.Storage.Selecting;
+
+/// <summary>Implements <see cref="ISeriesSource.SelectRows"/>. Safe for concurrent use.</summary>
+internal sealed class RowSelector(TablePacker packer, ChangeJournal journal)
+{
+    private readonly RecentPacks _recent = new(packer, journal);
+
+    /// <summary>Returns null if no source has the table as many short series. Otherwise the result shares the snapshot.</summary>
+    /// <param name="snapshot">The sources, which include the recent blocks.</param>
+    /// <param name="recentBlocks">See <see cref="RecentPacks.BlocksOf"/>.</param>
+    /// <param name="query">The query.</param>
+    /// <param name="cancellationToken">Cancels the selection.</param>
+    public IRowSet? Select(SourceSnapshot snapshot, Block[] recentBlocks, RowQuery query, CancellationToken cancellationToken)
+    {
+        SeriesSelection selection = query.Selection;
+        if (selection.Range.IsEmpty || selection.Matchers.Any(matcher => matcher.Name is LabelNames.MetricName or SchemaNames.FieldLabel))
+        {
+            return null;
+        }
+
+        var sources = new RowSources(snapshot, recentBlocks, query, packer, cancellationToken);
+        try
+        {
+            bool hasShortHead = _recent.Has(sources) || sources.HasShortHead();
+            if (!hasShortHead && !sources.HasShortBlock())
+            {
+                return null;
+            }
+
+            sources.AddOlder();
+            _recent.AddTo(sources, hasShortHead);
+            return new RowSet(sources);
+        }
+        catch
+        {
+            sources.GiveBack();
+            throw;
+        }
+    }
+}
