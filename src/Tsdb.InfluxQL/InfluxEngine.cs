@@ -194,6 +194,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             BatchRows = options.BatchRows,
             MaxBuckets = options.MaxBuckets,
             FillPreviousLookback = options.FillPreviousLookback,
+            Parallelism = limits.Parallelism,
+            ScheduleWorker = parameters.CallHelper,
             Progress = parameters.Progress,
             RequireAdmin = parameters.RequireAdmin,
         };

@@ -32,6 +32,9 @@ public sealed record InfluxQueryParameters
     /// <inheritdoc cref="QueryParameters.GiveWay"/>
     internal Action<CancellationToken>? GiveWay { get; init; }
 
+    /// <inheritdoc cref="QueryParameters.CallHelper"/>
+    internal Action<IThreadPoolWorkItem> CallHelper { get; init; } = QueryParameters.OnThreadPool;
+
     /// <summary>Further bound parameters, of any kind.</summary>
     internal IReadOnlyDictionary<string, BoundValue>? BoundValues { get; init; }
 

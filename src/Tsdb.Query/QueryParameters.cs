@@ -28,7 +28,10 @@ public sealed record QueryParameters
     /// Schedules a work item of a large query on another thread without waiting for it. Work items always terminate and never throw. Defaults to the thread
     /// pool.
     /// </summary>
-    public Action<IThreadPoolWorkItem> CallHelper { get; init; } = static work => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+    public Action<IThreadPoolWorkItem> CallHelper { get; init; } = OnThreadPool;
+
+    /// <summary>The default of <see cref="CallHelper"/>.</summary>
+    internal static void OnThreadPool(IThreadPoolWorkItem work) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
 
     /// <summary>
     /// An optional throttling callback, called on each evaluating thread between series and periodically within long ones. It may block to let other work run,

@@ -77,6 +77,8 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
             BatchRows = request.BatchRows,
             MaxBuckets = maxBuckets,
             Notes = new() { AllowsPartial = request.AllowsPartial },
+            Parallelism = limits.Parallelism,
+            ScheduleWorker = request.CallHelper,
             Progress = request.Progress,
             Snapshot = snapshot,
             RequireAdmin = () => throw new InvalidOperationException("SQL is read-only."),

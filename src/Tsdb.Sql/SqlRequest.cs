@@ -30,6 +30,9 @@ internal sealed record SqlRequest
 
     public Action<CancellationToken>? GiveWay { get; init; }
 
+    /// <inheritdoc cref="QueryParameters.CallHelper"/>
+    public Action<IThreadPoolWorkItem> CallHelper { get; init; } = QueryParameters.OnThreadPool;
+
     /// <summary>False to read whole tables, which must give the same result.</summary>
     public bool PushesDown { get; init; } = true;
 

@@ -27,8 +27,8 @@ public sealed class DirectoryLayeringTests
             "Files", "Threads", "Changes",
             "Telemetry", "Records", "Postings", "Chunks", "Chunks/Reading", "Tombstones", "State", "Metadata", "Exemplars", "Databases", "Schema",
             "Blocks/Format", "Tiering/Store",
-            "Blocks/Columns", "Blocks/Lookup", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
-            "Tiering/Reading",
+            "Blocks/Columns", "Blocks/Lookup", "Blocks/Packs", "Blocks/Reading", "Blocks/Writing/Files", "Blocks/Writing/Columns", "Blocks/Writing/Lookup",
+            "Blocks/Writing/Packs", "Packing", "Tiering/Reading",
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
             "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups", "Elections",
@@ -46,7 +46,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
             "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables"],
-        ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Measurements", "Ordering"],
+        ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Rows", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [
             "Syntax/Tree", "Syntax/Lexing", "Syntax/Grammar", "Syntax", "Values", "Time", "Storage", "Analysis", "Scanning", "Windows", "Rows",

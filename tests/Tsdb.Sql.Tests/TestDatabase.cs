@@ -5,6 +5,7 @@ using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Storage.Packing;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Sql.Tests;
@@ -38,6 +39,9 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
         await test.WriteAsync(lines);
         return test;
     }
+
+    public static TimeSeriesDatabaseOptions With(PackingOptions packing, TimeSeriesDatabaseOptions options) =>
+        options with { Storage = options.Storage with { Packing = packing } };
 
     public static string NameOf(SqlRequest mode) => $"{(mode.PushesDown ? "with" : "without")} push-down in batches of {mode.BatchRows}";
 

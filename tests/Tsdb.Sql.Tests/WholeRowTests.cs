@@ -2,6 +2,7 @@ using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Packing;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.Sql.Tests;
@@ -18,18 +19,20 @@ public sealed class WholeRowTests
     private static readonly int Reads = TestSize.Of(quick: 1000, full: 100_000, "TSDB_WHOLE_ROW_READS");
 
     [Test]
-    public async Task Read_DuringWrites_HasNoPartialRow([Values(1, 8)] int shards)
+    public async Task Read_DuringWrites_HasNoPartialRow([Values(1, 8)] int shards, [Values] bool isPacked)
     {
         for (int left = Reads; left > 0; left -= MaxReadsPerRound)
         {
-            await RunRoundAsync(shards, Math.Min(left, MaxReadsPerRound));
+            await RunRoundAsync(shards, isPacked, Math.Min(left, MaxReadsPerRound));
         }
     }
 
-    private static async Task RunRoundAsync(int shards, int reads)
+    private static async Task RunRoundAsync(int shards, bool isPacked, int reads)
     {
+        PackingOptions packing = isPacked ? new() { MinTagSets = 1, MaxFlushedSamples = 10_000, MaxCompactedSamples = 10_000 } : new();
         await using TestDatabase test = await TestDatabase.OpenAsync(
-            Lines(0, 1), options => options with { TimeProvider = TimeProvider.System, Storage = options.Storage with { ShardCount = shards } });
+            Lines(0, 1),
+            options => options with { TimeProvider = TimeProvider.System, Storage = options.Storage with { ShardCount = shards, Packing = packing } });
         using var stop = new CancellationTokenSource();
         var latest = new long[1];
         int started = 0;

@@ -92,6 +92,7 @@ internal sealed class RunningQuery : IDisposable
     {
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
+        CallHelper = CallHelper,
         GiveWay = CreateGiveWay(),
     };
 
@@ -100,6 +101,7 @@ internal sealed class RunningQuery : IDisposable
     {
         Progress = Progress,
         Memory = Description.Tenant?.QueryMemory,
+        CallHelper = CallHelper,
         GiveWay = CreateGiveWay(),
     };
 

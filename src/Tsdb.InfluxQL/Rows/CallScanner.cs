@@ -111,7 +111,9 @@ internal sealed class CallScanner(SelectPlan plan, Grouping grouping, Func<TimeR
         var request = new ScanRequest(range)
         {
             IsByColumn = true,
-            Shortcut = Summarize,
+            IsDrained = edge is null,
+            Shortcut = takesStatistics.Contains(true) ? Summarize : null,
+            Tags = edge is null && !takesStatistics.Contains(false) ? grouping.Keys : null,
             SummaryStepNs = input => takesStatistics[input] ? plan.Windows?.EpochStepNs ?? long.MaxValue : 0,
         };
         foreach (SeriesScan source in sources)

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
@@ -10,6 +11,8 @@ namespace Tsdb.Sql.Functions;
 /// <summary>Makes kernels from functions of one row.</summary>
 internal static class Kernels
 {
+    private const int RecentBins = 256;
+
     public static Span<int> Sequence(Span<int> rows)
     {
         for (int i = 0; i < rows.Length; i++)
@@ -67,14 +70,27 @@ internal static class Kernels
     {
         ReadOnlySpan<long> timesNs = arguments[0].Bits;
         Span<long> bits = result.Extend(timesNs.Length, FieldType.Signed64);
-        for (int row = 0; row < bits.Length;)
+
+        // Short series return to the same bins again and again. A slot stands for 1/8 of a bin or less, so most have the times of only one.
+        Span<(long StartNs, long EndNs, long Result)> recent = stackalloc (long, long, long)[RecentBins];
+        recent.Clear();
+        int shift = BitOperations.Log2((ulong)(bins.Months > 0 ? 28 * WallClock.DayNs : bins.StepNs) / 8);
+        for (int row = 0; row < bits.Length; row++)
         {
+            ref (long StartNs, long EndNs, long Result) bin = ref recent[(int)((ulong)(timesNs[row] >> shift) % RecentBins)];
+            if (timesNs[row] >= bin.StartNs && timesNs[row] < bin.EndNs)
+            {
+                bits[row] = bin.Result;
+                continue;
+            }
+
             long startNs = bins.Floor(timesNs[row]);
             long endNs = bins.IsFixed && startNs <= long.MaxValue - bins.StepNs ? startNs + bins.StepNs : bins.Next(timesNs[row]);
+            bin = (startNs, endNs, function(startNs));
             int others = timesNs[(row + 1)..].IndexOfAnyExceptInRange(startNs, endNs - 1);
             int count = others < 0 ? bits.Length - row : others + 1;
-            bits.Slice(row, count).Fill(function(startNs));
-            row += count;
+            bits.Slice(row, count).Fill(bin.Result);
+            row += count - 1;
         }
     };
 }

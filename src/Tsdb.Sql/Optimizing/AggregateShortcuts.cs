@@ -11,21 +11,27 @@ internal static class AggregateShortcuts
 {
     public static Plan Apply(AggregatePlan aggregate, ScanPath path)
     {
-        ScanPlan scan = path.Scan;
+        ScanPlan scan = path.Scan with { IsDrained = true };
         Projection[] keys = [.. aggregate.Keys.Select(key => key with { Value = path.Resolve(key.Value) })];
         AggregateCall[] calls = [.. aggregate.Aggregates.Select(item => item.Call.Map(path.Resolve))];
         Projection? bin = Array.Find(keys, key => key.Value is TimeBin binned && binned.Operand.IsTime());
         Projection[] tags = Array.FindAll(keys, key => key != bin);
         if (!tags.All(key => key.Value.ReadsOnlyTags()))
         {
-            return aggregate;
+            return path.With(scan);
         }
 
         bool isUnfiltered = scan.Condition is null && !path.HasFilter;
         Summary[] summaries = [.. calls.Select((call, i) => SummaryOf(aggregate.Aggregates[i].Column, call, hasBins: bin is not null)).OfType<Summary>()];
         if (isUnfiltered && summaries.Length == calls.Length && tags.All(key => key.Value is ColumnRef))
         {
-            return ColumnPruning.Exactly(new SummaryPlan(scan.Selection, tags, bin, summaries), aggregate.Output);
+            AggregatePlan overRows = aggregate with
+            {
+                Input = scan,
+                Keys = bin is null ? tags : [.. tags, bin],
+                Aggregates = [.. aggregate.Aggregates.Select((item, i) => item with { Call = calls[i] })],
+            };
+            return ColumnPruning.Exactly(new SummaryPlan(scan.Selection, tags, bin, summaries) { OverRows = overRows }, aggregate.Output);
         }
 
         // A row that lacks fields near one end could be mistaken for the row at the other.
@@ -42,7 +48,7 @@ internal static class AggregateShortcuts
 
         return isUnfiltered && path.ToleratesPartialRows && calls.All(call => IgnoresNullRows(call) || NeedsOnlyDistinctTags(call))
             ? path.With(scan with { NullRows = NullRows.OnePerGroup, Bins = (bin?.Value as TimeBin)?.Bins })
-            : aggregate;
+            : path.With(scan);
     }
 
     private static Summary? SummaryOf(ColumnRef result, AggregateCall call, bool hasBins)

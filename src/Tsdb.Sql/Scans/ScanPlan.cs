@@ -24,7 +24,7 @@ internal enum NullRows
 /// <summary>An order by time, of which only some leading rows may be needed.</summary>
 internal sealed record TimeOrdering(bool IsDescending, int Limit = int.MaxValue);
 
-/// <summary>Reads the rows of a table; unless it has an order, by series.</summary>
+/// <summary>Reads the rows of a table; unless it has an order, by series within periods of time.</summary>
 internal sealed record ScanPlan(TableSelection Selection, IReadOnlyList<ColumnRef> Columns) : SourcePlan
 {
     public override IReadOnlyList<ColumnRef> Output => Columns;
@@ -39,6 +39,9 @@ internal sealed record ScanPlan(TableSelection Selection, IReadOnlyList<ColumnRe
 
     public TimeOrdering? Order { get; init; }
 
+    /// <inheritdoc cref="ScanRequest.IsDrained"/>
+    public bool IsDrained { get; init; }
+
     /// <summary>If there are any, only these ends of each series are needed. Other rows may be returned, and may lack fields.</summary>
     public IReadOnlyList<Edge> Edges { get; init; } = [];
 
@@ -51,56 +54,10 @@ internal sealed record ScanPlan(TableSelection Selection, IReadOnlyList<ColumnRe
     public override IEnumerable<RowBatch> Read(StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);
-        ColumnRef[] fields = Fields;
-        ColumnRef[] returned = [.. Columns.Where(column => column.Role == ColumnRole.Field)];
-        ScanField[] read =
-        [
-            .. fields.Select(field => Selection.Table.FieldOf(field) with { Required = RequiredValues.Of(Condition, field, context) }),
-            .. NullRows == NullRows.All ? OtherFields : [],
-        ];
-        RowCondition? condition = Condition is null ? null : SeriesColumns.Compile(Condition, fields, memory, context);
-        var columns = new ScanColumns(read, returned.Length, condition) { HasRowsOfAllFields = true };
-        MeasurementTable[] tables = Selection.Open(fields, memory, context);
-        SeriesScan[] scans = Array.ConvertAll(tables, table => table.Scan(columns));
-        foreach (RowBatch batch in Order is null ? BySeries(tables, scans, returned, memory, context) : ByTime(scans, returned, memory, context))
+        using var scan = new TableScan(this, Selection.Open(Fields, memory, context), memory, context);
+        foreach (RowBatch batch in scan.Read())
         {
             yield return batch;
-        }
-    }
-
-    private ColumnRef[] Tags() => [.. Columns.Where(column => column.Role == ColumnRole.Tag)];
-
-    private IEnumerable<RowBatch> BySeries(MeasurementTable[] tables, SeriesScan[] scans, ColumnRef[] fields, BatchMemory memory, StatementContext context)
-    {
-        var columns = new SeriesColumns(Columns, fields, memory);
-        var request = new ScanRequest(Selection.Range);
-        GroupCoverage? coverage = NullRows == NullRows.OnePerGroup && OtherFields is not [] ? new GroupCoverage(Tags(), Bins, Selection.Range, memory) : null;
-        foreach (SeriesScan scan in scans)
-        {
-            foreach ((SourceSeries series, Batch rows, _) in Edges is [] ? scan.Read(request) : Edges.SelectMany(edge => edge.Read(scan, request)))
-            {
-                coverage?.Add(series, rows.TimesNs);
-                yield return columns.Of(series, rows);
-            }
-        }
-
-        foreach ((SourceSeries series, long timeNs) in coverage?.FindOthers(tables, OtherFields, context) ?? [])
-        {
-            yield return columns.Of(series, new Batch(new[] { timeNs }, [.. Enumerable.Repeat(ColumnBuffer.Of(default(FieldValue)), fields.Length)]));
-        }
-    }
-
-    private IEnumerable<RowBatch> ByTime(SeriesScan[] scans, ColumnRef[] fields, BatchMemory memory, StatementContext context)
-    {
-        var columns = new SeriesColumns(Columns, [.. fields, .. Tags()], memory);
-        using var scan = new TimeScan(scans, [.. Tags().Select(tag => tag.Name)], new Grouping([], memory), context)
-        {
-            IsDescending = Order!.IsDescending,
-            Limit = Order.Limit,
-        };
-        foreach (GroupRows rows in scan.ReadByGroup(Selection.Range))
-        {
-            yield return columns.Of(series: null, rows.Rows);
         }
     }
 }

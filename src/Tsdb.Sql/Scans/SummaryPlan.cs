@@ -3,6 +3,7 @@ using Tsdb.Sql.Plans;
 using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
+using Tsdb.Tables.Measurements;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
 
@@ -17,6 +18,9 @@ internal sealed record SummaryPlan(TableSelection Selection, IReadOnlyList<Proje
 {
     public override IReadOnlyList<ColumnRef> Output =>
         [.. Tags.Select(tag => tag.Column), .. Bin is null ? [] : new[] { Bin.Column }, .. Summaries.Select(summary => summary.Column)];
+
+    /// <summary>The same columns as an ordinary aggregation of a <see cref="ScanPlan"/>, which is faster for many short series.</summary>
+    public required AggregatePlan OverRows { get; init; }
 
     public Bins? Bins => (Bin?.Value as TimeBin)?.Bins;
 
@@ -34,7 +38,12 @@ internal sealed record SummaryPlan(TableSelection Selection, IReadOnlyList<Proje
     public override IEnumerable<RowBatch> Read(StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);
-        foreach (RowBatch batch in new SummaryScan(this, memory, context).Read())
+        MeasurementTable[] tables = Selection.Open(Fields, memory, context);
+        using var rows = new TableScan((ScanPlan)OverRows.Input, tables, memory, context);
+        IEnumerable<RowBatch> batches = rows.IsPacked
+            ? Operators.Grouping.Run(OverRows, rows.Read(), context)
+            : new SummaryScan(this, memory, context).Read(tables);
+        foreach (RowBatch batch in batches)
         {
             yield return batch;
         }

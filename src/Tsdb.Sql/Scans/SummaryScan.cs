@@ -30,10 +30,10 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
         _ => 0,
     };
 
-    public IEnumerable<RowBatch> Read()
-    {
-        MeasurementTable[] tables = plan.Selection.Open(plan.Fields, memory, context);
+    private string[] Tags => [.. plan.Tags.Select(tag => ((ColumnRef)tag.Value).Name)];
 
+    public IEnumerable<RowBatch> Read(MeasurementTable[] tables)
+    {
         // Rows are counted last, so that a concurrent write cannot leave fewer rows than values.
         ILookup<bool, Summarizer> byHavingField = _summarizers.ToLookup(summarizer => FieldOf(summarizer) is not null);
         foreach (MeasurementTable table in tables)
@@ -76,6 +76,7 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
         var request = new ScanRequest(plan.Selection.Range)
         {
             IsByColumn = true,
+            Tags = edge is null ? Tags : null,
             Shortcut = (series, field, in run, plainType) => takesStatistics[field] && plainType != FieldType.None && TryAdd(series, run, byField[field]),
             SummaryStepNs = field => takesStatistics[field] ? SummaryStepNs : 0,
         };
@@ -88,7 +89,8 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
     private void CountRows(MeasurementTable table, Summarizer[] counters)
     {
         SeriesScan scan = table.Scan(new ScanColumns(plan.Selection.Table.Fields, ReturnedCount: 0) { HasRowsOfAllFields = true });
-        foreach (SeriesRows rows in scan.Read(new ScanRequest(plan.Selection.Range) { RowShortcut = (series, run) => TryAdd(series, run, counters) }))
+        var request = new ScanRequest(plan.Selection.Range) { Tags = Tags, RowShortcut = (series, run) => TryAdd(series, run, counters) };
+        foreach (SeriesRows rows in scan.Read(request))
         {
             Add(rows.Series, rows.Rows, counters);
         }

@@ -5,7 +5,8 @@ using Tsdb.Tables.Values;
 
 namespace Tsdb.Tables.Batches;
 
-/// <summary>Owns the buffers of one operator, and charges them to a budget. Disposing it releases all of them. Not thread-safe.</summary>
+/// <summary>Owns the buffers of one operator, and charges them to a budget. Disposing it releases all of them.</summary>
+/// <remarks>A scan that runs ahead shares it with its consumer, so different buffers may grow on different threads.</remarks>
 /// <param name="budget">The query's budget; null for a small result, or for a copy of what is already charged.</param>
 /// <param name="isPooled">False for a result, which stays readable after its query.</param>
 internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : IDisposable
@@ -13,7 +14,7 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
     private const int MinBytes = 32;
     private const int MinPooledLength = 256;
 
-    private Dictionary<Array, Action<Array>>? _rented; // with the function that returns each
+    private readonly Dictionary<Array, Action<Array>> _rented = []; // with the function that returns each; guarded by itself
     private long _heldBytes;
 
     /// <summary>Returns memory that needs no disposal.</summary>
@@ -23,7 +24,7 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
     public void Take(long bytes)
     {
         budget?.Take(bytes);
-        _heldBytes += bytes;
+        Interlocked.Add(ref _heldBytes, bytes);
     }
 
     /// <summary>Makes an array at least this long, and returns that many elements. Only the first <paramref name="kept"/> are initialized.</summary>
@@ -40,13 +41,14 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
 
     public void Dispose()
     {
-        foreach ((Array array, Action<Array> giveBack) in _rented ?? [])
+        foreach ((Array array, Action<Array> giveBack) in _rented)
         {
             giveBack(array);
         }
 
         budget?.Give(_heldBytes);
-        (_rented, _heldBytes) = (null, 0);
+        _rented.Clear();
+        _heldBytes = 0;
     }
 
     private T[] Grow<T>(T[] old, long length, int kept)
@@ -65,10 +67,13 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
         old.AsSpan(0, kept).CopyTo(grown);
         if (rents)
         {
-            (_rented ??= []).Add(grown, static array => LargeArrays.Return((T[])array));
-            if (_rented.Remove(old))
+            lock (_rented)
             {
-                LargeArrays.Return(old);
+                _rented.Add(grown, static array => LargeArrays.Return((T[])array));
+                if (_rented.Remove(old))
+                {
+                    LargeArrays.Return(old);
+                }
             }
         }
 

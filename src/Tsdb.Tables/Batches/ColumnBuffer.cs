@@ -71,6 +71,21 @@ internal sealed class ColumnBuffer(BatchMemory memory)
         }
     }
 
+    /// <summary>Makes the rows null that have no value.</summary>
+    public void KeepPresent(ReadOnlySpan<bool> isPresent)
+    {
+        if (!isPresent.Contains(false) || _typeSet == 1 << (int)FieldType.None)
+        {
+            return;
+        }
+
+        Include(1 << (int)FieldType.None);
+        for (int row = 0; row < isPresent.Length; row++)
+        {
+            (_bits[row], _types[row]) = isPresent[row] ? (_bits[row], _types[row]) : (0, FieldType.None);
+        }
+    }
+
     /// <summary>Adds a copy of a column, with the strings that it needs.</summary>
     public void Append(in ColumnVector column)
     {

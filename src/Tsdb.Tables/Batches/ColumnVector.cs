@@ -32,6 +32,8 @@ internal readonly struct ColumnVector(long[] bits, FieldType[]? types, StringTab
 
     public ReadOnlySpan<long> Bits => new(bits, start, count);
 
+    public ReadOnlyMemory<long> Memory => new(bits, start, count);
+
     public ReadOnlySpan<double> Floats => MemoryMarshal.Cast<long, double>(Bits);
 
     /// <summary>The type of each row, unless <see cref="IsUniform"/>.</summary>

@@ -19,6 +19,9 @@ internal abstract class FieldReader
     /// <summary>True if the current or described run is known to have no nulls, without decoding it.</summary>
     public virtual bool HasNoNulls => false;
 
+    /// <summary>Identifies the times of the current run if it has no nulls; otherwise null.</summary>
+    public virtual (ulong Id, int Count)? DenseTimes => null;
+
     /// <summary>Describes the next run once the current one is taken; null if there is none, or if that needs decoding.</summary>
     public virtual ColumnRun? DescribeNext() => null;
 

@@ -13,6 +13,9 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
     private readonly int _maxRows = context.BatchRowsOf(columns.Fields.Length);
     private readonly int[] _required = [.. Enumerable.Range(0, columns.Fields.Length).Where(column => columns.Fields[column].Required is not null)];
     private readonly int[] _late = [.. Enumerable.Range(0, columns.ReturnedCount).Except(columns.Condition?.Inputs ?? [])];
+    private readonly bool[] _onlyMakesRows =
+        [.. columns.Fields.Select((_, column) => column >= columns.ReturnedCount && columns.Condition?.Inputs.Contains(column) != true)];
+
     private readonly ColumnVector[] _values = new ColumnVector[columns.Fields.Length];
     private readonly BatchBuffer _sparse = new(columns.Fields.Length, memory);
     private readonly RowPicker _picker = new(columns.ReturnedCount, memory);
@@ -92,20 +95,37 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
             startNs = reader.Times.Span[0];
         }
 
+        FieldReader? dense = null; // has a row at each of its times
         for (int column = 0; column < Readers.Length; column++)
         {
-            if (Readers[column] is { } reader && reader.TrySeek(startNs))
+            if (Readers[column] is not { } reader || (_onlyMakesRows[column] && dense is not null && IsCoveredBy(dense, reader)))
             {
-                endNs = Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]);
-                hasRows |= column < columns.RowFieldCount;
+                continue;
             }
-            else
+
+            if (!reader.TrySeek(startNs))
             {
                 Readers[column] = null;
+                continue;
             }
+
+            endNs = Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]);
+            hasRows |= column < columns.RowFieldCount;
+            dense ??= column < columns.RowFieldCount && reader.DenseTimes is not null ? reader : null;
         }
 
         return hasRows;
+    }
+
+    // Returns true if a field adds no row up to the end of another's run. Fields that were written together share their times, so none are decoded.
+    private static bool IsCoveredBy(FieldReader dense, FieldReader other)
+    {
+        if (other.DescribeNext() is { } run && (run.TimestampColumnId, run.Count) == dense.DenseTimes)
+        {
+            other.SkipNext();
+        }
+
+        return other.DescribeNext()?.MinTimeNs > dense.Times.Span[^1];
     }
 
     private ReadOnlyMemory<long> UniteTimes(long endNs)

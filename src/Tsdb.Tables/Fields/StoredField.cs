@@ -34,6 +34,11 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
 
     public string FieldLabel => IsTyped || !Entry.OwnsMetricName ? Entry.Name : "";
 
+    public RowField RowField => new(Entry.MetricName, FieldLabel, IsTyped);
+
+    /// <summary>Where the exact copies of its wide integers are, if it is no string.</summary>
+    public RowField ExactCopies => new(Entry.MetricName, Entry.Name, IsTyped: true);
+
     /// <summary>The labels that tell it from the other fields of a row.</summary>
     public LabelSet Labels => LabelSet.OfMetric(Entry.MetricName, FieldLabel is "" ? [] : [(SchemaNames.FieldLabel, FieldLabel)]);
 }

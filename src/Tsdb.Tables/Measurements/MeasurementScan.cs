@@ -1,6 +1,7 @@
 using Tsdb.Model.Reading;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
+using Tsdb.Tables.Rows;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
 
@@ -13,6 +14,7 @@ namespace Tsdb.Tables.Measurements;
 internal sealed class MeasurementScan : SeriesScan
 {
     private const int MaxEndRows = 4096;
+    private const int MaxFieldsInPlace = 64;
 
     private readonly MeasurementTable _table;
     private readonly StoredField[] _fields;
@@ -48,10 +50,37 @@ internal sealed class MeasurementScan : SeriesScan
         }
     }
 
-    protected override IEnumerable<SeriesRows> ReadColumns(ScanRequest request) =>
-        Columns.Condition is null ? new ColumnScan(_table, _fields, Context).Read(request) : base.ReadColumns(request);
+    public override IEnumerable<long> FindStarts(ScanRequest request, bool fromEnd, bool isEstimate) =>
+        ByPeriod(request, part => base.FindStarts(part, fromEnd, isEstimate), (rows, period) => rows.EstimateEnds(period, fromEnd));
 
-    protected override IEnumerable<SeriesRows> ReadRows(ScanRequest request)
+    protected override IEnumerable<SeriesRows> ReadColumns(ScanRequest request) => Columns.Condition is null
+        ? ByPeriod(request, ReadFields, (rows, period) => ReadPacked(rows, period, request))
+        : base.ReadColumns(request);
+
+    protected override IEnumerable<SeriesRows> ReadRows(ScanRequest request) =>
+        ByPeriod(request, part => Ahead(part, JoinFields(part)), (rows, period) => ReadPacked(rows, period, request with { IsByColumn = false }));
+
+    private IEnumerable<T> ByPeriod<T>(ScanRequest request, Func<ScanRequest, IEnumerable<T>> ofSeries, Func<TableRows, RowPeriod, IEnumerable<T>> ofRows)
+    {
+        using TableRows? rows = _table.OpenRows(_fields, Columns, request);
+        IEnumerable<T> items = rows?.Periods.SelectMany(period => period.IsBySeries ? ofSeries(request with { Range = period.Range }) : ofRows(rows, period))
+            ?? ofSeries(request);
+        foreach (T item in items)
+        {
+            yield return item;
+        }
+    }
+
+    // A shortcut changes the state of the caller, so it must run on that thread.
+    private IEnumerable<SeriesRows> Ahead(ScanRequest request, IEnumerable<SeriesRows> scan) =>
+        request is { IsDrained: true, Shortcut: null, RowShortcut: null } ? ScanAhead.Read(scan, Context) : scan;
+
+    private IEnumerable<SeriesRows> ReadFields(ScanRequest request) => Ahead(request, new ColumnScan(_table, _fields, Context).Read(request));
+
+    private IEnumerable<SeriesRows> ReadPacked(TableRows rows, RowPeriod period, ScanRequest request) =>
+        new PackedSeriesScan(_table, Columns, request, Context).Read(rows, period);
+
+    private IEnumerable<SeriesRows> JoinFields(ScanRequest request)
     {
         if (_fields.Length == 0)
         {
@@ -108,7 +137,9 @@ internal sealed class MeasurementScan : SeriesScan
             yield break;
         }
 
-        bool isInPlace = request.Ends is null && IndexedFields.Suits(_fields.Length, Context.Budget) && selections[0].HasRandomAccess;
+        // A slice is held anyway, and one reader that copies a wide table costs less than a reader with buffers for each field.
+        bool isWideSlice = request.Allowance is not null && Columns.ReturnedCount > MaxFieldsInPlace;
+        bool isInPlace = request.Ends is null && !isWideSlice && IndexedFields.Suits(_fields.Length, Context.Budget) && selections[0].HasRandomAccess;
         foreach (IFieldSet fields in isInPlace ? [new IndexedFields(selections, readers.Length, memory)] : HoldSlices(request, selections, memory))
         {
             foreach (SourceSeries series in fields.Series.Where(series => request.IsWanted(series, 0)))

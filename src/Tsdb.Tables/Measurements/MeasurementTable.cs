@@ -6,6 +6,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
+using Tsdb.Tables.Rows;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
@@ -34,7 +35,7 @@ internal sealed class MeasurementTable(
     public override bool IsSearchable => true;
 
     /// <summary>The conditions on tags that no matcher expresses.</summary>
-    public Predicate<SourceSeries>? Includes { private get; init; }
+    public Predicate<SourceSeries>? Includes { get; init; }
 
     public override string LabelOf(string tag) => measurement.LabelOf(tag);
 
@@ -66,11 +67,25 @@ internal sealed class MeasurementTable(
         [
             LabelMatcher.OneOf(LabelNames.MetricName, fields.Select(field => field.Entry.MetricName).Distinct()),
             LabelMatcher.OneOf(SchemaNames.FieldLabel, fields.Select(field => field.FieldLabel).Distinct()),
-            .. measurement.Scope.Matchers(),
-            .. matchers,
-            .. request.Groups is { } groups ? MatchersOf(groups) : [],
+            .. TagMatchersOf(request),
         ];
-        return context.Selection(all, request.Range.Intersect(readable)) with { ReadPoint = context.Snapshot?.Point };
+        return SelectionOf(all, request);
+    }
+
+    /// <summary>Selects some columns as rows; returns null unless the table has many short series. The caller applies <see cref="Includes"/>.</summary>
+    public TableRows? OpenRows(ScanColumns columns, ScanRequest request) => OpenRows([.. columns.Fields.Select(Find).OfType<StoredField>()], columns, request);
+
+    /// <summary>Like the other overload, given the fields that <see cref="Find"/> has returned.</summary>
+    public TableRows? OpenRows(StoredField[] stored, ScanColumns columns, ScanRequest request)
+    {
+        if (request.IsBySeries || !Array.Exists(stored, field => field.IsInCatalog))
+        {
+            return null;
+        }
+
+        var fields = new RowFields(stored, columns);
+        IRowSet? rows = context.Store.Series.SelectRows(fields.QueryOf(SelectionOf([.. TagMatchersOf(request)], request)), context.Stop);
+        return rows is null ? null : new TableRows(rows, fields, context);
     }
 
     /// <summary>Returns the series of a stored one; null if the conditions exclude it.</summary>
@@ -90,7 +105,12 @@ internal sealed class MeasurementTable(
         }
 
         fieldLabels = split[labels.Length..fieldEnd];
-        ReadOnlySpan<byte> tags = split[..tagsEnd];
+        return SeriesOf(split[..tagsEnd]);
+    }
+
+    /// <summary>Returns the series with some canonical tags; null if the conditions exclude it.</summary>
+    public SourceSeries? SeriesOf(scoped ReadOnlySpan<byte> tags)
+    {
         if (!_series.TryGetValue(tags, out SourceSeries? series))
         {
             memory.Take(SeriesBytes + (2 * tags.Length));
@@ -100,6 +120,12 @@ internal sealed class MeasurementTable(
 
         return series;
     }
+
+    private SeriesSelection SelectionOf(LabelMatcher[] all, ScanRequest request) =>
+        context.Selection(all, request.Range.Intersect(readable)) with { ReadPoint = context.Snapshot?.Point };
+
+    private IEnumerable<LabelMatcher> TagMatchersOf(ScanRequest request) =>
+        [.. measurement.Scope.Matchers(), .. matchers, .. request.Groups is { } groups ? MatchersOf(groups) : []];
 
     private IEnumerable<LabelMatcher> MatchersOf(IReadOnlyList<Group> groups) =>
         groups[0].Tags.Select((tag, i) => LabelMatcher.OneOf(LabelOf(tag.Name), groups.Select(group => group.Tags[i].Value).Distinct()));

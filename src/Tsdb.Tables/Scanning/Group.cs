@@ -44,6 +44,8 @@ internal sealed class Grouping(IReadOnlyList<string> keys, BatchMemory memory)
 
     private readonly Dictionary<string, Group> _groups = [];
 
+    public IReadOnlyList<string> Keys => keys;
+
     public bool HasKeys => keys.Count > 0;
 
     /// <summary>Returns a string that is equal for series with the same values of the keys.</summary>

@@ -26,6 +26,15 @@ internal sealed record ScanRequest(TimeRange Range)
     /// <summary>A hint that only the series of these groups are wanted.</summary>
     public IReadOnlyList<Group>? Groups { get; init; }
 
+    /// <summary>Set if only these tags are needed. Series that agree in them may then be returned as one, whose batches are in no order.</summary>
+    public IReadOnlyList<string>? Tags { get; init; }
+
+    /// <summary>True if the caller wants all rows, and returns nothing before it has them. The scan may then run <see cref="ScanAhead"/>.</summary>
+    public bool IsDrained { get; init; }
+
+    /// <summary>True if the range is known to have no rows that storage has packed.</summary>
+    public bool IsBySeries { get; init; }
+
     /// <summary>Set if only these rows of each series are needed; others may lack fields. Requires <see cref="SeriesScan.ReadsEnds"/>.</summary>
     public SampleEnds? Ends { get; init; }
 

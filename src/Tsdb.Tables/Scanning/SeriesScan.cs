@@ -29,6 +29,10 @@ internal abstract class SeriesScan(Table table, ScanColumns columns, StatementCo
     /// <param name="isEstimate">True to look at one field only.</param>
     public abstract IEnumerable<(SourceSeries Series, int Column, long TimeNs)> FindBounds(ScanRequest request, bool fromEnd, bool isEstimate);
 
+    /// <summary>Like <see cref="FindBounds"/>, without the series. A bound may stand for many of them, and be farther from their rows.</summary>
+    public virtual IEnumerable<long> FindStarts(ScanRequest request, bool fromEnd, bool isEstimate) =>
+        FindBounds(request, fromEnd, isEstimate).Select(bound => bound.TimeNs);
+
     protected abstract IEnumerable<SeriesRows> ReadRows(ScanRequest request);
 
     protected virtual IEnumerable<SeriesRows> ReadColumns(ScanRequest request)

@@ -56,6 +56,6 @@ internal sealed class SliceReader(Func<ScanRequest, long> read, QueryBudget budg
         }
 
         long[] FindStarts(TimeRange range, bool isEstimate) =>
-            [.. scans.SelectMany(scan => scan.FindBounds(request with { Range = range }, isDescending, isEstimate)).Select(bound => bound.TimeNs)];
+            [.. scans.SelectMany(scan => scan.FindStarts(request with { Range = range }, isDescending, isEstimate))];
     }
 }

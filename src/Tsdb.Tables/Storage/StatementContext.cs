@@ -38,6 +38,12 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
 
     public QueryProgress? Progress { get; init; }
 
+    /// <summary>The most threads of a scan, including the statement's own.</summary>
+    public int Parallelism { get; init; } = 1;
+
+    /// <summary>Runs a worker of a scan on another thread.</summary>
+    public Action<IThreadPoolWorkItem> ScheduleWorker { get; init; } = QueryParameters.OnThreadPool;
+
     /// <summary>The moment as of which scans read; null for a statement that returns no rows.</summary>
     public StatementSnapshot? Snapshot { get; init; }
 

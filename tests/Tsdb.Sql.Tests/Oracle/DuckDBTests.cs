@@ -1,5 +1,6 @@
 using DuckDB.NET.Data;
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Packing;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.Sql.Tests.Oracle;
@@ -19,7 +20,8 @@ public sealed class DuckDBTests
         {
             var random = new Random(seed);
             var data = new RandomData(random);
-            await using TestDatabase test = await TestDatabase.OpenAsync();
+            PackingOptions packing = seed % 2 == 0 ? new() { MinTagSets = 1, MaxFlushedSamples = 1000, MaxCompactedSamples = 1000, GroupRows = 50 } : new();
+            await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(packing, options));
             await data.LoadAsync(test);
             using var oracle = new DuckDatabase(data);
             var queries = new RandomQueries(random, data);

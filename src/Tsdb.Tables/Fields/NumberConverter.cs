@@ -1,0 +1,120 @@
+using Tsdb.Model.Reading;
+using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
+using Tsdb.Tables.Batches;
+using Tsdb.Tables.Kernels;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Tables.Fields;
+
+/// <summary>Turns stored floats into values of a field's type. NaN, which includes staleness markers, is null. Not thread-safe.</summary>
+/// <param name="exactAt">Returns the exact copy of the wide integer in a row, or null.</param>
+/// <param name="notes">Is told what is left out.</param>
+internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNotes notes)
+{
+    private StoredField? _notedNaN;
+
+    /// <summary>Converts a column in place.</summary>
+    /// <param name="field">The field.</param>
+    /// <param name="values">The bits of the floats, with the wanted type.</param>
+    /// <param name="timesNs">The time of each row. Needed only if the field has <see cref="StoredField.BooleanPeriods"/>.</param>
+    /// <param name="areSmallIntegers">See <see cref="ColumnRun.AreSmallIntegers"/>.</param>
+    /// <param name="isPlain">True if statistics show that no float is NaN or a wide integer.</param>
+    /// <param name="isPresent">The rows that have a value; empty if all do. The others are left as they are.</param>
+    public void Convert(
+        StoredField field, ColumnBuffer values, ReadOnlySpan<long> timesNs, bool areSmallIntegers, bool isPlain, ReadOnlySpan<bool> isPresent = default)
+    {
+        Span<long> bits = values.Bits;
+        if (field.BooleanPeriods is null && !field.Request.IsWideOnly && TryConvertAll(field.Request, bits, areSmallIntegers, isPlain))
+        {
+            return;
+        }
+
+        for (int row = 0; row < bits.Length; row++)
+        {
+            if (isPresent.IsEmpty || isPresent[row])
+            {
+                values.Set(row, ValueOf(field, row, BitConverter.Int64BitsToDouble(bits[row]), timesNs));
+            }
+        }
+    }
+
+    private static bool TryConvertAll(ScanField wanted, Span<long> bits, bool areSmallIntegers, bool isPlain)
+    {
+        switch (wanted.Type)
+        {
+            case FieldType.Float64:
+                return areSmallIntegers || isPlain || Vectorized.AreWithin(bits, wanted.IsInferred ? OpaqueValue.WideInteger - 1 : double.PositiveInfinity);
+            case FieldType.Signed64 when areSmallIntegers:
+                Vectorized.ToIntegers(bits);
+                return true;
+            default:
+                return Vectorized.TryToIntegers(
+                    bits, wanted.Type == FieldType.Signed64 ? double.MinValue : 0, wanted.Type == FieldType.Bool ? 1 : double.MaxValue);
+        }
+    }
+
+    private static bool Fits(double number, FieldType type) => type switch
+    {
+        FieldType.Bool => number is 0 or 1,
+        FieldType.Signed64 => double.IsInteger(number) && number is >= long.MinValue and <= long.MaxValue,
+        FieldType.Unsigned64 => double.IsInteger(number) && number is >= 0 and <= ulong.MaxValue,
+        _ => true,
+    };
+
+    private static bool IsAmongBooleans(StoredField field, long timeNs, double number) =>
+        (field.Request.IsInferred || Fits(number, FieldType.Bool)) && Array.Exists(field.BooleanPeriods!, period => period.Contains(timeNs));
+
+    private FieldValue ValueOf(StoredField field, int row, double number, ReadOnlySpan<long> timesNs)
+    {
+        FieldType wanted = field.Request.Type;
+        if (double.IsNaN(number))
+        {
+            NoteNaN(field, number);
+            return default;
+        }
+
+        if (field.Request.IsWideOnly)
+        {
+            return ExactCopyOf(row, number) is var wide && wide.Type == wanted ? wide : default;
+        }
+
+        if (field.BooleanPeriods is not null && !IsAmongBooleans(field, timesNs[row], number))
+        {
+            return default;
+        }
+
+        if (field.Request.IsStrict && !Fits(number, wanted))
+        {
+            notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
+            return default;
+        }
+
+        // A value that does not fit the catalog's type was stored before the catalog knew the field.
+        if ((wanted == FieldType.Float64 && !field.Request.IsInferred) || !Fits(number, field.StoredType))
+        {
+            return FieldValue.From(number);
+        }
+
+        if (ExactCopyOf(row, number) is { IsNumber: true } exact)
+        {
+            return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
+        }
+
+        return wanted == FieldType.Bool ? FieldValue.From(number != 0) : FieldTypes.Cast(FieldValue.From(number), wanted);
+    }
+
+    private void NoteNaN(StoredField field, double number)
+    {
+        if (!ReferenceEquals(_notedNaN, field) && !StalenessMarker.Is(number))
+        {
+            _notedNaN = field;
+            notes.NoteOmitted($"the NaN samples of {field.Entry.MetricName}, which PromQL reads");
+        }
+    }
+
+    // An exact copy that does not round to the float is outdated.
+    private FieldValue ExactCopyOf(int row, double number) =>
+        Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(row) is { IsNumber: true } copy && copy.AsDouble() == number ? copy : default;
+}

@@ -1,0 +1,180 @@
+using Tsdb.Embedded;
+using Tsdb.InfluxQL;
+using Tsdb.Model.Operations;
+using Tsdb.Model.Time;
+using Tsdb.Query;
+using Tsdb.Storage.Packing;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Sql.Tests;
+
+/// <summary>A table whose series are packed must answer exactly like one whose series are not, in every language.</summary>
+public sealed class PackedTableTests
+{
+    private const long StartNs = 1_780_000_000 * Timestamps.NsPerSecond;
+    private const long StepNs = 600 * Timestamps.NsPerSecond;
+    private const int Steps = 200;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task RandomHistory_PackedOrNot_GivesTheSameResults()
+    {
+        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 4, full: 200, "TSDB_PACKED_HISTORIES")))
+        {
+            var random = new Random(seed);
+            var packing = new PackingOptions
+            {
+                MinTagSets = random.Next(1, 8),
+                MaxFlushedSamples = random.Next(2, 12),
+                MaxCompactedSamples = random.Next(4, 40),
+                GroupRows = random.Next(1, 30),
+            };
+            await using TestDatabase packed = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(packing, options));
+            await using TestDatabase plain = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(new() { MinTagSets = int.MaxValue }, options));
+            for (int step = 0; step < 25; step++)
+            {
+                Func<TestDatabase, Task> change = step == 0 ? Write(random, step) : NextChange(random, step);
+                await change(packed);
+                await change(plain);
+                foreach ((string name, Func<TestDatabase, Task<string>> read) in Reads(random))
+                {
+                    Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, step {step}: {name}");
+                }
+            }
+        }
+    }
+
+    [TestCase("SELECT zone, sum(x), avg(x * x), count(*) FROM m GROUP BY 1", 2000, 50)]
+    [TestCase("SELECT time, id, x FROM m WHERE x > 0.99 AND s <> 'a'", 2000, 50)]
+    [TestCase("SELECT zone, sum(x * y) FROM m WHERE x < 0.9 GROUP BY 1", 3, 110_000)]
+    public async Task Query_WithAnyNumberOfWorkers_HasTheSameBitsAndOrder(string query, int series, int rowsEach)
+    {
+        var random = new Random(1);
+        string lines = string.Concat(Enumerable.Range(0, series * rowsEach).Select(row =>
+            $"m,id=d{row % series},zone=z{row % series % 7} x={random.NextDouble()},y={row % 10},s=\"{"abc"[row % 3]}\" {StartNs + row}\n"));
+        await using TestDatabase test = await TestDatabase.OpenAsync(lines, options => options with { Query = options.Query with { Parallelism = 4 } });
+        await test.Database.CompactAsync(None);
+        int started = 0;
+
+        Answer alone = test.Query(query, TestDatabase.Request with { CallHelper = _ => { } });
+        Answer helped = test.Query(query, TestDatabase.Request with { CallHelper = Start });
+
+        Assert.That(started, Is.GreaterThan(0), "No worker was called.");
+        Assert.That(alone.Rows, Is.Not.Empty);
+        Assert.That(helped.ToString(), Is.EqualTo(alone.ToString()));
+
+        void Start(IThreadPoolWorkItem worker)
+        {
+            started++;
+            new Thread(worker.Execute).Start();
+        }
+    }
+
+    [TestCase("SELECT count(*) FROM m", "6000i")]
+    [TestCase("SELECT id FROM m ORDER BY time DESC LIMIT 2", "d1999, d1998")]
+    [TestCase("SELECT zone, sum(x) FROM m WHERE time > to_timestamp_nanos(5997) GROUP BY 1 ORDER BY 1", "z3 1, z4 1")]
+    public async Task Query_InMemoryOrCompacted_VisitsNoSeries(string query, string expected)
+    {
+        string lines = string.Concat(Enumerable.Range(0, 6000).Select(row => $"m,id=d{row % 2000},zone=z{row % 2000 % 7} x=1,s=\"a\" {row}\n"));
+        await using TestDatabase test = await TestDatabase.OpenAsync(lines, options => TestDatabase.With(new() { MinTagSets = 10 }, options));
+        for (int round = 0; round < 2; round++)
+        {
+            var progress = new QueryProgress();
+
+            Assert.That(test.Query(query, TestDatabase.Request with { Progress = progress }).ToString(), Is.EqualTo(expected));
+
+            Assert.That((progress.SeriesRead, progress.SamplesRead > 0), Is.EqualTo((0, true)));
+            await test.Database.CompactAsync(None);
+        }
+    }
+
+    private static Func<TestDatabase, Task> NextChange(Random random, int step)
+    {
+        string deletion = $"DELETE FROM m WHERE {(random.Next(2) == 0 ? $"id = 'd{random.Next(20)}'" : "Zone = 'z1'")} AND {Range(random, "{0}")}";
+        return random.Next(10) switch
+        {
+            0 or 1 => test => test.Database.Storage.FlushAsync(None),
+            2 or 3 => test => test.Database.CompactAsync(None),
+            4 => test => test.RunInfluxQLAsync(deletion),
+            _ => Write(random, step),
+        };
+    }
+
+    // Mostly new rows, some of them late, repeated, or with only some of their fields.
+    private static Func<TestDatabase, Task> Write(Random random, int step)
+    {
+        bool isLate = random.Next(3) == 0;
+        string lines = string.Concat(Enumerable.Range(0, step == 0 ? 80 : random.Next(1, 80)).Select(_ =>
+        {
+            int id = random.Next(random.Next(3) == 0 ? 3 : 20);
+            string[] fields =
+            [
+                $"x={random.Next(-8, 8) / 4.0}", $"n={random.Next(5)}i", $"s=\"{random.GetString("ab", random.Next(3))}\"", $"b={random.Next(2) == 0}",
+                $"w={(1L << 60) + random.Next(3)}i",
+            ];
+            string values = string.Join(',', fields.Where(_ => random.Next(4) > 0).DefaultIfEmpty(fields[2]));
+            long timeNs = StartNs + (StepNs * (isLate ? random.Next(Steps) : (8 * step) + random.Next(10)));
+            return $"m,id=d{id}{(id % 4 == 0 ? "" : $",Zone=z{id % 3}")}{(id > 16 ? ",rare=r" : "")} {values} {timeNs}\n";
+        }));
+        return test => test.WriteAsync(lines);
+    }
+
+    private static string Range(Random random, string format)
+    {
+        long fromNs = StartNs + (StepNs * random.Next(Steps));
+        return $"time >= {format.Replace("{0}", $"{fromNs}")} AND time < {format.Replace("{0}", $"{fromNs + (StepNs * random.Next(1, Steps / 2))}")}";
+    }
+
+    private static IEnumerable<(string Name, Func<TestDatabase, Task<string>> Read)> Reads(Random random)
+    {
+        string range = Range(random, "to_timestamp_nanos({0})");
+        foreach (string query in (string[])[
+            "SELECT * FROM m", "SELECT count(*) FROM m", $"SELECT id, x FROM m WHERE {range}", "SELECT * FROM m WHERE id IN ('d1', 'd8', 'd19')",
+            "SELECT \"Zone\", count(*), count(s), sum(x), min(n), max(w) FROM m GROUP BY 1", "SELECT id, n FROM m WHERE x > 1 AND s <> 'a'",
+            $"SELECT date_trunc('hour', time), sum(n) FROM m WHERE {range} GROUP BY 1", "SELECT id, last_value(x ORDER BY time) FROM m GROUP BY 1",
+            "SELECT DISTINCT ON (id) * FROM m ORDER BY id, time DESC", "SELECT \"Zone\", max(x * 2) FROM m WHERE id || '' <> 'd2' GROUP BY 1",
+            "SELECT \"Zone\", selector_first(x, time), selector_max(n, time) FROM m WHERE \"Zone\" IS NOT NULL GROUP BY 1"])
+        {
+            yield return (query, test => Task.FromResult(string.Join('\n', test.Query(query).ToString().Split(", ").Order(StringComparer.Ordinal))));
+        }
+
+        foreach (string query in (string[])["SELECT * FROM m ORDER BY time DESC LIMIT 7", $"SELECT time, id, s FROM m WHERE {range} ORDER BY time"])
+        {
+            yield return (query, test => Task.FromResult(test.Query(query).ToString()));
+        }
+
+        string during = Range(random, "{0}");
+        foreach (string query in (string[])[
+            "SELECT * FROM m", "SELECT * FROM m GROUP BY * ORDER BY time DESC LIMIT 2", "SELECT count(*) FROM m GROUP BY Zone", "SELECT last(*) FROM m",
+            $"SELECT mean(x), max(n) FROM m WHERE {during} GROUP BY time(6h), Zone", "SELECT first(s), x FROM m WHERE n > 1 GROUP BY id",
+            "SELECT median(x) FROM m WHERE id =~ /1/ OR b = true", "SHOW SERIES", "SHOW TAG KEYS", "SHOW TAG VALUES WITH KEY = id WHERE Zone = 'z2'"])
+        {
+            yield return (query, test => InfluxAsync(test, query));
+        }
+
+        var at = DateTimeOffset.FromUnixTimeSeconds((StartNs + (StepNs * random.Next(Steps))) / Timestamps.NsPerSecond);
+        foreach (string query in (string[])["m_x", "sum by (Zone) (sum_over_time(m_n{id!=\"d1\", rare=\"\"}[1d]))", "last_over_time(m_b{Zone=~\"z1|\"}[9h])"])
+        {
+            yield return (query, test => PromAsync(test, query, at));
+        }
+    }
+
+    private static async Task<string> InfluxAsync(TestDatabase test, string query)
+    {
+        using InfluxResult result = await test.Database.QueryInfluxQLAsync(query, new InfluxQueryParameters { Database = "d" });
+        Assert.That(result.Statements[0].Error, Is.Null, query);
+        return string.Join('\n',
+            from series in result.Statements[0].Series
+            from row in Enumerable.Range(0, series.RowCount)
+            let values = Enumerable.Range(0, series.Columns.Count).Select(column => series[row, column])
+            select $"{string.Join(',', series.Tags)}: {string.Join(' ', values)}");
+    }
+
+    private static async Task<string> PromAsync(TestDatabase test, string query, DateTimeOffset at)
+    {
+        ITsdb api = test.Database;
+        var result = await api.QueryAsync(query, at);
+        return string.Join('\n', result.Series.Select(series => $"{series.Labels} {string.Join(' ', series.Points)}").Order(StringComparer.Ordinal));
+    }
+}
