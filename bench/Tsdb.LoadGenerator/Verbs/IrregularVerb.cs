@@ -4,18 +4,22 @@ using Tsdb.LoadGenerator.Irregular;
 
 namespace Tsdb.LoadGenerator.Verbs;
 
-/// <summary><c>loadgen irregular</c>: generates the line protocol bodies of trades, sensors, request events or pods.</summary>
+/// <summary><c>loadgen irregular</c>: generates the line protocol bodies of trades, sensors, request events, pods, or a table of some shape.</summary>
 internal static class IrregularVerb
 {
     private const double MaxScale = 50; // 250 years of home sensors
 
-    private static readonly Dictionary<string, Action<IrregularWorkloads>> Workloads = new()
+    private static readonly Dictionary<string, Action<LineBatches, double, int>> Workloads = new()
     {
-        ["ticks"] = workloads => workloads.WriteTicks(),
-        ["home"] = workloads => workloads.WriteHome(),
-        ["events"] = workloads => workloads.WriteEvents(),
-        ["month"] = workloads => workloads.WriteMonth(),
-        ["trickle"] = workloads => workloads.WriteTrickle(),
+        ["ticks"] = (lines, scale, seed) => new IrregularWorkloads(lines, scale, seed).WriteTicks(),
+        ["home"] = (lines, scale, seed) => new IrregularWorkloads(lines, scale, seed).WriteHome(),
+        ["events"] = (lines, scale, seed) => new IrregularWorkloads(lines, scale, seed).WriteEvents(),
+        ["month"] = (lines, scale, seed) => new IrregularWorkloads(lines, scale, seed).WriteMonth(),
+        ["trickle"] = (lines, scale, seed) => new IrregularWorkloads(lines, scale, seed).WriteTrickle(),
+        ["vehicles"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteVehicles(),
+        ["orders"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteOrders(),
+        ["plant"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WritePlant(),
+        ["vibration"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteVibration(),
     };
 
     public static Command Create()
@@ -23,7 +27,7 @@ internal static class IrregularVerb
         var workload = new Option<string>("--workload") { Description = "The kind of data", Required = true };
         workload.AcceptOnlyFromAmong([.. Workloads.Keys]);
         var output = new Option<string>("--out") { Description = "File to write", Required = true };
-        var scale = new Option<string>("--scale") { Description = "Length of the history; 1 gives 2 to 11 M lines", DefaultValueFactory = _ => "1" };
+        var scale = new Option<string>("--scale") { Description = "Length of the history; 1 gives up to 11 M lines", DefaultValueFactory = _ => "1" };
         var seed = new Option<int>("--seed") { Description = "Seed of the data", DefaultValueFactory = _ => 1 };
         var perRequest = new Option<int>("--lines-per-request") { Description = "Lines per body", DefaultValueFactory = _ => 5000 };
         var command = new Command("irregular", "Generate data with irregular timestamps, as line protocol bodies.")
@@ -39,7 +43,7 @@ internal static class IrregularVerb
 
             using Stream target = new FileStream(parsed.GetValue(output)!, FileMode.Create, FileAccess.Write, FileShare.None, 1 << 20);
             var lines = new LineBatches(target, Math.Max(1, parsed.GetValue(perRequest)));
-            Workloads[parsed.GetValue(workload)!](new IrregularWorkloads(lines, factor, parsed.GetValue(seed)));
+            Workloads[parsed.GetValue(workload)!](lines, factor, parsed.GetValue(seed));
             lines.Flush();
             Console.Out.WriteLine($"lines={lines.Count}");
             return 0;

@@ -1,8 +1,8 @@
-# DuckDB, in a Python process. It is no server, and takes part only in the irregular workloads.
+# DuckDB, in a Python process. It is no server, and takes part only in the irregular workloads and the table shapes.
 
 duckdb_find() { duckdb_python=$(find_peer pyarrow-python python3) && "$duckdb_python" -c 'import duckdb, pyarrow' 2>/dev/null; }
 duckdb_version() { "$duckdb_python" -c 'import duckdb; print(duckdb.__version__)'; }
-duckdb_policy() { echo "one bulk load, which is not measured"; }
+duckdb_policy() { echo "one bulk load"; }
 duckdb_formats() { :; }
 
 ask_sql() {

@@ -23,7 +23,11 @@ ours_write_url() {
         remote-write) echo "$url/api/v1/write" ;;
         otlp*) echo "$url/v1/metrics" ;;
         json-lines) echo "$url/api/v1/import" ;;
-        *) if [[ $scenario =~ ^(influxql|last|strings|ticks|home|events|rows)$ ]]; then influxdb_write_url; else echo "$url/write?precision=ns"; fi ;;
+        *)
+            case $scenario in
+                influxql | last | strings | ticks | home | events | rows | vehicles | orders | plant | vibration) influxdb_write_url ;;
+                *) echo "$url/write?precision=ns" ;;
+            esac ;;
     esac
 }
 

@@ -118,4 +118,5 @@ def main():
         measure(lambda query: pyarrow.table(database.execute(query).arrow()), "compacted", sections, options)
 
 
-main()
+if __name__ == "__main__":
+    main()
