@@ -31,7 +31,7 @@ public sealed class PackedTableTests
                 GroupRows = random.Next(1, 30),
             };
             await using TestDatabase packed = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(packing, options));
-            await using TestDatabase plain = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(new() { MinTagSets = int.MaxValue }, options));
+            await using TestDatabase plain = await TestDatabase.OpenAsync();
             for (int step = 0; step < 25; step++)
             {
                 Func<TestDatabase, Task> change = step == 0 ? Write(random, step) : NextChange(random, step);

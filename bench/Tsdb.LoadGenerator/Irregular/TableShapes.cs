@@ -36,7 +36,8 @@ internal sealed class TableShapes(LineBatches lines, double scale, int seed)
     {
         foreach ((_, long timeNs) in Rows(30 * DayNs, 2_000_000))
         {
-            (int customer, double amount, int items, int product) = (_random.Next(Customers), Math.Exp(1.5 + Noise(4)), _random.Next(1, 6), _random.Next(3_000));
+            (int customer, int product) = (_random.Next(Customers), _random.Next(3_000));
+            (double amount, int items) = (Math.Exp(1.5 + Noise(4)), _random.Next(1, 6));
             lines.Add($"orders,country=c{customer % 40},customer=u{customer} amount={amount:F2},items={items}i,product=\"p{product}\" {timeNs}");
         }
     }
