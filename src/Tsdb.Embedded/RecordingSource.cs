@@ -37,6 +37,8 @@ internal sealed class RecordingSource(ISeriesSource source, TenantId tenant, IRe
         return rows;
     }
 
+    ulong?[]? ISeriesSource.HashTimes(RowQuery query, CancellationToken cancellationToken) => source.HashTimes(query, cancellationToken);
+
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) => source.LabelNames(selection, cancellationToken);
 
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>

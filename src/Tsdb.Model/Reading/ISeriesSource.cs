@@ -24,6 +24,10 @@ public interface ISeriesSource
     /// <summary>Selects the rows of a table with many short series, in both namespaces; null if reading its series is as fast.</summary>
     internal IRowSet? SelectRows(RowQuery query, CancellationToken cancellationToken) => null;
 
+    /// <summary>Returns a hash for each field: those with equal ones have samples with the same tags and times, all numbers below 2⁵³.</summary>
+    /// <returns>Null for a field, or for all, if that is not known without reading them.</returns>
+    internal ulong?[]? HashTimes(RowQuery query, CancellationToken cancellationToken) => null;
+
     /// <summary>Collects the distinct label names of the matching series that have data in the range, sorted bytewise.</summary>
     IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken);
 

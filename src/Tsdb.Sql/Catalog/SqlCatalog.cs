@@ -71,9 +71,17 @@ internal sealed class SqlCatalog(StatementContext context)
 
         // A table that is empty in this policy keeps its fields, so that a query runs and is told where the points are.
         Measurement[] stored = Array.ConvertAll(parts, _schema.WithStoredFields);
-        (FieldEntry[] all, bool isEmpty) = ([.. parts.SelectMany(part => part.Fields.Values)], stored.All(part => part.Fields.IsEmpty));
-        parts = isEmpty ? parts : stored;
-        HashSet<string> tags = [.. List(schema => parts.SelectMany(part => schema.TagKeys(part, [], TimeRange.All)))];
+        bool isEmpty = stored.All(part => part.Fields.IsEmpty);
+        Measurement[] shown = isEmpty ? parts : stored;
+        string[] tags = List(schema => shown.SelectMany(part => schema.TagKeys(part, [], TimeRange.All)));
+        StoredTable table = parts is [var only] && ReferenceEquals(only.Fields, shown[0].Fields)
+            ? KnownTables.GetOrDescribe(only, tags, () => Describe(parts, shown, [.. tags]))
+            : Describe(parts, shown, [.. tags]);
+        return table with { Omission = isEmpty ? FindRowsInOtherPolicies(parts) : null };
+    }
+
+    private StoredTable Describe(Measurement[] all, Measurement[] parts, HashSet<string> tags)
+    {
         var table = new TableBuilder();
         foreach (string field in parts.SelectMany(part => part.Fields.Keys).Distinct())
         {
@@ -86,14 +94,15 @@ internal sealed class SqlCatalog(StatementContext context)
         }
 
         HashSet<string> fields = [.. parts.SelectMany(part => part.Fields.Keys)];
-        foreach (IGrouping<string, FieldEntry> empty in all.Where(entry => !fields.Contains(entry.Name)).GroupBy(entry => entry.Name))
+        IEnumerable<FieldEntry> others = all.SelectMany(part => part.Fields.Values).Where(entry => !fields.Contains(entry.Name));
+        foreach (IGrouping<string, FieldEntry> empty in others.GroupBy(entry => entry.Name))
         {
             table.AddEmptyField([.. empty]);
         }
 
         // A tag without rows yields to a field of its name, so that deleting the rows corrects a mistaken role.
         tags.UnionWith(parts.SelectMany(part => part.RecordedTags).Where(tag => !fields.Contains(tag)));
-        return table.Build(name, parts, tags) with { Omission = isEmpty ? FindRowsInOtherPolicies(parts) : null };
+        return table.Build(parts[0].Name, parts, tags);
     }
 
     private string? FindRowsInOtherPolicies(Measurement[] parts)

@@ -54,7 +54,8 @@ internal sealed record ScanPlan(TableSelection Selection, IReadOnlyList<ColumnRe
     public override IEnumerable<RowBatch> Read(StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);
-        using var scan = new TableScan(this, Selection.Open(Fields, memory, context), memory, context);
+        MeasurementTable[] tables = Selection.Open(Fields, memory, context);
+        using var scan = new TableScan(OtherFields is [] ? this : this with { Selection = Selection.Narrow(tables) }, tables, memory, context);
         foreach (RowBatch batch in scan.Read())
         {
             yield return batch;

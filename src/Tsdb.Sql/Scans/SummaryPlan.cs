@@ -39,10 +39,11 @@ internal sealed record SummaryPlan(TableSelection Selection, IReadOnlyList<Proje
     {
         using var memory = new BatchMemory(context.Budget);
         MeasurementTable[] tables = Selection.Open(Fields, memory, context);
-        using var rows = new TableScan((ScanPlan)OverRows.Input, tables, memory, context);
+        TableSelection selection = HasKeys || Summaries.Any(summary => summary.Field is null) ? Selection.Narrow(tables) : Selection;
+        using var rows = new TableScan((ScanPlan)OverRows.Input with { Selection = selection }, tables, memory, context);
         IEnumerable<RowBatch> batches = rows.IsPacked
             ? Operators.Grouping.Run(OverRows, rows.Read(), context)
-            : new SummaryScan(this, memory, context).Read(tables);
+            : new SummaryScan(this with { Selection = selection }, memory, context).Read(tables);
         foreach (RowBatch batch in batches)
         {
             yield return batch;

@@ -14,6 +14,8 @@ namespace Tsdb.Sql.Scans;
 /// <summary>The series and times of a table that a query reads.</summary>
 internal sealed record TableSelection(StoredTable Table, TimeRange Range)
 {
+    private const int MinWideFields = 16;
+
     /// <summary>The conditions that the index applies, by the names of tags.</summary>
     public IReadOnlyList<LabelMatcher> Matchers { get; init; } = [];
 
@@ -44,6 +46,10 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
 
         IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);
     }
+
+    /// <summary>Returns a selection of the same rows, which fewer fields of a wide table show to exist.</summary>
+    public TableSelection Narrow(MeasurementTable[] opened) =>
+        opened is [var only] && Table.Fields.Length >= MinWideFields ? this with { Table = Table with { Fields = only.CoverOf(Table.Fields) } } : this;
 
     /// <summary>Looks for NaN and native histograms now, which a scan notes only when it meets them. Line protocol can write neither.</summary>
     public void FindOmissions(StatementContext context)

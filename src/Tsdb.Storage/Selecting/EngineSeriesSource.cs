@@ -65,6 +65,18 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         return Rows.Select(snapshot, recent, query with { Selection = query.Selection with { Range = range } }, cancellationToken);
     }
 
+    /// <inheritdoc/>
+    ulong?[]? ISeriesSource.HashTimes(RowQuery query, CancellationToken cancellationToken)
+    {
+        if (query.Selection.ReadPoint is not ReadPoint point)
+        {
+            return null;
+        }
+
+        using var snapshot = SourceSnapshot.Take(point, masks, query.Selection.Range);
+        return FieldTimes.Hash(snapshot, query, cancellationToken);
+    }
+
     /// <summary>Returns a source that reads as if some blocks did not exist.</summary>
     public EngineSeriesSource Without(IReadOnlyCollection<Block> omitted) => new(shards, blocks, masks, retention, rollups) { Omitted = omitted };
 

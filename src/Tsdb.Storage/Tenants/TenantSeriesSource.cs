@@ -29,11 +29,10 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     }
 
     /// <inheritdoc/>
-    IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)
-    {
-        SeriesSelection selection = Stored(query.Selection with { Matchers = [] }, LabelsOf(query.Selection));
-        return stored.SelectRows(query with { Selection = selection with { Matchers = query.Selection.Matchers } }, cancellationToken);
-    }
+    IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken) => stored.SelectRows(Stored(query), cancellationToken);
+
+    /// <inheritdoc/>
+    ulong?[]? ISeriesSource.HashTimes(RowQuery query, CancellationToken cancellationToken) => stored.HashTimes(Stored(query), cancellationToken);
 
     /// <inheritdoc/>
     public IRollupCursor? Select(SeriesSelection selection, RollupWish wish, CancellationToken cancellationToken)
@@ -62,6 +61,10 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     // Without matchers and shards, labels are read directly from the indexes, where the name prefix identifies the namespace.
     private SeriesSelection ForLabels(SeriesSelection selection, SeriesNamespace labels) =>
         selection is { Matchers.Count: 0, Shards: null } ? Stored(selection, labels) with { Matchers = [] } : Stored(selection, labels);
+
+    // The matchers keep their names as written, because the fields are in both namespaces.
+    private RowQuery Stored(RowQuery query) =>
+        query with { Selection = Stored(query.Selection with { Matchers = [] }, LabelsOf(query.Selection)) with { Matchers = query.Selection.Matchers } };
 
     private SeriesSelection Stored(SeriesSelection selection, SeriesNamespace labels)
     {

@@ -10,7 +10,6 @@ namespace Tsdb.Tables.Fields;
 /// <remarks>Fields that were written together have equal times, and are not copied. Those outside of the condition are decoded only if a row passes.</remarks>
 internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, StatementContext context)
 {
-    private readonly int _maxRows = context.BatchRowsOf(columns.Fields.Length);
     private readonly int[] _required = [.. Enumerable.Range(0, columns.Fields.Length).Where(column => columns.Fields[column].Required is not null)];
     private readonly int[] _late = [.. Enumerable.Range(0, columns.ReturnedCount).Except(columns.Condition?.Inputs ?? [])];
     private readonly bool[] _onlyMakesRows =
@@ -22,6 +21,7 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
     private long[] _unionNs = [];
     private long[] _spareNs = [];
     private int[] _rows = [];
+    private int _maxRows; // of the current batch
 
     /// <summary>The reader of each field, which the caller sets for each series; null for one that has no more values.</summary>
     public FieldReader?[] Readers { get; } = new FieldReader?[columns.Fields.Length];
@@ -96,6 +96,7 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
         }
 
         FieldReader? dense = null; // has a row at each of its times
+        int heldCount = 0;
         for (int column = 0; column < Readers.Length; column++)
         {
             if (Readers[column] is not { } reader || (_onlyMakesRows[column] && dense is not null && IsCoveredBy(dense, reader)))
@@ -109,9 +110,15 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
                 continue;
             }
 
-            endNs = Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]);
+            heldCount++;
             hasRows |= column < columns.RowFieldCount;
             dense ??= column < columns.RowFieldCount && reader.DenseTimes is not null ? reader : null;
+        }
+
+        _maxRows = context.BatchRowsOf(Math.Max(heldCount, columns.ReturnedCount));
+        foreach (FieldReader? reader in Readers)
+        {
+            endNs = reader?.Times.Length > 0 ? Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]) : endNs;
         }
 
         return hasRows;

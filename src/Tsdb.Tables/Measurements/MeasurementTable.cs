@@ -88,6 +88,27 @@ internal sealed class MeasurementTable(
         return rows is null ? null : new TableRows(rows, fields, context);
     }
 
+    /// <summary>Returns those of some fields that have all rows of the others. Fields that were always written together need only one of them.</summary>
+    public ScanField[] CoverOf(ScanField[] fields)
+    {
+        StoredField[] numbers = [.. fields.Select(Find).OfType<StoredField>().Where(field => field is { IsTyped: false, IsMetric: false })];
+        var request = new ScanRequest(readable);
+        var query = new RowQuery(SelectionOf([.. TagMatchersOf(request)], request), Array.ConvertAll(numbers, field => field.RowField));
+        ScanField?[] cover = [.. fields];
+        foreach (IGrouping<ulong?, StoredField> alike in numbers.Zip(context.Store.Series.HashTimes(query, context.Stop) ?? [])
+            .GroupBy(field => field.Second, field => field.First))
+        {
+            // Only a float is a value whatever its number.
+            StoredField? kept = alike.FirstOrDefault(field => field is { Request.Type: FieldType.Float64, Entry.Types: [FieldType.Float64] });
+            foreach (StoredField field in alike.Where(field => alike.Key is not null && kept is not null && field.Column != kept.Column))
+            {
+                cover[field.Column] = null;
+            }
+        }
+
+        return [.. cover.OfType<ScanField>()];
+    }
+
     /// <summary>Returns the series of a stored one; null if the conditions exclude it.</summary>
     /// <param name="labels">The stored labels.</param>
     /// <param name="fieldLabels">The labels in which the fields of a row differ, valid until the next call.</param>
