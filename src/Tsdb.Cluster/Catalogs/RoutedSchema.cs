@@ -112,7 +112,7 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
     {
         tenant.Writer.ThrowIfClosed();
-        bool affectsWriters = Array.Exists(edits, edit => edit.Change.Entry is not (ContinuousQueryEntry or DashboardEntry));
+        bool affectsWriters = Array.Exists(edits, edit => edit.Change.Entry is not (ContinuousQueryEntry or DashboardEntry or MappingEntry));
         return cache.ChangeAsync(Catalog.Encode(edits).Select(bytes => new CatalogPart { Edits = bytes }), affectsWriters, cancellationToken);
     }
 

@@ -31,6 +31,9 @@ internal sealed record DatabaseSchema
     /// <summary>True if the database has measurements of an earlier release, whose tags only the index shows so far.</summary>
     public bool LacksTags => !Measurements.IsEmpty && !Has(TagEntry.AllRecorded);
 
+    /// <summary>By measurement.</summary>
+    public ImmutableDictionary<string, MappingEntry> Mappings { get; private init; } = [];
+
     public ImmutableDictionary<string, ContinuousQueryEntry> ContinuousQueries { get; private init; } = [];
 
     /// <summary>By ID.</summary>
@@ -53,7 +56,7 @@ internal sealed record DatabaseSchema
     /// <summary>Every stored entry.</summary>
     public IEnumerable<SchemaEntry> Entries =>
         Measurements.Values.SelectMany(fields => fields.Values).Concat<SchemaEntry>(DatabaseTags.Values).Concat(DeclaredPolicies.Values)
-            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values).Concat(Tags.Values.SelectMany(tags => tags));
+            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values).Concat(Tags.Values.SelectMany(tags => tags)).Concat(Mappings.Values);
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
 
@@ -101,6 +104,7 @@ internal sealed record DatabaseSchema
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
         TagEntry tag => this with { Tags = Tags.SetItem(tag.Measurement, TagsOf(tag.Measurement).Add(tag)) },
+        MappingEntry mapping => this with { Mappings = Mappings.SetItem(mapping.Measurement, mapping) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Key, policy) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.SetItem(dashboard.Id, dashboard) },
         _ => this with { ContinuousQueries = ContinuousQueries.SetItem(((ContinuousQueryEntry)entry).Name, (ContinuousQueryEntry)entry) },
@@ -121,6 +125,7 @@ internal sealed record DatabaseSchema
         {
             Tags = TagsOf(tag.Measurement).Remove(tag) is { IsEmpty: false } rest ? Tags.SetItem(tag.Measurement, rest) : Tags.Remove(tag.Measurement),
         },
+        MappingEntry mapping => this with { Mappings = Mappings.Remove(mapping.Measurement) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Key) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.Remove(dashboard.Id) },
         _ => this with { ContinuousQueries = ContinuousQueries.Remove(((ContinuousQueryEntry)entry).Name) },

@@ -16,6 +16,9 @@ internal sealed record TagEntry(string Measurement, string Policy, string Label)
     public static TagEntry AllRecorded { get; } = new("", "", "");
 }
 
+/// <summary>How the columns of imported tables become those of a measurement, as JSON.</summary>
+internal sealed record MappingEntry(string Measurement, string Json) : SchemaEntry;
+
 /// <summary>A continuous query.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Text">The statement that created it.</param>

@@ -15,6 +15,7 @@ namespace Tsdb.Storage.Schema;
 ///  1 field:             measurement | name | owns its metric name | count of types | types
 ///  2 database tag:      measurement | label
 ///    or tag:            its TagText | an empty text
+///    or mapping:        its TagText | JSON
 ///  3 policy:            name | duration | shard duration | replication | is default | is base | position
 ///  4 continuous query:  name | text | completed
 ///  5 dashboard:         ID | JSON
@@ -100,7 +101,7 @@ internal static class SchemaCodec
                 return new FieldEntry(measurement, name, types, owns);
             case Kind.DatabaseTag:
                 var tag = new DatabaseTagEntry(reader.String(), reader.String());
-                return (SchemaEntry?)TagText.Read(tag.Measurement) ?? tag;
+                return TagText.Read(tag);
             case Kind.Policy:
                 return new PolicyEntry(reader.String(), reader.Number(), reader.Number(), reader.Int32(), reader.Flag(), reader.Flag(), reader.Int32());
             case Kind.Dashboard:
@@ -138,6 +139,7 @@ internal static class SchemaCodec
                 (Kind.Field, [field.Measurement, field.Name], [Of(field.OwnsMetricName), field.Types.Length, .. field.Types.Select(type => (long)type)]),
             DatabaseTagEntry tag => (Kind.DatabaseTag, [tag.Measurement, tag.Label], []),
             TagEntry tag => (Kind.DatabaseTag, [TagText.Write(tag), ""], []),
+            MappingEntry mapping => (Kind.DatabaseTag, [TagText.Write(mapping), mapping.Json], []),
             PolicyEntry policy => (Kind.Policy, [policy.Key],
                 [policy.DurationNs, policy.ShardDurationNs, policy.Replication, Of(policy.IsDefault), Of(policy.IsBase), policy.Position]),
             ContinuousQueryEntry query => (Kind.ContinuousQuery, [query.Name, query.Text], [query.CompletedNs]),

@@ -20,6 +20,7 @@ internal static class SchemaFile
             FieldEntry field => new FieldEntry(field.Measurement, field.Name, [], OwnsMetricName: false),
             DatabaseTagEntry tag => tag with { Label = "" },
             TagEntry tag => tag,
+            MappingEntry mapping => mapping with { Json = "" },
             PolicyEntry policy => new PolicyEntry(policy.Key, 0, 0, 0, IsDefault: false, IsBase: false, 0),
             DashboardEntry dashboard => dashboard with { Json = "" },
             var query => (ContinuousQueryEntry)query with { Text = "", CompletedNs = 0 },

@@ -61,6 +61,16 @@ public sealed class SchemaCatalogTests
     }
 
     [Test]
+    public void Codec_Mapping_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex schema mapping");
+        var edit = new SchemaEdit(TenantId.Default, new SchemaChange("", new MappingEntry("m", "{}")));
+
+        Assert.That(SchemaCodec.Encode([edit], int.MaxValue).Single(), Is.EqualTo(example));
+        Assert.That(SchemaCodec.Decode(example), Is.EqualTo(new[] { edit }));
+    }
+
+    [Test]
     public void Codec_Dashboard_IsAsDocumented()
     {
         byte[] example = FormatDocument.Bytes("hex dashboard edit");
