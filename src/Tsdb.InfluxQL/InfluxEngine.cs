@@ -151,6 +151,24 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         return new Deletions(context).SelectorsInPolicy(deletion, range, database, policy);
     }
 
+    /// <inheritdoc cref="Deletions.SelectorsAsRead"/>
+    /// <exception cref="StatementException">The deletion is invalid, or cannot be exact.</exception>
+    public IReadOnlyList<IReadOnlyList<LabelMatcher>> SelectorsAsRead(
+        DeleteStatement deletion, TimeRange range, string database, string? policy, CancellationToken cancellationToken)
+    {
+        StatementContext context = Open(new InfluxQueryParameters(), cancellationToken);
+        using QueryBudget budget = context.Budget;
+        return new Deletions(context).SelectorsAsRead(deletion, range, database, policy);
+    }
+
+    /// <inheritdoc cref="Deletions.ForgetEmptyFields"/>
+    public void ForgetEmptyFields(string database, string measurement, string[] names, CancellationToken cancellationToken)
+    {
+        StatementContext context = Open(new InfluxQueryParameters(), cancellationToken);
+        using QueryBudget budget = context.Budget;
+        new Deletions(context).ForgetEmptyFields(database, measurement, names);
+    }
+
     private static InfluxSeries ShowQueries(IRunningQueries? running) => Listings.Of(
         null,
         ["qid", "query", "database", "duration", "status"],

@@ -45,7 +45,8 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
-            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables"],
+            "Importing/Columnar/Decoding", "Importing/Columnar",
+            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables"],
         ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Rows", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [

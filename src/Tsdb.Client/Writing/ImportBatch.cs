@@ -5,7 +5,7 @@ using Tsdb.Model.Records;
 
 namespace Tsdb.Client.Writing;
 
-/// <summary>The samples of one request, encoded as one JSON line per series (docs/using/import-export.md). Reused; not thread-safe.</summary>
+/// <summary>The samples of one request, encoded as one JSON line per series (docs/using/export.md). Reused; not thread-safe.</summary>
 /// <param name="maxBytes">The maximum size of the body, unless one sample is larger.</param>
 internal sealed class ImportBatch(int maxBytes)
 {

@@ -50,19 +50,26 @@ internal sealed class Deletions(StatementContext context)
             RequireLabels("a deletion without a predicate", database);
         }
 
-        Scope scope = _schema.ScopesOf(database)[^1];
-        PolicyEntry named = _policies.Get(scope, policy);
-        var shared = new SharedSeries(scope, database, context);
-        shared.RequireOwn(named);
-        Scope[] parts = [.. _policies.LabeledPartOf(scope, named).Prepend(named).Select(part => scope with { Policy = part.Label })];
-        var series = new DeletedSeries(statement, range, context);
-        if (policy is not null)
-        {
-            _policies.WarnOfUnassigned(parts[0], range, series.Measurements);
-        }
+        return SelectorsInScope(statement, range, database, _schema.ScopesOf(database)[^1], policy);
+    }
 
-        LabelMatcher[][] selectors = shared.Confine(parts.SelectMany(part => series.Selectors(part, series.Measurements(part))), range);
-        return context.Notes.Warnings is [var warning, ..] ? throw new StatementException(warning) : selectors;
+    /// <summary>Returns the selectors of all that a query of one policy reads: in the default database, also the series without its label.</summary>
+    public LabelMatcher[][] SelectorsAsRead(DeleteStatement statement, TimeRange range, string database, string? policy) =>
+    [
+        .. _schema.ScopesOf(database).Where(scope => _policies.Find(scope, policy) is not null)
+            .SelectMany(scope => SelectorsInScope(statement, range, database, scope, policy)),
+    ];
+
+    /// <summary>Removes those of some fields from the catalog that have no value in any policy. Deletes no sample.</summary>
+    public void ForgetEmptyFields(string database, string measurement, string[] names)
+    {
+        IEnumerable<SchemaChange> removals =
+            from scope in _schema.ScopesOf(database)
+            from found in _schema.Find(scope, new MeasurementSource(null, null, measurement), [])
+            from field in scope.Schema.FieldsOf(measurement).Values
+            where names.Contains(field.Name) && !_schema.HasValues(found, field.Name, [], TimeRange.All)
+            select new SchemaChange(scope.CatalogName, field, IsRemoval: true);
+        Apply([], TimeRange.All, removals);
     }
 
     public void DropMeasurement(DropMeasurementStatement statement)
@@ -73,11 +80,12 @@ internal sealed class Deletions(StatementContext context)
             IEnumerable<SchemaEntry> tag = found.Scope.Schema.DatabaseTags.Values.Where(entry => statement.Field is null && entry.Measurement == found.Name);
             bool dropsAllFields = found.Scope.Schema.FieldsOf(found.Name).Keys.All(found.Fields.ContainsKey);
             IEnumerable<SchemaEntry> columns = dropsAllFields ? RecordedTags(found.Scope).Where(own => own.Measurement == found.Name) : [];
+            IEnumerable<SchemaEntry> mapping = found.Scope.Schema.Mappings.Values.Where(own => dropsAllFields && own.Measurement == found.Name);
             var shared = new SharedSeries(found.Scope, context.Database, context);
             Apply(
                 shared.Confine(found.DeletionSelectors(), TimeRange.All),
                 TimeRange.All,
-                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns)));
+                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns).Concat(mapping)));
         }
     }
 
@@ -132,6 +140,22 @@ internal sealed class Deletions(StatementContext context)
 
     private static IEnumerable<SchemaChange> Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>
         entries.Select(entry => new SchemaChange(scope.CatalogName, entry, IsRemoval: true));
+
+    private LabelMatcher[][] SelectorsInScope(DeleteStatement statement, TimeRange range, string database, Scope scope, string? policy)
+    {
+        PolicyEntry named = _policies.Get(scope, policy);
+        var shared = new SharedSeries(scope, database, context);
+        shared.RequireOwn(named);
+        Scope[] parts = [.. _policies.LabeledPartOf(scope, named).Prepend(named).Select(part => scope with { Policy = part.Label })];
+        var series = new DeletedSeries(statement, range, context);
+        if (policy is not null)
+        {
+            _policies.WarnOfUnassigned(parts[0], range, series.Measurements);
+        }
+
+        LabelMatcher[][] selectors = shared.Confine(parts.SelectMany(part => series.Selectors(part, series.Measurements(part))), range);
+        return context.Notes.Warnings is [var warning, ..] ? throw new StatementException(warning) : selectors;
+    }
 
     // Read after the samples are deleted, since a deletion first records the tags of an earlier release.
     private IEnumerable<TagEntry> RecordedTags(Scope scope)

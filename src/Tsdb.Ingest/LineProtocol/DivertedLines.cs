@@ -39,14 +39,20 @@ internal sealed class DivertedLines(
         }
     }
 
+    /// <summary>Writes whole lines at once, given the source of each.</summary>
+    public async Task WriteAsync(ReadOnlyMemory<byte> lines, List<long> sourceLines, ResolvedDatabase? database, CancellationToken cancellationToken)
+    {
+        WriteReport part = await write(PipeReader.Create(new ReadOnlySequence<byte>(lines)), database, cancellationToken).ConfigureAwait(false);
+        _report = Plus(part with { Errors = [.. part.Errors.Select(error => error with { Line = sourceLines.ElementAtOrDefault((int)error.Line - 1) })] });
+    }
+
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         for (int i = 0; i < _runs.Count; i++)
         {
             (ResolvedDatabase? database, int start, List<long> sourceLines) = _runs[i];
-            var lines = new ReadOnlySequence<byte>(_text.WrittenMemory[start..(i + 1 < _runs.Count ? _runs[i + 1].Start : _text.WrittenCount)]);
-            WriteReport part = await write(PipeReader.Create(lines), database, cancellationToken).ConfigureAwait(false);
-            _report = Plus(part with { Errors = [.. part.Errors.Select(error => error with { Line = sourceLines.ElementAtOrDefault((int)error.Line - 1) })] });
+            ReadOnlyMemory<byte> lines = _text.WrittenMemory[start..(i + 1 < _runs.Count ? _runs[i + 1].Start : _text.WrittenCount)];
+            await WriteAsync(lines, sourceLines, database, cancellationToken).ConfigureAwait(false);
         }
 
         _text.ResetWrittenCount();

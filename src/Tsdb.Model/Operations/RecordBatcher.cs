@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Tsdb.Model.Collections;
 using Tsdb.Model.Records;
 using Tsdb.Model.Time;
 
@@ -13,12 +14,14 @@ internal delegate Task LineSink(ReadOnlyMemory<byte> lines, int count, Cancellat
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
     TsdbWriteOptions options, WriteClock clock, Notices notices, int maxBatchBytes, LineSink sink)
 {
+    private const int ComparedRecords = 1_000_000;
+
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
-    private readonly TakenTimes? _times = options.Duplicates switch
+    private readonly RecentPoints? _times = options.Duplicates switch
     {
-        TsdbDuplicates.Reject or TsdbDuplicates.Keep => new TakenTimes(),
+        TsdbDuplicates.Reject or TsdbDuplicates.Keep => new RecentPoints(ComparedRecords),
         TsdbDuplicates.Overwrite => null,
         _ => throw new ArgumentException($"{options.Duplicates} is not a value of {nameof(TsdbDuplicates)}.", nameof(options)),
     };
@@ -66,6 +69,18 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
     }
 
+    // FNV-1a. The 32 bits of HashCode would collide among 100,000 series with one time.
+    private static ulong HashOf(ReadOnlySpan<byte> key)
+    {
+        ulong hash = 0xCBF29CE484222325;
+        foreach (byte next in key)
+        {
+            hash = unchecked((hash ^ next) * 0x100000001B3);
+        }
+
+        return hash;
+    }
+
     private ValueTask<bool> MoveNextAsync(IAsyncEnumerator<T> source, CancellationTokenSource stop)
     {
         ValueTask<bool> next = source.MoveNextAsync();
@@ -111,7 +126,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private void Encode(T record, long index)
     {
         using RecordLine line = LineOf(record, index);
-        long timeNs = _times?.Take(line.SeriesKey, line.TimestampNs) ?? line.TimestampNs;
+        long timeNs = _times?.Take(HashOf(line.SeriesKey), line.TimestampNs, PointUse.Whole) ?? line.TimestampNs;
         _line.ResetWrittenCount();
         if (timeNs == line.TimestampNs)
         {

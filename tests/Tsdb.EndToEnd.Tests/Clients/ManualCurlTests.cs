@@ -3,7 +3,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
 
-/// <summary>Runs the curl commands of docs/using/import-export.md in order, because later commands read the files that earlier ones write.</summary>
+/// <summary>Runs the curl commands on exports and imports in the manual in order, because later commands read the files that earlier ones write.</summary>
 public sealed partial class ManualCurlTests
 {
     private readonly TemporaryDirectory _directory = new();
@@ -18,9 +18,10 @@ public sealed partial class ManualCurlTests
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         Assert.That(await SharedServer.Server.WriteAsync($"load,job=node one=0.5 {now}000000000\nup,job=node value=1 {now}000000000\n"), Is.EqualTo(204));
         await File.WriteAllTextAsync(_directory["sensors.csv"], $"time,host,temperature\n{now},attic,31.5\n");
-        string page = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using/import-export.md"));
+        string[] pages = ["export.md", "import.md", "pushgateway.md"];
+        string page = string.Concat(pages.Select(name => File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", "using", name))));
         string[] commands = [.. Commands().Matches(page).Select(match => match.Groups["command"].Value.Replace("\\|", "|", StringComparison.Ordinal))];
-        Assert.That(commands, Has.Length.EqualTo(8));
+        Assert.That(commands, Has.Length.EqualTo(7));
         foreach (string command in commands)
         {
             string localCommand = command
@@ -35,7 +36,6 @@ public sealed partial class ManualCurlTests
         Assert.That(await File.ReadAllTextAsync(_directory["node.jsonl"]), Does.Contain("load_one"));
         Assert.That(await File.ReadAllTextAsync(_directory["up.csv"]), Does.Contain("up,"));
         Assert.That(await SharedServer.Server.QueryNumberAsync("temperature{host=\"attic\"}", now + 1), Is.EqualTo(31.5));
-        Assert.That(await SharedServer.Server.QueryNumberAsync("freezer_temp{sensor=\"a\"}", now + 60), Is.EqualTo(-18.5));
         Assert.That(await SharedServer.Server.QueryNumberAsync("backup_duration_seconds{job=\"backup\",instance=\"db1\"}", now + 60), Is.EqualTo(42));
     }
 

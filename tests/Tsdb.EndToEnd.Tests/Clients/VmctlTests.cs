@@ -10,7 +10,7 @@ namespace Tsdb.EndToEnd.Tests.Clients;
 /// <summary>Migrates data from other databases with vmctl, using the commands in the manual.</summary>
 public sealed class VmctlTests
 {
-    private const string Page = "using/import-export.md";
+    private const string Page = "using/import.md";
 
     private readonly TemporaryDirectory _directory = new();
 

@@ -104,6 +104,9 @@ public sealed class RoutePermissionTests
             POST /api/v1/import/native write
             POST /api/v1/import/prometheus write
             POST /api/v1/import/table write
+            POST /api/v1/import/table/delete admin
+            DELETE /api/v1/import/table/mapping write
+            PUT /api/v1/import/table/mapping write
             POST /api/v1/import/table/preview write
             POST /api/v1/otlp/v1/metrics write
             POST /api/v1/webhooks/test rules

@@ -1,8 +1,9 @@
 using Parquet;
 using Parquet.Serialization;
+using Tsdb.Ingest.Importing.Columnar;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
-using Tsdb.Tool.Columnar;
 using Tsdb.Tool.Sending;
 using Tsdb.Tool.Verbs;
 
@@ -27,6 +28,7 @@ public sealed class ParquetTypeTests
             write(name, amount=pa.array([Decimal("1.5"), Decimal("0.1234567890123456789")], pa.decimal128(38, 30)))
         write("last", dict(row_group_size=10_000), amount=pa.array([1] * 60_000 + [10**25 + 1], pa.decimal128(38, 0)))
         write("gaps", level=[float("nan"), 1.0], other=[1.5, 2.5])
+        pq.write_table(pa.table({"v": pa.nulls(12_000_000, pa.float64())}), "huge.parquet", row_group_size=10**8)
         write("single", level=pa.array([21.1], pa.float32()))
         write("twins", **{"a b": [[1]], "a_b": [[2]], "v": [1.5]})
         write("unread", v=[1.5], Text=pa.array([b"\xff"]).view(pa.string()))
@@ -51,7 +53,7 @@ public sealed class ParquetTypeTests
     public async Task StartAsync()
     {
         _directory = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_directory["data"]);
+        _server = await ServerProcess.StartAsync(_directory["data"], "--http-max-total-request-bytes", "128MiB");
         await PyArrow.RunAsync(_directory.Path, Files);
     }
 
@@ -80,6 +82,23 @@ public sealed class ParquetTypeTests
         Assert.That(string.Join(' ', csv.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)[1..]), Is.EqualTo(expected));
     }
 
+    [TestCase("counter", "", 200, "counter octets=18446744073709551615u 2000000000")]
+    [TestCase("gaps", "level:float", 200, "gaps other=1.5 0")]
+    [TestCase("gaps", "", 400, "Specify columns=level:float")]
+    [TestCase("twins", "", 400, "Specify columns=a_b:ignore,a_b_2:ignore")]
+    [TestCase("unread", "", 400, "has a string that is not UTF-8")]
+    [TestCase("huge", "", 413, "Http:MaxTotalRequestBytes")]
+    public async Task Upload_File_IsStoredOrSaysWhyNot(string name, string columns, int status, string expected)
+    {
+        string database = $"upload{TestContext.CurrentContext.Test.ID}";
+        using var file = new ByteArrayContent(await File.ReadAllBytesAsync(_directory[$"{name}.parquet"]));
+
+        using HttpResponseMessage response = await _server.Client.PostAsync($"/api/v1/import/table?db={database}&measurement={name}&columns={columns}", file);
+
+        Assert.That(status == 200 ? await StoredAsync(database) : await response.Content.ReadAsStringAsync(), Does.Contain(expected));
+        Assert.That((int)response.StatusCode, Is.EqualTo(status));
+    }
+
     [Test]
     public async Task Import_FieldsStoredWithOtherTypes_KeepThem()
     {
@@ -91,10 +110,10 @@ public sealed class ParquetTypeTests
         Assert.That(await StoredAsync("continued"), Does.Contain("octets=7i").And.Contain("state=1.5 "));
     }
 
-    [TestCase("ledger", true, "\"amount\" has more digits than a numeric field; keep them with --columns amount:string")]
+    [TestCase("ledger", true, "The role string keeps them, and float rounds them. Use --columns amount:string or")]
     [TestCase("ledger", false, "the decimal 0.1234567890123456789 in the column \"amount\" would be rounded")]
-    [TestCase("last", true, "the decimal 10000000000000000000000001 in the column \"amount\"")]
-    [TestCase("gaps", true, "\"level\" has NaN, which a field cannot hold; make it null with --columns level:float")]
+    [TestCase("last", true, "The decimal 10000000000000000000000001 in the column \"amount\"")]
+    [TestCase("gaps", true, "\"level\" has NaN, which a field cannot hold. The role float makes it null. Use --columns level:float")]
     public async Task Import_ValueThatWouldChange_NamesItsColumnAndStoresNothing(string name, bool isTable, string expected)
     {
         await using var target = new HttpTarget(_server.Client, _server.Client.BaseAddress!, connections: 1, new SendStats()) { OwnsClient = false };
@@ -146,8 +165,9 @@ public sealed class ParquetTypeTests
         using var file = new MemoryStream();
         await ParquetSerializer.SerializeAsync(rows, file, new ParquetOptions { CompressionMethod = codec });
 
-        var footer = ParquetFooter.Read(file);
-        var reader = new ColumnReader(file, footer.RowGroups.Single(), rowsBefore: 0, CancellationToken.None);
+        var memory = new PassMemory(reserve: null);
+        var footer = ParquetFooter.Read(file, memory);
+        ColumnReader reader = footer.ReadGroups(file, memory, CancellationToken.None).Single();
 
         Assert.That(reader.ReadValues(footer.Columns[0]), Is.EqualTo(rows.Select(row => (double)row.Count)));
         Assert.That(reader.ReadValues(footer.Columns[1]), Is.EqualTo(rows.Select(row => (double?)row.Price)));

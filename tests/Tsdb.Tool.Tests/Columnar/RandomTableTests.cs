@@ -3,10 +3,12 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Columnar;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Inputs;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;
-using Tsdb.Tool.Columnar;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Columnar;
@@ -100,10 +102,10 @@ public sealed partial class RandomTableTests
 
     private static void ReadAll(Stream file)
     {
-        var footer = ParquetFooter.Read(file);
+        var footer = ParquetFooter.Read(file, new PassMemory(reserve: null));
         foreach (RowGroupChunks group in footer.RowGroups)
         {
-            var reader = new ColumnReader(file, group, rowsBefore: 0, CancellationToken.None);
+            var reader = new ColumnReader(file, group, rowsBefore: 0, new PassMemory(reserve: null), CancellationToken.None);
             foreach (ParquetColumn column in footer.Columns.Where(column => column.Kind != ColumnKind.Unsupported))
             {
                 _ = column.Kind == ColumnKind.Map ? reader.ReadMap(column) : (object)ColumnCells.Read(reader, column)(0);

@@ -1,6 +1,5 @@
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Embedded;
+using Tsdb.Ingest.Importing;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;
@@ -12,9 +11,13 @@ public sealed class TableFileTests
         Assert.That((await ReadAsync("time,p\n2024-04-13 14:00,29.92 in", "p:float")).Lines[0], Is.EqualTo("m p=29.92 1713009600000000000"));
 
     [TestCase("/", "/query?db=d&q=x")]
-    [TestCase("/app/api/v2/write?org=o&bucket=b/year", "/app/query?db=b&q=x")]
-    public void ForQuery_WriteEndpoint_AsksItsDatabase(string write, string query) =>
-        Assert.That(new WriteAddress(new Uri("http://localhost" + write)).ForQuery("d", "x").PathAndQuery, Is.EqualTo(query));
+    [TestCase("/app/api/v2/write?org=o&bucket=b/year", "/app/query?db=b&rp=year&q=x")]
+    public void Beside_WriteEndpoint_AsksItsDatabase(string write, string query)
+    {
+        var request = new ImportRequest { Format = ImportFormat.Csv, Database = "d" };
+
+        Assert.That(new WriteAddress(new Uri("http://localhost" + write)).Beside("query", request, ("q", "x")).PathAndQuery, Is.EqualTo(query));
+    }
 
     [Test]
     public async Task Read_TimeInTheFuture_IsNoted() =>
@@ -33,11 +36,11 @@ public sealed class TableFileTests
             ["columns"] = columns,
             ["timezone"] = OperatingSystem.IsWindows() ? "W. Europe Standard Time" : "Europe/Berlin",
         };
-        var file = new TableFile("m.csv", parameters, [], notes.Add);
-        TableRequest request = file.CreateRequest();
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenTemporaryAsync();
+        await using var target = new DirectoryLineTarget(database, new SendStats(), TimeProvider.System);
+        var file = new TableFile("m.csv", parameters, [], notes.Add) { Tables = new TargetTables(target) };
         using var bytes = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(table));
-        await using ImportText text = await PlainText.OpenAsync(bytes, null, CancellationToken.None);
-        using TextChunk chunk = await file.ReadAsync(request, TableSource.Open(text, request.Import), again: null, CancellationToken.None).SingleAsync();
+        using TextChunk chunk = await file.ReadAsync(bytes, CancellationToken.None).SingleAsync();
         return (System.Text.Encoding.UTF8.GetString(chunk.Text.Span).Split('\n'), notes);
     }
 }

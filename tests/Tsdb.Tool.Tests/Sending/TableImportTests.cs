@@ -1,5 +1,4 @@
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using System.CommandLine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Tool.Verbs;
@@ -28,6 +27,7 @@ public sealed class TableImportTests
 
     [TestCase("a.csv", "ts,Room,V\n1713009600,x,1\n", "", 0)]
     [TestCase("b.txt", "ts\tRoom\tV\n1713009600\tx\t1\nsoon\tx\t2\n", "--duplicates keep", 1)]
+    [TestCase("e.txt", "Logger\nts,Room,V\n1713009600,x,1\n", "", 0)]
     [TestCase("c.json", """[{"ts":1713009600,"room":"x","v":1}]""", "", 0)]
     [TestCase("d.csv", "ts,r,v\n1713009600,x,1\n", "--columns ts:time,r:label:room,v:field --rp year", 0)]
     public async Task Import_Table_WritesRowsNamedAfterTheFile(string name, string text, string options, int exitCode)
@@ -87,20 +87,57 @@ public sealed class TableImportTests
         Assert.That(await StoredAsync("more.csv"), Does.Match("more,room=101 .*lid=\"ajar\""));
     }
 
-    [TestCase("1 1 2 1", "1 2 3 4", 0)]
-    [TestCase("90 80 70 60 50 40 30 20 20", "90 80 70 60 50 40 30 20 21", 0)]
-    [TestCase("1 2 3 4 5 6 7 8 1", "1 2 3 4 5 6 7 8 1", 1)]
-    public void Place_EqualTimes_AreMovedOrCountedAsUncertain(string times, string placed, int uncertain)
+    [Test]
+    public async Task Import_WrongZoneReplaced_HasEachRowOnce([Values] bool isOffline)
     {
-        var rows = new RecentRows(TableRequest.Read(_ => null, "m", receivedNs: 0) with { ComparedRows = 3 });
+        string name = $"zone{isOffline}.csv";
+        await File.WriteAllTextAsync(_directory[name], "time,room,v\n1970-01-02 00:00,x,1\n1970-01-02 01:00,x,2\n");
+        string[] target = isOffline ? ["--data-dir", _directory["offline"]] : ["--to", _server.Client.BaseAddress!.ToString()];
+        string[][] commands = [["--timezone", "UTC"], ["--timezone", "+09:00", "--dry-run"], ["--timezone", "+02:00", "--replace"], ["--replace"]];
+        foreach (string[] options in commands)
+        {
+            Assert.That(await RunAsync(ImportVerb.Create(), [_directory[name], "--db", name, "--measurement", "m", .. target, .. options]), Is.Zero);
+        }
 
-        Assert.That(string.Join(' ', times.Split(' ').Select(long.Parse).Select(time => rows.Place(tags: 1, time, fields: 1))), Is.EqualTo(placed));
-        Assert.That(rows.UncertainRows, Is.EqualTo(uncertain));
+        await using ServerProcess? own = isOffline ? await ServerProcess.StartAsync(_directory["offline"]) : null;
+        string rows = await (own ?? _server).Client.GetStringAsync($"/query?db={name}&epoch=h&q=SELECT v FROM m");
+        Assert.That(rows, Does.Contain("\"values\":[[22,1],[23,2]]"));
     }
 
-    private Task<int> ImportAsync(string name, params string[] options) => ImportVerb.Create()
-        .Parse([_directory[name], "--db", name, "--to", _server.Client.BaseAddress!.ToString(), .. options])
-        .InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+    [Test]
+    public async Task Import_OverlappingFilesReplaceTogether_KeepEachOthersRows()
+    {
+        await File.WriteAllTextAsync(_directory["old.csv"], "ts,room,stale\n1713009600,x,1\n1713009630,y,1\n1713009720,x,1\n");
+        await File.WriteAllTextAsync(_directory["t.csv"], "ts,room,t\n1713009600,x,1\n1713009660,x,2\n");
+        await File.WriteAllTextAsync(_directory["h.csv"], "ts,room,h\n1713009600,y,3\n1713009720,x,4\n");
+        Assert.That(await ImportAsync("old.csv", "--measurement", "m"), Is.Zero);
+
+        string[] arguments = [_directory["t.csv"], _directory["h.csv"], "--db", "old.csv", "--measurement", "m", "--to", $"{_server.Client.BaseAddress}"];
+        Assert.That(await RunAsync(ImportVerb.Create(), [.. arguments, "--replace"]), Is.Zero);
+
+        Assert.That(await StoredAsync("old.csv"), Does.Contain("t=1").And.Contain("t=2").And.Contain("h=3").And.Contain("h=4").And.Not.Contain("stale="));
+    }
+
+    [Test]
+    public async Task Mapping_SetAndForgotten_DecidesLaterImports()
+    {
+        await File.WriteAllTextAsync(_directory["edit.csv"], "ts,Lane,v\n1713009600,3,1\n");
+        await File.WriteAllTextAsync(
+            _directory["edit.json"], """{"version":1,"time":[],"options":{},"columns":[{"source":"Lane","key":"l","role":"tag"}],"imports":[]}""");
+        string[] table = ["--db", "edit.csv", "--server", _server.Client.BaseAddress!.ToString()];
+
+        Assert.That(await RunAsync(MappingVerb.Create(), ["set", "edit", _directory["edit.json"], .. table]), Is.Zero);
+        Assert.That(await ImportAsync("edit.csv"), Is.Zero);
+        Assert.That(await RunAsync(MappingVerb.Create(), ["forget", "edit", .. table]), Is.Zero);
+        Assert.That(await ImportAsync("edit.csv"), Is.Zero);
+
+        Assert.That(await StoredAsync("edit.csv"), Does.Contain("edit,l=3 v=1 ").And.Contain("edit lane=3"));
+    }
+
+    private static Task<int> RunAsync(Command verb, string[] arguments) => verb.Parse(arguments).InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+
+    private Task<int> ImportAsync(string name, params string[] options) =>
+        RunAsync(ImportVerb.Create(), [_directory[name], "--db", name, "--to", _server.Client.BaseAddress!.ToString(), .. options]);
 
     private Task<string> StoredAsync(string database) => _server.Client.GetStringAsync($"/api/v1/export?format=lp&db={database}");
 }

@@ -1,9 +1,10 @@
+using Tsdb.Ingest.Importing.Columnar;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;
 
-/// <summary>What the columns of a Parquet file mean (docs/using/import-export.md). Not changed after <see cref="Of"/>.</summary>
+/// <summary>What the columns of a Parquet file mean (docs/using/import.md). Not changed after <see cref="Of"/>.</summary>
 internal sealed class ColumnRoles
 {
     private const string Example = "such as --columns time:time,host:label,temperature:metric";

@@ -1,15 +1,13 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using Tsdb.Ingest.Importing.Columnar;
 
 namespace Tsdb.Tool.Columnar;
 
 /// <summary>A checksum of everything before the footer of an export, because Parquet.Net writes no checksums of pages.</summary>
 internal static class DataChecksum
 {
-    /// <summary>The key in the file's metadata. Its value is the length of the data, a colon, and their XxHash3 in hexadecimal.</summary>
-    public const string Key = "tsdb.checksum";
-
-    /// <summary>Computes the value of <see cref="Key"/> for the start of a file, and leaves the stream after it.</summary>
+    /// <summary>Computes the value of <see cref="ParquetFooter.ChecksumKey"/> for the start of a file, and leaves the stream after it.</summary>
     public static async Task<string> ComputeAsync(Stream file, long lengthBytes, CancellationToken cancellationToken)
     {
         var hash = new XxHash3();

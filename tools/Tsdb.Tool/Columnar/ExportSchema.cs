@@ -1,6 +1,6 @@
 namespace Tsdb.Tool.Columnar;
 
-/// <summary>The names of the columns of a Parquet export, which has a row per sample (docs/using/import-export.md).</summary>
+/// <summary>The names of the columns of a Parquet export, which has a row per sample (docs/using/export.md).</summary>
 internal static class ExportSchema
 {
     /// <summary>The timestamp, in nanoseconds.</summary>

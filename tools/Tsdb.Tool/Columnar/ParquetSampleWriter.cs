@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Parquet;
 using Parquet.Schema;
+using Tsdb.Ingest.Importing.Columnar;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;
 
@@ -115,7 +116,7 @@ internal sealed class ParquetSampleWriter
     {
         await FlushAsync(cancellationToken);
         string checksum = await DataChecksum.ComputeAsync(_file, _file.Length, cancellationToken);
-        _writer.CustomMetadata = new Dictionary<string, string> { [DataChecksum.Key] = checksum };
+        _writer.CustomMetadata = new Dictionary<string, string> { [ParquetFooter.ChecksumKey] = checksum };
         await _writer.DisposeAsync();
     }
 

@@ -6,7 +6,7 @@ namespace Tsdb.Tool.Display;
 /// <summary>Shows the progress and rate of a load on standard error.</summary>
 internal static class LoadProgress
 {
-    private const int RedirectedWidth = 1000;
+    private const int RedirectedWidth = 1_000_000;
 
     /// <summary>The console for everything but results.</summary>
     public static IAnsiConsole Console { get; } = CreateConsole();

@@ -3,6 +3,8 @@ using System.IO.Pipelines;
 using Tsdb.Embedded;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -36,6 +38,10 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             }
         }
     }
+
+    /// <inheritdoc/>
+    public IStoredTable OpenTable(TableRequest request, Action<string> note) =>
+        new ImportedTable(database.Open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement);
 
     /// <inheritdoc/>
     public async Task CompleteAsync() => await database.SyncAsync();

@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Columnar;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
 
@@ -59,7 +59,7 @@ internal static partial class FileFormat
             return format is null or ImportFormat.JsonLines && !JsonSeries().IsMatch(text);
         }
 
-        bool isCsv = format == ImportFormat.Csv || (format is null && StartsWithHeader().IsMatch(text) && !LineProtocolField().IsMatch(text));
+        bool isCsv = format == ImportFormat.Csv || (format is null && DelimitedLine().IsMatch(text) && !LineProtocolField().IsMatch(text));
         return isCsv && text.Length > 0 && !ExportColumn().IsMatch(text) && CsvHeaders.DetectAnnotated(sample, statedDelimiter: null) is null;
     }
 
@@ -100,14 +100,17 @@ internal static partial class FileFormat
     [GeneratedRegex("""\A\{\s*"[^"\n]*"\s*:""")]
     private static partial Regex StartsLikeJson();
 
-    [GeneratedRegex(@"""metric""\s*:\s*\{|""(values|timestamps|histograms|nanos)""\s*:\s*\[")]
+    // A line with values and timestamps is meant as a series even if it lacks its metric.
+    [GeneratedRegex(
+        @"""metric""\s*:\s*\{|^\{[^{}\n]*""(values|histograms|nanos)""\s*:\s*\[[^{\n]*""timestamps""|^\{[^{}\n]*""timestamps""[^{\n]*""values""\s*:\s*\[",
+        RegexOptions.Multiline)]
     private static partial Regex JsonSeries();
 
     [GeneratedRegex("__(value|name)__")]
     private static partial Regex ExportColumn();
 
-    [GeneratedRegex(@"\A[^#\n]*[,;\t|]")]
-    private static partial Regex StartsWithHeader();
+    [GeneratedRegex(@"^[^#\n]*[,;\t|]", RegexOptions.Multiline)]
+    private static partial Regex DelimitedLine();
 
     [GeneratedRegex(@"[ \t][^\s=]+=")]
     private static partial Regex LineProtocolField();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Threading.Channels;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Tool.Http;
 
@@ -13,7 +14,9 @@ internal sealed class HttpTarget : ILineTarget
     private readonly HttpClient _client;
     private readonly WriteAddress _address;
     private readonly SendStats _tally;
-    private readonly Channel<TextChunk> _chunks;
+    private readonly Channel<(TextChunk Chunk, TaskCompletionSource Delivery)> _chunks;
+    private readonly List<Task> _undelivered = [];
+    private readonly TaskCompletionSource _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _senders; // started here, awaited by CompleteAsync and DisposeAsync
 
@@ -27,23 +30,28 @@ internal sealed class HttpTarget : ILineTarget
         _client = client;
         _address = new WriteAddress(uri);
         _tally = stats;
-        _chunks = Channel.CreateBounded<TextChunk>(connections);
+        _chunks = Channel.CreateBounded<(TextChunk, TaskCompletionSource)>(connections);
         _senders = Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Run(SendLoopAsync)));
     }
 
     /// <summary>False if the client is shared, and must not be disposed with the target.</summary>
     public bool OwnsClient { get; init; } = true;
 
-    /// <inheritdoc cref="StoredKeys.ReadAsync"/>
-    public Task<StoredKeys?> ReadKeysAsync(TableRequest table, CancellationToken cancellationToken) =>
-        StoredKeys.ReadAsync(_client, _address, table, cancellationToken);
+    /// <inheritdoc/>
+    public IStoredTable OpenTable(TableRequest request, Action<string> note) => new RemoteTable(_client, _address, request, note);
+
+    /// <inheritdoc/>
+    public Task FlushAsync() => Task.WhenAny(Task.WhenAll(_undelivered), _failure.Task).Unwrap();
 
     /// <inheritdoc/>
     public async ValueTask SendAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
         try
         {
-            await _chunks.Writer.WriteAsync(chunk, cancellationToken);
+            var delivery = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _undelivered.RemoveAll(earlier => earlier.IsCompleted);
+            _undelivered.Add(delivery.Task);
+            await _chunks.Writer.WriteAsync((chunk, delivery), cancellationToken);
         }
         catch (ChannelClosedException)
         {
@@ -73,14 +81,16 @@ internal sealed class HttpTarget : ILineTarget
     {
         try
         {
-            await foreach (TextChunk chunk in _chunks.Reader.ReadAllAsync(_stop.Token))
+            await foreach ((TextChunk chunk, TaskCompletionSource delivery) in _chunks.Reader.ReadAllAsync(_stop.Token))
             {
                 await DeliverAsync(chunk, _stop.Token);
+                delivery.SetResult();
             }
         }
         catch (Exception failure)
         {
             _chunks.Writer.TryComplete(failure);
+            _failure.TrySetException(failure);
             throw;
         }
     }

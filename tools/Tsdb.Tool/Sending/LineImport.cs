@@ -1,14 +1,14 @@
 using System.Collections.ObjectModel;
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Columnar;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
-using Tsdb.Ingest.Writing;
 using Tsdb.Model.Time;
-using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
 
@@ -23,7 +23,6 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 {
     private const string ParquetNeedsFile = "Parquet must be a complete file, and cannot be read from a pipe or through gzip or zstd";
 
-    private readonly Dictionary<string, StoredKeys> _keys = [];
     private double _readBytes; // written without a lock: a progress bar that reads an old value is right again a moment later
 
     /// <summary>The files' format; null to detect it per file.</summary>
@@ -44,8 +43,13 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     /// <summary>The server's address, whose parameters override what a file states; null for a data directory.</summary>
     public Uri? Address { get; init; }
 
+    /// <summary>The tables that the files go to, and what is done with their stored rows.</summary>
+    public TargetTables Tables { get; } = new(target);
+
     /// <summary>The bytes read so far, before decompression.</summary>
     public double ReadBytes => Volatile.Read(ref _readBytes);
+
+    private bool KeepsDuplicates => ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
 
     /// <summary>Sends a file.</summary>
     /// <param name="bytes">The file, from its beginning.</param>
@@ -56,18 +60,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     public async Task ReadAsync(Stream bytes, string name, ImportProgress? progress, CancellationToken cancellationToken)
     {
         double before = ReadBytes;
-        bool keepsDuplicates = ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
-        (bool isCompressed, bytes) = await PlainText.InspectAsync(bytes, cancellationToken);
-        await using Stream? copy = (keepsDuplicates || isCompressed) && !bytes.CanSeek ? await CopyAsync(bytes, cancellationToken) : null;
+        (bool isCompressed, bool isArchive, bytes) = await PlainText.InspectAsync(bytes, cancellationToken);
+        bool mustSeek = KeepsDuplicates || isCompressed || isArchive;
+        await using Stream? copy = mustSeek && !bytes.CanSeek ? await Scratch.CopyAsync(bytes, [], cancellationToken) : null;
         bytes = copy ?? bytes;
-        var file = new LineFile(name, specifiedUnit, TimeProvider.System);
         bool isParquet = IsParquet || (Format is null && !IsLineProtocol && FileFormat.IsParquet(bytes, name));
-        using var rows = new ChunkRows(Address, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()))
-        {
-            HasTimePerChunk = Address is not null && !keepsDuplicates,
-        };
-        var overwrites = new OverwriteCounter();
-        RowTimes? times = keepsDuplicates ? new RowTimes() : null;
         long lines = 0;
         try
         {
@@ -76,153 +73,119 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
                 await PlainText.VerifyAsync(bytes, cancellationToken);
             }
 
-            if (times is not null)
+            await foreach (TextChunk chunk in await SelectSourceAsync(bytes, name, isParquet, isArchive, cancellationToken))
             {
-                // A row may move only to a time that no later row has, so all times are read first.
-                await foreach (TextChunk chunk in ReadChunksAsync(new LineFile(name, specifiedUnit, TimeProvider.System), times.Note, false, _ => { }))
-                {
-                    chunk.Dispose();
-                    if (IsOfTable(chunk))
-                    {
-                        break;
-                    }
-                }
-
-                bytes.Position = 0;
-            }
-
-            await foreach (TextChunk chunk in ReadChunksAsync(file, times is null ? overwrites.Count : times.Place, times?.HasEqualTimes == true, note))
-            {
-                long start = lines;
-                lines += chunk.LineCount;
-                if (progress is null || lines > progress.Lines)
-                {
-                    Track(chunk, progress, start, lines);
-                    await target.SendAsync(chunk, cancellationToken);
-                }
-                else
-                {
-                    chunk.Dispose(); // it arrived when this file was sent before
-                }
-
+                await SendAsync(chunk, progress, start: lines, end: lines += chunk.LineCount, cancellationToken);
                 Volatile.Write(ref _readBytes, before + (bytes.CanSeek ? bytes.Position : 0));
             }
         }
         catch (Exception failure) when (failure is InvalidDataException or MalformedMessageException)
         {
             await target.CompleteAsync();
-            string where = lines == 0 ? "" : isParquet ? " to its end (some rows were sent)" : $" after line {lines} (earlier lines were sent)";
-            throw new IOException($"{name} cannot be read{where}: {failure.Message.TrimEnd('.')}.", failure);
-        }
-
-        if (file.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
-        {
-            note(DescribeUnit(name, unit));
-        }
-
-        if ((times is null ? overwrites.Describe() : DescribeMoves(times.MovedRows, rows.OmitsMetadata)) is { } duplicates)
-        {
-            note($"{name}: {duplicates}");
-        }
-
-        async IAsyncEnumerable<TextChunk> ReadChunksAsync(LineFile lineFile, RowVisitor visit, bool retimes, Action<string> notice)
-        {
-            IAsyncEnumerable<TextChunk> chunks = !isParquet ? ReadTextAsync(bytes, name, lineFile, notice, cancellationToken)
-                : bytes.CanSeek ? new ParquetFile(name, Parameters, notice, visit)
-                    .ReadAsync(bytes, OpenTable(name, notice), TableFile.IsDescribedBy(Parameters), cancellationToken)
-                : throw new InvalidDataException(ParquetNeedsFile);
-            await foreach (TextChunk chunk in chunks)
-            {
-                yield return isParquet || IsOfTable(chunk) ? chunk : await rows.VisitAsync(chunk, visit, retimes, cancellationToken);
-            }
+            string extent = isParquet ? " to its end (some rows were sent)" : $" after line {lines} (earlier lines were sent)";
+            throw new IOException($"{name} cannot be read{(lines == 0 ? "" : extent)}: {failure.Message.TrimEnd('.')}.", failure);
         }
     }
 
     /// <summary>Completes when everything has arrived.</summary>
     public Task CompleteAsync() => target.CompleteAsync();
 
-    // A table finds its equal times itself.
-    private static bool IsOfTable(TextChunk chunk) => chunk.Origin?.SourceLines is not null;
+    private static string DescribeUnit(LineProtocolPrecision unit) =>
+        $"timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override";
 
-    private static void Track(TextChunk chunk, ImportProgress? progress, long start, long end)
+    private ValueTask SendAsync(TextChunk chunk, ImportProgress? progress, long start, long end, CancellationToken cancellationToken)
     {
-        if (progress is not null)
+        if (end <= progress?.Lines)
         {
-            progress.AddInFlight(start, end);
-            chunk.OnAcknowledged = () => progress.Acknowledge(start);
+            chunk.Dispose(); // it arrived when this file was sent before
+            return default;
         }
+
+        progress?.AddInFlight(start, end);
+        chunk.OnAcknowledged = () => progress?.Acknowledge(start);
+        return target.SendAsync(chunk, cancellationToken);
     }
 
-    private static async Task<Stream> CopyAsync(Stream pipe, CancellationToken cancellationToken)
+    private async Task<IAsyncEnumerable<TextChunk>> SelectSourceAsync(
+        Stream bytes, string name, bool isParquet, bool isArchive, CancellationToken cancellationToken)
     {
-        Stream copy = CreateScratch();
-        try
+        var table = new TableFile(name, Parameters, TargetOptions, message => Note(name, message)) { Tables = Tables, Address = Address };
+        if (isParquet)
         {
-            await pipe.CopyToAsync(copy, cancellationToken);
-            copy.Position = 0;
-            return copy;
+            ParquetFile file = bytes.CanSeek
+                ? await ParquetFile.OpenAsync(bytes, name, Parameters, cancellationToken)
+                : throw new InvalidDataException(ParquetNeedsFile);
+            return file.IsTable ? file.ReadTableAsync(table, cancellationToken) : ReadSamplesAsync(name, file.ReadMetricsAsync, rows: null);
         }
-        catch
+
+        if (isArchive && Workbook.IsWorkbook(bytes))
         {
-            await copy.DisposeAsync();
-            throw;
+            return table.ReadAsync(bytes, cancellationToken);
         }
+
+        ImportText text = await OpenTextAsync(bytes, cancellationToken);
+        if (text.SourceEncoding is { } detected && !Parameters.ContainsKey(ImportParameters.TextEncoding))
+        {
+            Note(name, $"detected encoding {detected.WebName.ToUpperInvariant()}");
+        }
+
+        return IsTable(name, text.Sample) ? table.ReadAsync(bytes, text, cancellationToken) : ReadTextAsync(bytes, name, text, cancellationToken);
     }
 
-    // A container may have no writable directory.
-    private static Stream CreateScratch()
+    private async Task<ImportText> OpenTextAsync(Stream bytes, CancellationToken cancellationToken)
     {
-        try
-        {
-            return new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.None, 0, FileOptions.DeleteOnClose);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            return new MemoryStream();
-        }
-    }
-
-    private static string? DescribeMoves(long rows, bool omitsMetadata)
-    {
-        string omitted = omitsMetadata ? "; the requests that contain them have only samples, without types, help texts and exemplars" : "";
-        return rows > 0 ? $"rows with equal times that were moved to later nanoseconds: {rows:N0}{omitted}" : null;
-    }
-
-    private static string DescribeUnit(string name, LineProtocolPrecision unit) =>
-        $"{name}: timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override";
-
-    private async IAsyncEnumerable<TextChunk> ReadTextAsync(
-        Stream bytes, string name, LineFile file, Action<string> notice, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        System.Text.Encoding? encoding = ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding;
-        await using ImportText plain = await PlainText.OpenAsync(bytes, encoding, cancellationToken);
-        if (plain.Sample.Lines.StartsWith("PAR1\u0015"u8)) // the magic number, and the first byte of a page header
+        ImportText text = await PlainText.OpenAsync(bytes, ImportParameters.Read(ImportFormat.Csv, Parameters.GetValueOrDefault).Encoding, cancellationToken);
+        if (ParquetFooter.IsStartOfFile(text.Sample.Lines))
         {
             throw new InvalidDataException(ParquetNeedsFile);
         }
 
-        if (plain.Sample.Text.StartsWith("ARROW1\0\0"u8))
-        {
-            throw new InvalidDataException(ParquetFooter.IsArrow);
-        }
+        return text.Sample.Text.StartsWith("ARROW1\0\0"u8) ? throw new InvalidDataException(ParquetFooter.IsArrow) : text;
+    }
 
-        await using Stream text = plain.Reader.AsStream();
-        if (plain.SourceEncoding is { } source && encoding is null)
-        {
-            notice($"{name}: detected encoding {source.WebName.ToUpperInvariant()}");
-        }
+    private IAsyncEnumerable<TextChunk> ReadSamplesAsync(string name, Func<SamplePass, IAsyncEnumerable<TextChunk>> read, ChunkRows? rows) =>
+        Tables.Mode == new TableMode()
+            ? SampleFile.ReadAsync(read, KeepsDuplicates, message => Note(name, message), () => rows?.OmitsMetadata == true)
+            : throw new InvalidDataException("--dry-run and --replace apply only to tables");
 
-        IAsyncEnumerable<TextChunk> chunks = IsTable(name, plain.Sample)
-            ? ReadTableAsync(OpenTable(name, notice), bytes, plain, cancellationToken)
-            : OpenFormatted(name, plain.Sample, notice)?.ReadAsync(text, cancellationToken) ?? file.ReadAsync(text, linesPerRequest, cancellationToken);
-        await foreach (TextChunk chunk in chunks)
+    private async IAsyncEnumerable<TextChunk> ReadTextAsync(Stream bytes, string name, ImportText opened, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var rows = new ChunkRows(Address, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()))
+        {
+            HasTimePerChunk = Address is not null && !KeepsDuplicates,
+        };
+        ImportText? unread = opened;
+        await foreach (TextChunk chunk in ReadSamplesAsync(name, ReadPassAsync, rows))
         {
             yield return chunk;
         }
+
+        async IAsyncEnumerable<TextChunk> ReadPassAsync(SamplePass pass)
+        {
+            await using ImportText plain = unread ?? await ReopenAsync();
+            unread = null;
+            await using Stream text = plain.Reader.AsStream();
+            var lines = new LineFile(name, specifiedUnit, TimeProvider.System);
+            FormattedFile? formatted = OpenFormatted(name, plain.Sample, pass.Note);
+            await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
+            {
+                yield return await rows.VisitAsync(chunk, pass.Visit, pass.Retimes, stop);
+            }
+
+            if (lines.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
+            {
+                pass.Note(DescribeUnit(unit));
+            }
+        }
+
+        Task<ImportText> ReopenAsync()
+        {
+            bytes.Position = 0;
+            return OpenTextAsync(bytes, stop);
+        }
     }
 
-    private TableFile OpenTable(string name, Action<string> notice) =>
-        new(name, Parameters, TargetOptions, notice) { Server = target as HttpTarget, Keys = _keys };
+    private void Note(string name, string message) => note($"{name}: {message}");
 
     private bool IsTable(string name, TextSample sample)
     {
@@ -233,22 +196,6 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
         return TableFile.IsDescribedBy(Parameters)
             || (!Parameters.ContainsKey(ImportParameters.Columns) && FileFormat.IsTable(sample, Format ?? FileFormat.Detect(sample, name, hasColumns: false)));
-    }
-
-    private static IAsyncEnumerable<TextChunk> ReadTableAsync(TableFile table, Stream bytes, ImportText text, CancellationToken cancellationToken)
-    {
-        TableRequest request = table.CreateRequest();
-        return table.ReadAsync(request, TableSource.Open(text, request.Import), bytes.CanSeek ? RereadAsync() : null, cancellationToken);
-
-        async IAsyncEnumerable<TableRow> RereadAsync()
-        {
-            bytes.Position = 0;
-            await using ImportText again = await PlainText.OpenAsync(bytes, request.Import.Encoding, cancellationToken);
-            await foreach (TableRow row in TableSource.Open(again, request.Import).Rows.WithCancellation(cancellationToken))
-            {
-                yield return row;
-            }
-        }
     }
 
     // Null for line protocol.
@@ -264,7 +211,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         var file = new FormattedFile(name, format, Parameters, sample);
         if (file.DetectedUnit is { } unit && unit != (format == ImportFormat.OpenMetrics ? LineProtocolPrecision.Seconds : LineProtocolPrecision.Milliseconds))
         {
-            notice(DescribeUnit(name, unit));
+            notice(DescribeUnit(unit));
         }
 
         return file;

@@ -1,101 +1,103 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Columnar;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Inputs;
+using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Ingest.Writing;
 using Tsdb.Tool.Columnar;
 
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Reads a Parquet file, one row group at a time, as metrics in JSON lines or as a table.</summary>
-/// <param name="name">The file's path.</param>
-/// <param name="parameters">The <see cref="ImportParameters"/> that the user has stated.</param>
-/// <param name="note">Receives notices for the user.</param>
-/// <param name="visit">Decides the time of each row.</param>
-internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, string> parameters, Action<string> note, RowVisitor visit)
+internal sealed class ParquetFile
 {
     private const int ChunkBytes = 4 << 20;
 
-    private readonly Dictionary<string, string> _destination = ImportParameters.DestinationOf(parameters);
+    private readonly PassMemory _memory = new(reserve: null);
+    private readonly Stream _file;
+    private readonly string _name;
+    private readonly IReadOnlyDictionary<string, string> _parameters;
+    private readonly Dictionary<string, string> _destination;
+    private readonly ParquetFooter _footer;
+    private readonly IEnumerable<ColumnReader> _groups;
+    private ColumnRoles? _metrics;
 
-    /// <summary>Reads the rows.</summary>
-    /// <param name="file">The file.</param>
-    /// <param name="table">Reads it as a table, if it is one. So is a file for a database that cannot be read as metrics.</param>
-    /// <param name="isTable">Whether the user has said so.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
-    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream file, TableFile table, bool isTable, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private ParquetFile(Stream file, string name, IReadOnlyDictionary<string, string> parameters, CancellationToken cancellationToken)
     {
-        var footer = ParquetFooter.Read(file);
-        await DataChecksum.VerifyAsync(file, footer.Checksum, cancellationToken);
-        IEnumerable<ColumnReader> groups = GroupsOf(file, footer, cancellationToken);
-        IAsyncEnumerable<TextChunk> chunks;
-        if (!isTable && FindMetrics(footer) is { } roles)
-        {
-            chunks = ReadMetrics(groups, roles).ToAsyncEnumerable();
-        }
-        else if (footer.RowGroups.Count > 0)
-        {
-            Dictionary<string, string> partitions = ColumnRoles.PartitionsOf(footer.Columns, Path.GetFullPath(name));
-            chunks = new ParquetTable(footer.Columns, partitions, groups).ReadAsync(table, cancellationToken);
-        }
-        else
-        {
-            note($"{name}: it has no rows"); // Spark writes such a file for an empty partition
-            yield break;
-        }
-
-        await foreach (TextChunk chunk in chunks)
-        {
-            yield return chunk;
-        }
+        (_file, _name, _parameters, _destination) = (file, name, parameters, ImportParameters.DestinationOf(parameters));
+        _footer = ParquetFooter.Read(file, _memory);
+        _groups = _footer.ReadGroups(file, _memory, cancellationToken);
     }
 
-    private ColumnRoles? FindMetrics(ParquetFooter footer)
+    /// <summary>True if the user has said so, or if the file is for a database and cannot be read as metrics.</summary>
+    public bool IsTable => _metrics is null;
+
+    /// <param name="file">The file.</param>
+    /// <param name="name">Its path.</param>
+    /// <param name="parameters">The <see cref="ImportParameters"/> that the user has stated.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="InvalidDataException">The file is corrupt or ambiguous.</exception>
+    public static async Task<ParquetFile> OpenAsync(
+        Stream file, string name, IReadOnlyDictionary<string, string> parameters, CancellationToken cancellationToken)
+    {
+        var opened = new ParquetFile(file, name, parameters, cancellationToken);
+        await DataChecksum.VerifyAsync(file, opened._footer.Checksum, cancellationToken);
+        opened._metrics = TableFile.IsDescribedBy(parameters) ? null : opened.FindMetrics();
+        return opened;
+    }
+
+    public IAsyncEnumerable<TextChunk> ReadMetricsAsync(SamplePass pass) => ReadMetrics(_metrics!, pass).ToAsyncEnumerable();
+
+    public IAsyncEnumerable<TextChunk> ReadTableAsync(TableFile table, CancellationToken cancellationToken)
+    {
+        if (_footer.RowGroups.Count == 0)
+        {
+            table.Note("it has no rows"); // Spark writes such a file for an empty partition
+            return AsyncEnumerable.Empty<TextChunk>();
+        }
+
+        Dictionary<string, string> partitions = ColumnRoles.PartitionsOf(_footer.Columns, Path.GetFullPath(_name));
+        TableRequest request = table.CreateRequest();
+        request = request with { Columns = [.. partitions.Keys.Select(key => new TableColumn(key, ColumnRole.Tag)), .. request.Columns] };
+        return table.ReadAsync(request, new ParquetTable(_file, _footer, partitions, _memory), cancellationToken);
+    }
+
+    private ColumnRoles? FindMetrics()
     {
         try
         {
-            return ColumnRoles.Of(footer.Columns, Path.GetFullPath(name), parameters.GetValueOrDefault(ImportParameters.Columns));
+            return ColumnRoles.Of(_footer.Columns, Path.GetFullPath(_name), _parameters.GetValueOrDefault(ImportParameters.Columns));
         }
-        catch (InvalidDataException) when (parameters.ContainsKey(ImportParameters.Database) && !parameters.ContainsKey(ImportParameters.Columns))
+        catch (InvalidDataException) when (_parameters.ContainsKey(ImportParameters.Database) && !_parameters.ContainsKey(ImportParameters.Columns))
         {
             return null;
         }
     }
 
-    private static IEnumerable<ColumnReader> GroupsOf(Stream file, ParquetFooter footer, CancellationToken cancellationToken)
+    private IEnumerable<TextChunk> ReadMetrics(ColumnRoles roles, SamplePass pass)
     {
-        long rowsBefore = 0;
-        foreach (RowGroupChunks group in footer.RowGroups)
-        {
-            yield return new ColumnReader(file, group, rowsBefore, cancellationToken);
-            rowsBefore += group.RowCount;
-        }
-    }
-
-    private IEnumerable<TextChunk> ReadMetrics(IEnumerable<ColumnReader> groups, ColumnRoles roles)
-    {
-        if (parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
+        if (_parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
         {
             throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet without --measurement");
         }
 
-        if (parameters.ContainsKey(ImportParameters.Database) && roles.Metrics.Exists(metric => metric.Name is not null))
+        if (_parameters.ContainsKey(ImportParameters.Database) && roles.Metrics.Exists(metric => metric.Name is not null))
         {
-            note($"{name}: read as one metric per column; for rows with fields, specify --measurement");
+            pass.Note("read as one metric per column; for rows with fields, specify --measurement");
         }
 
         if (roles.PathLabels.Count > 0)
         {
-            note($"{name}: labels from the path: {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}");
+            pass.Note($"labels from the path: {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}");
         }
 
         long rowsBefore = 0;
-        foreach (ColumnReader group in groups)
+        foreach (ColumnReader group in _groups)
         {
             var rows = RowGroupLines.Read(group, roles, UnitNs());
-            rows.Visit(visit);
+            rows.Visit(pass.Visit);
             for (int row = 0; row < rows.Count;)
             {
                 if (TakeChunk(rows, rowsBefore, ref row) is { } chunk)
@@ -109,7 +111,7 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
     }
 
     private long? UnitNs() =>
-        parameters.TryGetValue(ImportParameters.Precision, out string? text) && LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit)
+        _parameters.TryGetValue(ImportParameters.Precision, out string? text) && LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit)
             ? LineProtocolPrecisions.NsPerUnit(unit)
             : null;
 
@@ -140,7 +142,7 @@ internal sealed class ParquetFile(string name, IReadOnlyDictionary<string, strin
         }
 
         var chunk = TextChunk.Copy(text.WrittenSpan, firstRows.Count, samples);
-        chunk.Origin = new ChunkOrigin(name, 0, LineProtocolPrecision.Nanoseconds, null)
+        chunk.Origin = new ChunkOrigin(_name, 0, LineProtocolPrecision.Nanoseconds, null)
         {
             Format = ImportFormat.JsonLines,
             Parameters = _destination,

@@ -27,23 +27,24 @@ internal static class PlainText
             or [(byte)'B', (byte)'Z', (byte)'h', ..]
             or [0xFD, (byte)'7', (byte)'z', (byte)'X']
             or [(byte)'7', (byte)'z', 0xBC, 0xAF]
-            ? throw new InvalidDataException("it is an archive or a spreadsheet; unpack it first or save it as CSV (gzip and zstd are supported)")
+            ? throw new InvalidDataException("it is an archive or a spreadsheet; unpack it first, or save it as .xlsx or CSV (gzip and zstd are supported)")
             : await ImportText.OpenAsync(reader, encoding, ImportText.MaxSampleBytes, cancellationToken);
     }
 
-    /// <summary>Returns whether a file or pipe is compressed, and a stream that is at its beginning again.</summary>
-    public static async Task<(bool IsCompressed, Stream Bytes)> InspectAsync(Stream bytes, CancellationToken cancellationToken)
+    /// <summary>Returns whether a file or pipe is compressed or a ZIP archive, and a stream that is at its beginning again.</summary>
+    public static async Task<(bool IsCompressed, bool IsArchive, Stream Bytes)> InspectAsync(Stream bytes, CancellationToken cancellationToken)
     {
         PipeReader reader = PipeReader.Create(bytes, LeftOpen);
-        bool isCompressed = DecoderOf(await PeekAsync(reader, cancellationToken)) is not null;
+        byte[] magic = await PeekAsync(reader, cancellationToken);
+        (bool isCompressed, bool isArchive) = (DecoderOf(magic) is not null, magic is [(byte)'P', (byte)'K', 3, 4]);
         if (!bytes.CanSeek)
         {
-            return (isCompressed, reader.AsStream());
+            return (isCompressed, isArchive, reader.AsStream());
         }
 
         await reader.CompleteAsync();
         bytes.Position = 0;
-        return (isCompressed, bytes);
+        return (isCompressed, isArchive, bytes);
     }
 
     /// <summary>Reads a compressed file to its end, where its checksum is, and rewinds it.</summary>
@@ -62,7 +63,8 @@ internal static class PlainText
         }
     }
 
-    private static async Task<PipeReader> DecompressAsync(Stream bytes, CancellationToken cancellationToken)
+    /// <summary>Opens a file that may be compressed.</summary>
+    public static async Task<PipeReader> DecompressAsync(Stream bytes, CancellationToken cancellationToken)
     {
         PipeReader reader = PipeReader.Create(bytes, LeftOpen);
         while (DecoderOf(await PeekAsync(reader, cancellationToken)) is { } decode)

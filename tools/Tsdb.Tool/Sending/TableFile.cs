@@ -1,8 +1,10 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
+using Tsdb.Ingest.Importing.Tables.Inputs;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
@@ -14,20 +16,18 @@ namespace Tsdb.Tool.Sending;
 /// <param name="name">The file's path.</param>
 /// <param name="parameters">The parameters that the user has stated.</param>
 /// <param name="target">The options of the command that say where the rows go, for messages.</param>
-/// <param name="note">Receives notices for the user.</param>
+/// <param name="note">Receives notices about the file.</param>
 internal sealed partial class TableFile(string name, IReadOnlyDictionary<string, string> parameters, IEnumerable<string> target, Action<string> note)
 {
     /// <summary>The name of the file <c>-</c>.</summary>
     public const string StandardInput = "standard input";
 
-    private const int ChunkBytes = 1 << 20;
-    private const int ComparedRows = 300_000;
+    private long _reservedBytes;
 
-    /// <summary>Where the rows go; null for a data directory.</summary>
-    public HttpTarget? Server { get; init; }
+    public required TargetTables Tables { get; init; }
 
-    /// <summary>The known keys by measurement, shared by the files of a command.</summary>
-    public Dictionary<string, StoredKeys> Keys { get; init; } = [];
+    /// <summary>The server's address; null for a data directory.</summary>
+    public Uri? Address { get; init; }
 
     /// <summary>Returns true if the parameters can only describe a table.</summary>
     public static bool IsDescribedBy(IReadOnlyDictionary<string, string> parameters) => parameters.ContainsKey(TableRequest.MeasurementParameter)
@@ -46,130 +46,99 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         }
 
         var request = TableRequest.Read(parameters.GetValueOrDefault, measurement, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()));
-        return request with { ComparedRows = ComparedRows, Import = request.Import with { MaxBodyBytes = long.MaxValue } };
+        return request with
+        {
+            LikelyZones = TimeZoneInfo.Local.Id.EndsWith("UTC", StringComparison.Ordinal) ? [] : [TimeZoneInfo.Local.Id],
+            Import = request.Import with { ReserveMemory = Reserve, ExtraLabels = Address is null ? [] : [.. new WriteAddress(Address).ExtraTags] },
+        };
     }
 
-    /// <summary>Infers and prints the mapping, and converts the rows.</summary>
-    /// <param name="request">From <see cref="CreateRequest"/>.</param>
-    /// <param name="source">The table.</param>
-    /// <param name="again">Its rows from the start, so that an ambiguity can be resolved by reading ahead; null for a pipe.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="IOException">The table is ambiguous.</exception>
-    public async IAsyncEnumerable<TextChunk> ReadAsync(
-        TableRequest request, TableSource source, IAsyncEnumerable<TableRow>? again, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public void Note(string message) => note(message);
+
+    /// <summary>Reads a file whose text has been opened to detect its format.</summary>
+    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream bytes, ImportText text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using IAsyncEnumerator<TableRow> first = source.Rows.GetAsyncEnumerator(cancellationToken);
-        StoredKeys keys = Keys.GetValueOrDefault(request.Measurement) ?? await ReadKeysAsync(request, cancellationToken);
-        TableRequest continued = request with
+        // The copy of a pipe is UTF-8 whatever encoding is stated, as its byte order mark says.
+        byte[] mark = text.SourceEncoding is not null || parameters.ContainsKey(ImportParameters.TextEncoding) ? [0xEF, 0xBB, 0xBF] : [];
+        await using Stream? copy = bytes.CanSeek ? null : await Scratch.CopyAsync(text.Reader.AsStream(leaveOpen: true), mark, cancellationToken);
+        await text.DisposeAsync();
+        await foreach (TextChunk chunk in ReadAsync(copy ?? bytes, cancellationToken))
         {
-            StoredRole = keys.RoleOf,
-            DeclaredRole = key => request.DeclaredRole(key) is { } role && !keys.HasOtherType(key, role) ? role : null,
-        };
-        TableMapping mapping = await TableMapping.InferAsync(source, first, continued);
-        while (again is not null && mapping.Notation.NeedsMoreRows && await first.MoveNextAsync())
+            yield return chunk;
+        }
+    }
+
+    /// <summary>Reads a seekable file of CSV, JSON or a workbook.</summary>
+    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream bytes, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var input = new TableBytes(bytes, Scratch.Create) { Decode = PlainText.DecompressAsync };
+        await foreach (TextChunk chunk in ReadAsync(CreateRequest(), input, cancellationToken))
         {
-            mapping.Notation.Add(first.Current);
+            yield return chunk;
+        }
+    }
+
+    /// <summary>Checks all rows, prints the mapping and what becomes of them, and returns them unless this is a dry run.</summary>
+    /// <exception cref="IOException">The table is ambiguous.</exception>
+    public async IAsyncEnumerable<TextChunk> ReadAsync(TableRequest request, ITableInput input, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using TablePlan plan = await Tables.PrepareAsync(request, input, note, cancellationToken);
+        CheckedTable rows = plan.Rows ?? throw new IOException(new TableAdvice(name, target, parameters, request.Measurement).Describe(plan, Tables.Mode));
+        RowConverter outcome = rows.Outcome;
+        note($"read as {TableAdvice.Options([new(TableRequest.MeasurementParameter, request.Measurement), .. rows.Mapping.ToParameters()])}");
+        string range = outcome.Extent.Rows > 0 ? $", {TableSuggestion.Describe(outcome.Extent.Range)}" : "";
+        foreach (string message in plan.Notes(Tables.Mode).Prepend($"{outcome.Extent.Rows:N0} rows read, {outcome.RejectedRows:N0} rejected{range}"))
+        {
+            note(message);
         }
 
-        if (mapping.Notation.Questions().ToArray() is [_, ..] questions)
+        string[] errors = [.. outcome.Errors.Select(error => $"line {error.Line}: {error.Reason}: {error.Text}")];
+        if (!plan.IsReady)
         {
-            throw new IOException(Describe(questions));
+            Tables.RejectedRows += outcome.RejectedRows;
+            Array.ForEach([.. errors, "nothing was written (--dry-run)"], note);
+            yield break;
         }
 
-        note($"{name}: read as {Join(OptionsOf([new(TableRequest.MeasurementParameter, request.Measurement), .. mapping.ToParameters()]))}");
-        keys.Add(mapping.Columns);
-        Keys[request.Measurement] = keys;
-        var converter = new RowConverter(mapping);
-        var text = new ArrayBufferWriter<byte>();
-        var lines = new List<long>();
-        long lastLine = 0;
-        long sentLines = 0;
-        await foreach (TableRow row in (again ?? mapping.AllRowsAsync(first)).WithCancellation(cancellationToken))
+        (TextChunk? held, long sentLines) = (null, 0);
+        await foreach (LineBatch batch in rows.ReadLinesAsync(cancellationToken))
         {
-            if (text.WrittenCount >= ChunkBytes)
+            if (held is not null)
             {
-                yield return TakeChunk();
+                yield return held;
             }
 
-            lastLine = row.Line;
-            if (converter.Convert(row) is { IsEmpty: false } line)
-            {
-                text.Write(line);
-                text.Write("\n"u8);
-                lines.AddRange(Enumerable.Repeat(row.Line, line.Count((byte)'\n') + 1));
-            }
+            held = ChunkOf(batch, request, sentLines);
+            sentLines = batch.SourceLines.LastOrDefault(sentLines);
         }
 
         // The last chunk has all errors, so that a resumed import reports them too.
-        TextChunk last = TakeChunk();
-        last.Errors = [.. converter.Errors.Select(error => $"{name}, line {error.Line}: {error.Reason}: {error.Text}")];
-        yield return last;
-        foreach (string message in converter.Notes().Prepend($"{converter.ConvertedRows:N0} rows read, {converter.RejectedRows:N0} rejected"))
-        {
-            note($"{name}: {message}");
-        }
-
-        TextChunk TakeChunk()
-        {
-            // An import resumes by these counts, so none may be 0, even within a JSON array on one line.
-            var chunk = TextChunk.Copy(text.WrittenSpan, int.CreateSaturating(Math.Max(1, lastLine - sentLines)), sampleCount: 0);
-            chunk.Origin = new ChunkOrigin(name, sentLines, LineProtocolPrecision.Nanoseconds, request.Import.Database)
-            {
-                Policy = request.Import.RetentionPolicy,
-                SourceLines = [.. lines],
-                IsRetimed = true,
-            };
-            sentLines = lastLine;
-            text.ResetWrittenCount();
-            lines.Clear();
-            return chunk;
-        }
+        held!.Errors = [.. errors.Select(error => $"{name}, {error}")];
+        yield return held;
     }
 
-    private static string OptionOf(string parameter) => parameter == ImportParameters.Columns ? "--columns" : $"--{parameter.Replace('_', '-')}";
-
-    private static IEnumerable<string> OptionsOf(IEnumerable<KeyValuePair<string, string>> values) =>
-        values.SelectMany(value => (string[])[OptionOf(value.Key), value.Value]);
-
-    private static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(word => PlainWord().IsMatch(word) ? word : Quote(word)));
-
-    private static string Quote(string word) =>
-        OperatingSystem.IsWindows() ? $"\"{word}\"" : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
-
-    private async Task<StoredKeys> ReadKeysAsync(TableRequest request, CancellationToken cancellationToken)
+    private TextChunk ChunkOf(LineBatch batch, TableRequest request, long sentLines)
     {
-        if (Server is not null && await Server.ReadKeysAsync(request, cancellationToken) is { } keys)
+        // An import resumes by these counts, so none may be 0, even within a JSON array on one line.
+        var chunk = TextChunk.Copy(batch.Text.Span, int.CreateSaturating(Math.Max(1, batch.SourceLines.LastOrDefault() - sentLines)), sampleCount: 0);
+        chunk.Origin = new ChunkOrigin(name, sentLines, LineProtocolPrecision.Nanoseconds, request.Import.Database)
         {
-            return keys;
-        }
-
-        note($"{name}: not compared with stored tags and fields; to add further files to {request.Measurement}, reuse --columns");
-        return new StoredKeys([], []);
+            Policy = request.Import.RetentionPolicy,
+            SourceLines = [.. batch.SourceLines],
+            IsRetimed = true,
+        };
+        return chunk;
     }
 
-    private string Describe(TableQuestion[] questions)
+    // A growing table is briefly held twice.
+    private void Reserve(long bytes)
     {
-        var answered = new Dictionary<string, string>(parameters);
-        List<string> lines = [$"{name} is ambiguous, so none of it was imported."];
-        foreach ((string parameter, string message, IReadOnlyList<string> known) in questions)
+        long limitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes * 2 / 3;
+        if ((_reservedBytes += bytes) > limitBytes)
         {
-            bool offersLocal = parameter == ImportParameters.TimeZone && !TimeZoneInfo.Local.Id.EndsWith("UTC", StringComparison.Ordinal);
-            string[] choices = offersLocal ? [TimeZoneInfo.Local.Id, .. known] : [.. known.DefaultIfEmpty("FORMAT")];
-            lines.Add($"  {message} Use {string.Join(" or ", choices.Select(choice => Join([OptionOf(parameter), choice])))}.");
-            if (parameter == TableRequest.ColumnsParameter)
-            {
-                answered[ImportParameters.Columns] = $"{parameters.GetValueOrDefault(ImportParameters.Columns)},{choices[0]}".TrimStart(',');
-            }
-            else
-            {
-                answered[parameter] = choices[0];
-            }
+            throw new InvalidDataException(
+                $"it needs over {limitBytes >> 20} MiB of memory, so none of it was imported; sort its rows by time, or split it");
         }
-
-        answered.TryAdd(TableRequest.MeasurementParameter, CreateRequest().Measurement);
-        lines.Add("Check the choices in this command, and run it:");
-        lines.Add($"  tsdb import {Join([name == StandardInput ? "-" : name, .. target, .. OptionsOf(answered)])}");
-        return string.Join('\n', lines);
     }
 
     [GeneratedRegex(@":(tag|field|float|integer|unsigned|boolean|string)\b")]
@@ -177,7 +146,4 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
 
     [GeneratedRegex(@"(\.[A-Za-z]+)?(\.gz|\.zst)?\z")]
     private static partial Regex Extensions();
-
-    [GeneratedRegex(@"^[-\w+.,:/]+\z")]
-    private static partial Regex PlainWord();
 }

@@ -1,6 +1,7 @@
 using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Tool.Sending;
@@ -55,16 +56,29 @@ internal sealed class WriteAddress(Uri baseUri)
         return address.Uri;
     }
 
-    /// <summary>The address of InfluxQL statements about the database that lines go to.</summary>
-    public Uri ForQuery(string? database, string statements)
+    /// <summary>The tags that the server adds to each line.</summary>
+    public IEnumerable<Label> ExtraTags =>
+        from name in (string[])["extra_label", "extra_label[]"]
+        from tag in HttpUtility.ParseQueryString(baseUri.Query).GetValues(name) ?? []
+        let parts = tag.Split('=', 2)
+        select new Label(parts[0], parts.ElementAtOrDefault(1) ?? "");
+
+    /// <summary>The address of another route, for the database and retention policy that the lines of a request go to.</summary>
+    public Uri Beside(string path, ImportRequest request, params (string Name, string Value)[] parameters)
     {
         Uri write = WithoutFormat(V1);
-        var address = new UriBuilder(new Uri(write, write.AbsolutePath.EndsWith(V2, StringComparison.Ordinal) ? "../../query" : "query"))
+        var address = new UriBuilder(new Uri(write, write.AbsolutePath.EndsWith(V2, StringComparison.Ordinal) ? $"../../{path}" : path))
         {
-            Query = string.Join('&', write.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "u" or "p")),
+            Query = string.Join('&', write.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "rp" or "u" or "p")),
         };
-        Add(address, "db", HttpUtility.ParseQueryString(write.Query)["bucket"]?.Split('/')[0] ?? database ?? SchemaNames.DefaultDatabase);
-        Add(address, "q", statements);
+        string[] bucket = HttpUtility.ParseQueryString(write.Query)["bucket"]?.Split('/', 2) ?? [];
+        Add(address, ImportParameters.Database, bucket.FirstOrDefault() ?? request.Database ?? SchemaNames.DefaultDatabase);
+        if ((bucket.ElementAtOrDefault(1) ?? request.RetentionPolicy) is { Length: > 0 } policy)
+        {
+            Add(address, ImportParameters.RetentionPolicy, policy);
+        }
+
+        Array.ForEach(parameters, parameter => Add(address, parameter.Name, parameter.Value));
         return address.Uri;
     }
 

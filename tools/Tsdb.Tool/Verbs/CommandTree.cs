@@ -17,6 +17,7 @@ internal static class CommandTree
             ImportVerb.Create().ForTenant(),
             ImportInfluxDbVerb.Create().ForTenant(),
             ImportPrometheusVerb.Create().ForTenant(),
+            MappingVerb.Create(),
             ExportVerb.Create().ForTenant(),
             QueryVerb.Create().ForTenant(),
             RulesVerb.Create(),

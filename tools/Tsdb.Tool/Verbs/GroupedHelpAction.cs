@@ -10,7 +10,7 @@ internal sealed class GroupedHelpAction : SynchronousCommandLineAction
 {
     private static readonly (string Heading, string[] Names)[] RootCommandGroups =
     [
-        ("Data commands", ["generate", "import", "import-influxdb", "import-prometheus", "export", "query"]),
+        ("Data commands", ["generate", "import", "import-influxdb", "import-prometheus", "mapping", "export", "query"]),
         ("Monitoring commands", ["rules", "scrape"]),
         ("Maintenance commands", ["inspect", "verify", "repair"]),
         ("Backup commands", ["backup", "backups", "restore"]),

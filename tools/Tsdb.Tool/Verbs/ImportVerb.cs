@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Spectre.Console;
 using Tsdb.Embedded;
 using Tsdb.Ingest.Importing;
+using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage;
@@ -49,16 +50,21 @@ internal static class ImportVerb
         };
         format.AcceptOnlyFromAmong([Lines, .. Formats.Keys, Parquet]);
         var again = new Option<bool>("--again") { Description = "Start from the beginning instead of resuming an interrupted import" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Check tables and compare them with the stored rows, but write nothing" };
+        var replace = new Option<bool>("--replace")
+        {
+            Description = "First delete a table's stored rows with the same tags in its time range, and those of earlier imports of the file",
+        };
         var command = new Command(
             "import",
             "Import samples from files.\n"
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
             + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
-            + "A table of CSV, JSON objects or Parquet becomes rows, and its inferred mapping is printed: tsdb import room.csv --db home\n"
+            + "A table of CSV, JSON, .xlsx or Parquet becomes rows, and its mapping is printed: tsdb import room.csv --db home\n"
             + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates is keep.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
-            files, format, again,
+            files, format, again, dryRun, replace,
         };
         var textOptions = new TextOptions(command);
         var sendOptions = new SendOptions(command, keepsOrder: true);
@@ -92,13 +98,16 @@ internal static class ImportVerb
                 Address = server,
                 TargetOptions = [.. Typed(parsed, sendOptions.To, dataDirectory, ServerOption.Tenant)],
             };
+            import.Tables.Mode = new TableMode(parsed.GetValue(dryRun), parsed.GetValue(replace));
             string settings = $"{formatName} {string.Join(' ', parameters)}{ServerConnection.Caller}";
             string[] names = WithoutJobMarkers(parsed.GetValue(files)!);
-            List<ImportProgress> trackers = server is not null
+
+            // Replacing deletes what an interrupted import has sent, and so cannot resume it.
+            List<ImportProgress> trackers = server is not null && import.Tables.Mode == new TableMode()
                 ? ImportProgress.Of(ImportProgress.DefaultDirectory(), names.TakeWhile(name => name != StandardInput), server, settings, parsed.GetValue(again))
                 : [];
             await RunAsync(import, names, trackers, stats, cancellationToken);
-            return stats.PartialRequests == 0 ? 0 : 1;
+            return stats.PartialRequests + import.Tables.RejectedRows == 0 ? 0 : 1;
         });
         return command;
     }

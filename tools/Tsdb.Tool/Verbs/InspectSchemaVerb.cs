@@ -95,6 +95,7 @@ internal static class InspectSchemaVerb
         ],
         TagEntry tag when tag == TagEntry.AllRecorded => ["tags", "", "all recorded"],
         TagEntry tag => ["tag", $"{FieldText.Quoted(tag.Measurement)} {FieldText.Quoted(tag.Label)}", $"in {FieldText.Quoted(tag.Policy)}"],
+        MappingEntry mapping => ["mapping", FieldText.Quoted(mapping.Measurement), $"{FieldText.Number(mapping.Json.Length)} characters"],
         DatabaseTagEntry tag => ["tag db", FieldText.Quoted(tag.Measurement), $"label {tag.Label}"],
         PolicyEntry policy =>
         [

@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 
@@ -27,6 +28,9 @@ internal sealed class TextOptions
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
         ("--duplicates", ImportParameters.Duplicates,
             "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite; tables: keep]"),
+        ("--repeated-hour", TableRequest.RepeatedHourParameter, "first or second, for times of a table in the repeated autumn hour [default: by their order]"),
+        ("--sheet", SourceOptions.SheetParameter, "Sheet of a workbook that has several"),
+        ("--rows", SourceOptions.RowsParameter, "Path of the JSON member with the rows of a table [default: detected]"),
         ("--db", ImportParameters.Database, "Database, except for line protocol [default: none]"),
         ("--rp", ImportParameters.RetentionPolicy, "Retention policy, except for line protocol [default: that of the database]"),
     ];

@@ -9,7 +9,7 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 /// <summary>Writes samples of a series as a JSON line: <c>{"metric":{"__name__":"up"},"values":[1],"timestamps":[1700000000000]}</c>.</summary>
 /// <remarks>
 /// That is the format of VictoriaMetrics. The lossless variant adds <c>nanos</c> to lines with timestamps finer than a millisecond, and lines with
-/// <c>histograms</c> instead of <c>values</c> (docs/using/import-export.md).
+/// <c>histograms</c> instead of <c>values</c> (docs/using/export.md).
 /// </remarks>
 internal sealed class JsonLineWriter : ISampleWriter
 {

@@ -1,6 +1,10 @@
+using System.Buffers;
+using System.IO.Pipelines;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Endpoints.Influx;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
@@ -12,21 +16,28 @@ using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
+using Tsdb.Ingest.Importing.Tables.Inputs;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Endpoints.Import;
 
-/// <summary><c>POST /api/v1/import/table</c> and its preview: CSV and JSON objects as rows of a measurement.</summary>
-internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options, TimeProvider time) : IEndpoint
+/// <summary><c>POST /api/v1/import/table</c> and its preview: CSV, JSON, workbooks and Parquet as rows of a measurement.</summary>
+internal sealed class TableEndpoints(
+    IDatabaseHost host, EndpointOptions options, IAccessPolicy access, StatementGuard guard, AuditLog audit, TimeProvider time) : IEndpoint
 {
     private const string PreviewMeasurement = "preview";
+    private const string DryRun = "dry_run";
+    private const string Replace = "replace";
+    private const string IfEmpty = "if_empty";
 
     private static readonly DocumentedBody Body = new(
         ["text/csv", "application/json", "text/plain"],
-        "CSV, or JSON objects: one, one per line, or an array. The content type is ignored.",
+        "CSV, JSON with one or more rows, an .xlsx workbook, or Parquet. The content type is ignored.",
         "time,room,temperature\n2026-01-31T12:00:00Z,attic,21.5\n");
 
     private static readonly DocumentedParameter[] Parameters =
@@ -39,6 +50,12 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
         new(ImportParameters.TimeZone, "The time zone, such as UTC, America/Chicago or +01:00. Required for times of day without an offset."),
         new(ImportParameters.Precision, "The unit of numeric timestamps: s, ms, us or ns. Default: detected."),
         new(ImportParameters.Duplicates, "keep (default) moves rows with the tags and time of an earlier row to later nanoseconds; overwrite does not."),
+        new(TableRequest.RepeatedHourParameter, "first or second: the meaning of local times in the repeated autumn hour, where the rows do not show it."),
+        new(SourceOptions.SheetParameter, "The sheet of a workbook that has several."),
+        new(SourceOptions.RowsParameter, "The path of the JSON member with the rows, where several could have them."),
+        new(DryRun, "true checks the whole body and returns the report, but changes nothing."),
+        new(Replace, "true first deletes the stored rows with these tags in this time range, and those of earlier imports of this file. Needs admin."),
+        new(IfEmpty, "true returns 409 and writes nothing if there are such rows."),
         .. ImportEndpoints.NotationParameters,
         .. WriteParameters.Documented,
     ];
@@ -49,12 +66,12 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
         Map(
             routes.MapPost("/api/v1/import/table", context => ReceiveAsync(context, isPreview: false)).WithMetadata(MutatingEndpoint.Instance),
             "Imports a table as rows",
-            "Infers the time, tags and fields from the first MiB, and returns 200 once all rows are durable. Returns 400 if the table is ambiguous, " +
+            "Follows the table's mapping, infers new columns, and returns 200 once all rows are durable. Returns 400 if the table is ambiguous, " +
             "in which case nothing is written, or if rows were rejected, in which case the others are.");
         Map(
             routes.MapPost("/api/v1/import/table/preview", context => ReceiveAsync(context, isPreview: true)),
             "Previews the import of a table",
-            "Returns the mapping, the ambiguities and the rejected rows of the first MiB, and writes nothing. The first 4 MiB of a file suffice.");
+            "Returns the mapping, the ambiguities and the rejected rows of the first MiB, and writes nothing. The first 4 MiB of CSV suffice.");
     }
 
     private static void Map(IEndpointConventionBuilder route, string summary, string description) =>
@@ -62,47 +79,131 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
             .Documented("Write", summary, description, Parameters)
             .WithBody(Body)
             .WithStatuses(
-                StatusCodes.Status200OK, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge, StatusCodes.Status503ServiceUnavailable);
+                StatusCodes.Status200OK, StatusCodes.Status400BadRequest, StatusCodes.Status409Conflict, StatusCodes.Status413PayloadTooLarge,
+                StatusCodes.Status503ServiceUnavailable);
 
-    private async Task ReceiveAsync(HttpContext context, bool isPreview)
+    private static async Task<Spool> ReadBodyAsync(HttpContext context, TableRequest request, Func<Stream> createScratch)
     {
-        CancellationToken aborted = context.RequestAborted;
+        long limitBytes = request.Import.MaxBodyBytes;
+        await using RequestBody body = await RequestBody.OpenAsync(context, limitBytes, WriteSettings.MaxLineProtocolBytes);
+        var spool = new Spool(createScratch);
+        try
+        {
+            for (ReadResult read = default; !read.IsCompleted; body.Reader.AdvanceTo(read.Buffer.End))
+            {
+                read = await body.Reader.ReadAsync(context.RequestAborted);
+                if (spool.Bytes.Length + read.Buffer.Length > limitBytes)
+                {
+                    throw new RequestTooLargeException(limitBytes, WriteSettings.MaxLineProtocolBytes.Key);
+                }
+
+                Keep(read.Buffer, spool);
+            }
+
+            return spool;
+        }
+        catch
+        {
+            spool.Dispose();
+            throw;
+        }
+    }
+
+    private static void Keep(ReadOnlySequence<byte> bytes, Spool spool)
+    {
+        try
+        {
+            foreach (ReadOnlyMemory<byte> segment in bytes)
+            {
+                spool.Write(segment.Span);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw SpillDirectory.Unavailable("that file could not be written");
+        }
+    }
+
+    private static async Task<TablePlan> PrepareAsync(TableImport import, TableRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await import.PrepareAsync(request, cancellationToken);
+        }
+        catch (InvalidDataException invalid)
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, $"The file cannot be read: {invalid.Message}.");
+        }
+    }
+
+    private static async Task<WriteReport> WriteAsync(CheckedTable rows, OpenDatabase open, ImportRequest import, CancellationToken cancellationToken)
+    {
+        RequestLabels extra = import.ExtraLabels.Count > 0 ? new RequestLabels(import.ExtraLabels) : RequestLabels.None;
+        DivertedLines points = PointBuffer.For(
+            (lines, request, stop) => open.Import.Points!(lines, request with { ExtraTags = extra }, stop),
+            import,
+            open.Options.LineProtocol.MaxReportedErrors);
+        try
+        {
+            await foreach (LineBatch batch in rows.ReadLinesAsync(cancellationToken).Where(batch => !batch.Text.IsEmpty))
+            {
+                await points.WriteAsync(batch.Text, batch.SourceLines, database: null, cancellationToken);
+            }
+
+            return points.Plus(new WriteReport());
+        }
+        catch (Exception error) when (points.ValuesWritten > 0)
+        {
+            throw InterruptedWrite.Describe(error, points.ValuesWritten, batch: null);
+        }
+    }
+
+    private Task ReceiveAsync(HttpContext context, bool isPreview)
+    {
+        var parameters = RequestParameters.Of(context);
+        var mode = new TableMode(isPreview || parameters.Flag(DryRun), parameters.Flag(Replace), parameters.Flag(IfEmpty));
+        if (mode is not { Replaces: true, IsDryRun: false })
+        {
+            return ImportAsync(context, mode, isPreview);
+        }
+
+        return audit.ServeAsync(context, _ =>
+        {
+            guard.Check(context, AccessRights.Admin, $"The parameter {Replace} deletes rows, and so requires");
+            return ImportAsync(context, mode, isPreview);
+        });
+    }
+
+    private async Task ImportAsync(HttpContext context, TableMode mode, bool isPreview)
+    {
         OpenDatabase open = host.For(context).Open;
         TableRequest request = await ReadAsync(context, open, isPreview);
-        await using RequestBody body = await RequestBody.OpenAsync(context, request.Import.MaxBodyBytes, WriteSettings.MaxLineProtocolBytes);
-        await using ImportText text = await ImportText.OpenAsync(body.Reader, request.Import.Encoding, ImportText.MaxSampleBytes, aborted);
-        var source = TableSource.Open(text, request.Import);
-        await using IAsyncEnumerator<TableRow> rows = source.Rows.GetAsyncEnumerator(aborted);
-        TableMapping mapping = await TableMapping.InferAsync(source, rows, request);
-        TableQuestion[] questions = [.. mapping.Notation.Questions()];
-        var converter = new RowConverter(mapping);
-        WriteReport? written = null;
-        if (questions.Length == 0 && isPreview)
+        var table = new ImportedTable(open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement)
         {
-            mapping.Sample.ForEach(row => converter.Convert(row));
-        }
-        else if (questions.Length == 0)
-        {
-            written = await TableWriter.WriteAsync(mapping.AllRowsAsync(rows), converter, PointsOf(open, request.Import), aborted);
-        }
+            MayRead = access.RightsOf(context).HasFlag(AccessRights.Read),
+        };
+        using Spool body = await ReadBodyAsync(context, request, CreateScratch);
+        using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };
+        using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch), request, context.RequestAborted);
+        WriteReport? written = plan.IsReady ? await WriteAsync(plan.Rows!, open, request.Import, context.RequestAborted) : null;
 
-        var report = TableReport.Of(mapping, questions, converter, written);
-        if (!isPreview && report.DescribeFailure() is { } failure)
+        var report = TableReport.Of(request.Measurement, plan, mode, written);
+        if (plan is { Rows: not null, IsReady: false } && !mode.IsDryRun)
+        {
+            context.Response.StatusCode = StatusCodes.Status409Conflict;
+            string reason = plan.Stored is null ? "The stored rows cannot be compared" : "The table has rows in their place";
+            report = report with { Status = "error", ErrorType = "conflict", Error = $"{reason} ({IfEmpty}). Nothing was written." };
+        }
+        else if (!isPreview && report.DescribeFailure(plan.Suggestions) is { } failure)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             report = report with { Status = "error", ErrorType = "bad_data", Error = failure };
         }
 
         await JsonOutput.RespondAsync(context, report, TableJson.Default.TableReport);
-    }
 
-    private static DivertedLines PointsOf(OpenDatabase open, ImportRequest import)
-    {
-        RequestLabels extra = import.ExtraLabels.Count > 0 ? new RequestLabels(import.ExtraLabels) : RequestLabels.None;
-        return PointBuffer.For(
-            (lines, request, stop) => open.Import.Points!(lines, request with { ExtraTags = extra }, stop),
-            import,
-            open.Options.LineProtocol.MaxReportedErrors);
+        Stream CreateScratch() =>
+            SpillDirectory.CreateFile(RequestMemory.Of(context).DirectoryFor(context.Request.ContentLength ?? request.Import.MaxBodyBytes));
     }
 
     private async Task<TableRequest> ReadAsync(HttpContext context, OpenDatabase open, bool isPreview)
@@ -114,7 +215,7 @@ internal sealed class TableEndpoints(IDatabaseHost host, EndpointOptions options
         (string database, string? policy) = await InfluxBucket.ReadAsync(context, open);
         return request with
         {
-            StoredRole = new StoredColumns(open, open.Databases.Resolve(database), measurement, context.RequestAborted).RoleOf,
+            IsPreview = isPreview,
             Import = request.Import with
             {
                 Database = database.Length > 0 ? database : null,

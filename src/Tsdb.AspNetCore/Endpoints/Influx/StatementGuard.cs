@@ -20,11 +20,11 @@ internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf)
         | (script.Access.HasFlag(InfluxAccess.Admin) ? AccessRights.Admin : 0);
 
     /// <exception cref="RequestException">The request may not run statements that need these permissions.</exception>
-    public void Check(HttpContext context, AccessRights needed)
+    public void Check(HttpContext context, AccessRights needed, string subject = "These statements require")
     {
         if ((needed & ~access.RightsOf(context)) is not AccessRights.None and var missing)
         {
-            throw new RequestException(StatusCodes.Status403Forbidden, $"These statements require the {AccessRightsText.Of(missing)} permission.");
+            throw new RequestException(StatusCodes.Status403Forbidden, $"{subject} the {AccessRightsText.Of(missing)} permission.");
         }
 
         if ((needed & ~AccessRights.Read) == AccessRights.None)

@@ -79,29 +79,13 @@ internal sealed class RereadableBody : SequentialStream
         base.Dispose(disposing);
     }
 
-    // A killed process must leave no file behind. Windows deletes it when its handle closes.
-    private static FileStream CreateFile(string directory)
-    {
-        string path = Path.Combine(directory, $"{Guid.NewGuid():N}.tmp");
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose, BufferSize = 0 };
-        if (OperatingSystem.IsWindows())
-        {
-            return new FileStream(path, options);
-        }
-
-        options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        var file = new FileStream(path, options);
-        File.Delete(path);
-        return file;
-    }
-
     private async ValueTask KeepAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         try
         {
             if (ReceivedBytes > _maxMemoryBytes && _copy is MemoryStream memory)
             {
-                _copy = CreateFile(_directory());
+                _copy = SpillDirectory.CreateFile(_directory());
                 memory.Position = 0;
                 await memory.CopyToAsync(_copy, cancellationToken);
             }

@@ -24,9 +24,25 @@ internal static class SpillDirectory
         return dataBytes.GetValueOrDefault() > temporaryBytes.GetValueOrDefault() ? dataDirectory : temporaryDirectory;
     }
 
+    /// <summary>Creates a file that a killed process does not leave behind. Windows deletes it when its handle closes.</summary>
+    public static FileStream CreateFile(string directory)
+    {
+        string path = Path.Combine(directory, $"{Guid.NewGuid():N}.tmp");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose, BufferSize = 0 };
+        if (OperatingSystem.IsWindows())
+        {
+            return new FileStream(path, options);
+        }
+
+        options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var file = new FileStream(path, options);
+        File.Delete(path);
+        return file;
+    }
+
     /// <summary>Returns the error for a body that found no space.</summary>
     public static UnavailableException Unavailable(string reason) => new(
-        $"A large compressed body waits in a file until it is verified, but {reason}. Nothing was written. Retry later, or send smaller requests.",
+        $"A large body waits in a file until it is verified, but {reason}. Nothing was written. Retry later, or send smaller requests.",
         TimeSpan.FromSeconds(5));
 
     // Null if no file can be created there.

@@ -14,6 +14,7 @@ internal sealed class CsvFields(byte delimiter)
 
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly List<Range> _cells = [];
+    private readonly List<bool> _areQuoted = [];
 
     /// <summary>Whether blanks at the end of an unquoted cell are data. InfluxDB quotes a cell only for those at its start.</summary>
     public bool KeepsTrailingBlanks { get; init; }
@@ -43,6 +44,8 @@ internal sealed class CsvFields(byte delimiter)
     /// <summary>The name of the column with this header cell.</summary>
     public static string ToName(string cell) => cell.Trim().Trim('\uFEFF').ReplaceLineEndings(" ");
 
+    public bool IsQuoted(int index) => _areQuoted[index];
+
     public string Text(int index) => Encoding.UTF8.GetString(this[index]);
 
     /// <summary>Gives each empty cell the value at its position.</summary>
@@ -66,6 +69,7 @@ internal sealed class CsvFields(byte delimiter)
     {
         _text.ResetWrittenCount();
         _cells.Clear();
+        _areQuoted.Clear();
         while (_cells.Count < CsvColumns.MaxColumns)
         {
             int cellStart = _text.WrittenCount;
@@ -86,6 +90,7 @@ internal sealed class CsvFields(byte delimiter)
 
             _text.Write(plain);
             _cells.Add(cellStart.._text.WrittenCount);
+            _areQuoted.Add(isQuoted);
             if (length < 0)
             {
                 return CsvSplit.Complete;

@@ -7,7 +7,7 @@ using Tsdb.Model.Histograms;
 namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>
-/// Reads one element of the array <c>histograms</c> (docs/using/import-export.md). Its members may come in any order, and <c>float</c> decides the type of the
+/// Reads one element of the array <c>histograms</c> (docs/using/export.md). Its members may come in any order, and <c>float</c> decides the type of the
 /// counts, so they are located first and parsed afterwards.
 /// </summary>
 internal ref struct JsonHistogram

@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.Importing.JsonLines;
 
 /// <summary>
 /// Reads lines such as <c>{"metric":{"__name__":"up","job":"a"},"values":[1,0],"timestamps":[1700000000000,1700000015000]}</c>, members in any order
-/// (docs/using/import-export.md). The bytes of <c>metric</c> are the series' key in the cache. Not thread-safe; reused from request to request.
+/// (docs/using/export.md). The bytes of <c>metric</c> are the series' key in the cache. Not thread-safe; reused from request to request.
 /// </summary>
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>

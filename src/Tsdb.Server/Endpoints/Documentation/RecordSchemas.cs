@@ -39,7 +39,7 @@ internal sealed class RecordSchemas(JsonSerializerContext[] serializers) : IOpen
         schema.Format = null; // the width of a number is not part of the API
         schema.Default = null;
         schema.Required = new HashSet<string>();
-        foreach (JsonPropertyInfo property in info.Properties)
+        foreach (JsonPropertyInfo property in info.Properties.Where(property => property.Get is not null)) // an ignored one has no getter
         {
             var member = (MemberInfo)property.AttributeProvider!;
             bool writesNull = member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Never };

@@ -1,37 +1,48 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using System.Text;
-using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
+using Tsdb.Ingest.Importing.Tables.Inputs;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 
 namespace Tsdb.Ingest.Tests.Importing.Tables;
 
-/// <summary>A table as line protocol of the measurement m, received in January 2027. With open questions, it has no lines.</summary>
-internal sealed record ConvertedTable(TableQuestion[] Questions, string[] Lines, RowConverter Converter)
+/// <summary>A table as line protocol of the new measurement m, received in January 2027. With open questions, it has no lines.</summary>
+internal sealed record ConvertedTable(TablePlan Plan, string[] Lines)
 {
-    private const long ReceivedNs = 1_800_000_000_000_000_000;
+    public const long ReceivedNs = 1_800_000_000_000_000_000;
+
+    public static string Berlin => OperatingSystem.IsWindows() ? "W. Europe Standard Time" : "Europe/Berlin";
+
+    public TableQuestion[] Questions => Plan.Questions;
+
+    public IReadOnlyList<WriteError> Errors => Plan.Rows?.Outcome.Errors ?? [];
+
+    public IEnumerable<string> Notes => Plan.Notes(new TableMode());
 
     public static Task<ConvertedTable> OfAsync(string table, params (string Name, string Value)[] parameters) =>
         OfAsync(Encoding.UTF8.GetBytes(table), parameters);
 
-    public static async Task<ConvertedTable> OfAsync(byte[] file, params (string Name, string Value)[] parameters)
-    {
-        var request = TableRequest.Read(parameters.ToDictionary().GetValueOrDefault, "m", ReceivedNs);
-        var body = PipeReader.Create(new ReadOnlySequence<byte>(file));
-        await using ImportText text = await ImportText.OpenAsync(body, request.Import.Encoding, ImportText.MaxSampleBytes, CancellationToken.None);
-        var source = TableSource.Open(text, request.Import);
-        await using IAsyncEnumerator<TableRow> rows = source.Rows.GetAsyncEnumerator();
-        TableMapping mapping = await TableMapping.InferAsync(source, rows, request);
-        TableQuestion[] questions = [.. mapping.Notation.Questions()];
-        var converter = new RowConverter(mapping);
-        if (questions.Length > 0)
-        {
-            return new ConvertedTable(questions, [], converter);
-        }
+    public static Task<ConvertedTable> OfAsync(byte[] file, params (string Name, string Value)[] parameters) =>
+        OfAsync(file, TableRequest.Read(parameters.ToDictionary().GetValueOrDefault, "m", ReceivedNs));
 
-        string[] lines = await mapping.AllRowsAsync(rows).Select(row => Encoding.UTF8.GetString(converter.Convert(row))).ToArrayAsync();
-        return new ConvertedTable([], [.. lines.Where(line => line.Length > 0)], converter);
+    public static async Task<ConvertedTable> OfAsync(byte[] file, TableRequest request)
+    {
+        using var input = new TableBytes(new MemoryStream(file), () => new MemoryStream());
+        using TablePlan plan = await new TableImport(input, new NewTable(), new TableMode(), () => new MemoryStream()).PrepareAsync(request, default);
+        IAsyncEnumerable<LineBatch> batches = plan.Rows?.ReadLinesAsync(CancellationToken.None) ?? AsyncEnumerable.Empty<LineBatch>();
+        string text = string.Concat(await batches.Select(batch => Encoding.UTF8.GetString(batch.Text.Span)).ToArrayAsync());
+        return new ConvertedTable(plan, text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private sealed class NewTable : IStoredTable
+    {
+        public Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken) => Task.FromResult(StoredColumns.None);
+
+        public Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken) => Task.FromResult(true);
+
+        public IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken) => AsyncEnumerable.Empty<StoredRow>();
+
+        public Task DeleteAsync(RowSelection rows, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -69,12 +69,12 @@ public sealed class TableEndpointTests
     {
         string database = NewDatabase();
 
-        await PostAsync($"?db={database}", """{"shelf":"a","air":{"t":21},"lid":"open"}""", 200);
-        await PostAsync($"?db={database}", """{"lid":"007","air":{"t":21.125},"shelf":"2"}""", 200);
+        await PostAsync($"?db={database}", """{"room":"a","air":{"t":21},"lid":"open"}""", 200);
+        await PostAsync($"?db={database}", """{"lid":"007","air":{"t":21.125},"room":"2"}""", 200);
 
         Assert.That(
             (await StoredAsync(database)).Select(line => line[..line.LastIndexOf(' ')]),
-            Is.EquivalentTo(["m,shelf=a air_t=21", "m,shelf=a lid=\"open\"", "m,shelf=2 air_t=21.125", "m,shelf=2 lid=\"007\""]));
+            Is.EquivalentTo(["m,room=a air_t=21", "m,room=a lid=\"open\"", "m,room=2 air_t=21.125", "m,room=2 lid=\"007\""]));
     }
 
     [Test]

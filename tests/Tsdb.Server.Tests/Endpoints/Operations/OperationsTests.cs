@@ -119,7 +119,7 @@ public sealed class OperationsTests
             "/api/v1/scrape_pools", "/api/v1/notifications", "/api/v1/read", "/federate", "/api/v1/format_query", "/api/v1/parse_query",
             "/api/v2/orgs", "/api/v2/orgs/{orgID}", "/api/v1/stream", "/api/v1/stream/poll", "/metrics",
             "/api/v3/write_lp", "/api/v2/delete", "/api/v2/buckets", "/ready", "/api/v1/import", "/api/v1/import/prometheus", "/api/v1/import/csv",
-            "/api/v1/import/table", "/api/v1/import/table/preview",
+            "/api/v1/import/table", "/api/v1/import/table/preview", "/api/v1/import/table/mapping", "/api/v1/import/table/delete",
             "/api/v1/export", "/api/v1/export/csv", "/metrics/job/{job}/{labels}", "/metrics/job@base64/{job}/{labels}",
         ];
         Assert.That(paths.EnumerateObject().Select(path => path.Name), Is.EquivalentTo(expected));

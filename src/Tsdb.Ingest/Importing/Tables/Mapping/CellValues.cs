@@ -8,18 +8,21 @@ namespace Tsdb.Ingest.Importing.Tables.Mapping;
 /// <summary>Classifies the values of cells.</summary>
 internal static partial class CellValues
 {
+    private const int MaxPlaceholderBytes = 12;
+
     private static readonly HashSet<string> States = new(StringComparer.OrdinalIgnoreCase)
     {
         "true", "false", "yes", "no", "on", "off", "open", "closed", "locked", "unlocked", "online", "offline", "ok", "unavailable", "unknown", "error", "err",
     };
 
     /// <summary>Whether a cell stands for a missing number.</summary>
-    public static bool IsMissing(TableCell cell) => CsvNumbers.IsMissing(cell.Text) || Ascii.EqualsIgnoreCase(cell.Text, "nan"u8);
+    public static bool IsMissing(TableCell cell) => cell.Text is not [.., >= (byte)'0' and <= (byte)'9']
+        && (CsvNumbers.IsMissing(cell.Text) || (cell.Text.Length <= MaxPlaceholderBytes && Placeholder().IsMatch(cell.ToString())));
 
     /// <summary>Whether a cell is a code such as <c>007</c>, which a number cannot represent.</summary>
     public static bool HasLeadingZero(TableCell cell) => cell.Text is [(byte)'0', _, ..] && IsDigits(cell);
 
-    public static bool IsDigits(TableCell cell) => !cell.Text.AsSpan().ContainsAnyExceptInRange((byte)'0', (byte)'9');
+    public static bool IsDigits(TableCell cell) => !cell.Text.ContainsAnyExceptInRange((byte)'0', (byte)'9');
 
     public static bool IsNumber(TableCell cell) =>
         cell.Kind != CellKind.String && CsvNumbers.Read(WithoutSymbol(cell, ColumnRole.Field, out _).Text, out _) != CsvNumberKind.None;
@@ -34,7 +37,7 @@ internal static partial class CellValues
     public static TableCell WithoutSymbol(TableCell cell, ColumnRole role, out string? symbol)
     {
         symbol = null;
-        if (cell.Text is not [.., (byte)'-'] && Ascii.IsValid(cell.Text) && !cell.Text.AsSpan().ContainsAny(role == ColumnRole.Float ? "%$ ("u8 : "%$"u8))
+        if (cell.Text is not [.., (byte)'-'] && Ascii.IsValid(cell.Text) && !cell.Text.ContainsAny(role == ColumnRole.Float ? "%$ ("u8 : "%$"u8))
         {
             return cell;
         }
@@ -53,7 +56,7 @@ internal static partial class CellValues
         }
 
         symbol = parts.Groups["symbol"].Success ? parts.Groups["symbol"].Value : null;
-        return cell with { Text = number };
+        return cell with { Bytes = number };
     }
 
     /// <summary>Whether a cell is a word that sensors report, also in place of a number.</summary>
@@ -63,6 +66,10 @@ internal static partial class CellValues
         @"^(?<sign>[-+−])?((?<symbol>\p{Sc})\s?)?(?<number>-?[0-9]([0-9.,'\s]{0,30}[0-9])?)" +
         @"(\s?(?<symbol>[%\p{Sc}]|°[CF]?)|\s(?<symbol>(?<unit>[\p{L}/²³]{1,5})))?\z")]
     private static partial Regex Formatted();
+
+    // Dashes and stars as a display shows them, and the errors of spreadsheets.
+    [GeneratedRegex(@"^([-–—]+([.,:][-–—]+)*|\*{2,}|\?+|/{2,}|(?i:nan|n\.a\.?)|#(VALUE!|DIV/0!|REF!|NUM!|NULL!|NAME\?|NV|WERT!))\z")]
+    private static partial Regex Placeholder();
 
     [GeneratedRegex(@"\p{Sc}")]
     private static partial Regex Currency();

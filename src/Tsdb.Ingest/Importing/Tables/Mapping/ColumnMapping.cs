@@ -4,50 +4,47 @@ using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Ingest.Importing.Tables.Mapping;
 
-/// <summary>Gives each column its role: the stated one, else the one that it has in the database, else the one that the first rows suggest.</summary>
+/// <summary>Gives each column its role: the stated one, else the saved one, else that in the stored rows, else the one that the first rows suggest.</summary>
 internal sealed class ColumnMapping
 {
-    private const int MaxTagCandidates = 20;
-
     private readonly TableRequest _request;
+    private readonly ColumnKeys _keys;
+    private readonly Dictionary<string, TableColumn> _saved;
     private readonly OrderedDictionary<string, ColumnSample> _samples = [];
     private readonly Dictionary<string, TableColumn> _columns = [];
+    private readonly HashSet<string> _stated = [];
     private readonly HashSet<string> _storedNames = [];
     private readonly List<string> _timeKeys = [];
-    private readonly int _rowCount;
+    private readonly List<ColumnSample> _inferred = [];
     private (string[]? Names, RowShape? Shape) _last;
 
     /// <param name="rows">The first readable rows.</param>
     /// <param name="request">What the user has stated.</param>
     /// <param name="isJson">Whether a row may lack any column, including the time.</param>
+    /// <param name="declaredRoleOf">See <see cref="ITableInput.DeclaredRoleOf"/>.</param>
     /// <exception cref="MalformedMessageException">The stated columns do not fit the table.</exception>
-    public ColumnMapping(List<TableRow> rows, TableRequest request, bool isJson)
+    public ColumnMapping(List<TableRow> rows, TableRequest request, bool isJson, Func<string, ColumnRole?> declaredRoleOf)
     {
         _request = request;
-        _rowCount = rows.Count;
+        _keys = new ColumnKeys(Saved.Columns);
+        _saved = Saved.Columns.Select(column => column.ToColumn()).OfType<TableColumn>()
+            .Where(column => column.Role != ColumnRole.Time).ToDictionary(column => column.Key);
         Collect(rows);
-        string[] keys = [.. _samples.Keys];
-        string[] headers = [.. Samples.Select(sample => sample.Header)];
-        foreach (TableColumn stated in request.Columns)
-        {
-            string key = Resolve(stated, keys, headers, mustExist: !isJson || stated.Role == ColumnRole.Time);
-            _columns[key] = stated with { Key = key };
-            _timeKeys.Remove(key);
-            _timeKeys.AddRange(stated.Role == ColumnRole.Time ? [key] : []);
-        }
-
+        AssignStated(isJson);
         if (_timeKeys.Count == 0)
         {
-            InferTime(needsName: isJson && rows.Count == 1);
+            FindTime(isJson);
         }
 
+        var roles = new RoleRefiner(_samples.Values, _columns, rows.Count);
         List<ColumnSample> undecided = Undecided();
-        InferRoles();
-        undecided.ForEach(KeepDeclaredType);
-        if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || CountEqualRows() > 0))
+        _inferred.AddRange(undecided.Where(sample => !TryAssignKnown(sample)));
+        roles.Refine(_inferred);
+        undecided.ForEach(sample => KeepDeclaredType(sample, declaredRoleOf(sample.Header)));
+        if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || roles.CountEqualRows() > 0))
         {
-            IEnumerable<ColumnSample> likely = Samples.Where(sample => sample.Shape != TimeShape.None).DefaultIfEmpty(Samples.First());
-            Question ??= new(TableRequest.ColumnsParameter, "No column was recognized as the time.", [.. likely.Select(sample => $"{sample.Key}:time")]);
+            string[] choices = [.. TimeColumns.FindPossible(Samples).Select(sample => $"{sample.Key}:time")];
+            Question ??= new(TableRequest.ColumnsParameter, "No column was recognized as the time.", choices);
         }
 
         foreach (TableColumn column in _columns.Values)
@@ -65,6 +62,12 @@ internal sealed class ColumnMapping
     /// <summary>The columns that are joined to the time, in order.</summary>
     public IReadOnlyList<string> TimeKeys => _timeKeys;
 
+    /// <summary>The fields that may still turn out to be tags, because the first rows of a table that is sorted by them have one value.</summary>
+    public IEnumerable<string> ConstantTexts =>
+        _inferred.Where(sample => _columns[sample.Key].IsField && sample.DistinctCount == 1 && RoleRefiner.IsTagCandidate(sample)).Select(sample => sample.Key);
+
+    private SavedMapping Saved => _request.Stored.Mapping;
+
     public TableColumn this[string key] => _columns[key];
 
     /// <summary>Returns the roles of a row's cells. A column that the first rows lack gets its role from its first value.</summary>
@@ -73,56 +76,48 @@ internal sealed class ColumnMapping
     {
         if (_last.Names != row.Names)
         {
-            string[] keys = ColumnNames.KeysOf(row.Names);
+            string[] keys = _keys.Of(row.Names);
             foreach ((int index, string key) in keys.Index().Where(key => !_samples.ContainsKey(key.Item)))
             {
-                ColumnSample sample = SampleOf(key, row.Names[index]);
+                ColumnSample sample = SampleOf(key, row, index);
                 sample.Cells[0] = row.Cells[index];
-                ColumnRole own = sample.InferRole();
-                if (_columns.TryAdd(key, new TableColumn(key, _request.StoredRole(key, own) ?? own)))
+                if (!_columns.ContainsKey(key))
                 {
+                    TryAssignKnown(sample);
                     ClaimName(_columns[key]);
                 }
 
                 sample.Cells.Clear();
             }
 
-            _last = (row.Names, new RowShape([.. keys.Select(key => _columns[key])], _timeKeys));
+            _last = (row.Names, new RowShape([.. keys.Select(key => _columns[key])], _timeKeys, _request.Stored.Tags));
         }
 
         return _last.Shape!;
     }
 
+    /// <summary>Returns the columns as the table is to remember them. One without values decides nothing, nor does the type that a file declares.</summary>
+    public IEnumerable<SavedColumn> ToSaved() =>
+        from sample in Samples
+        let column = _columns[sample.Key]
+        let isChosen = _stated.Contains(sample.Key) || column.Role == ColumnRole.Time
+        let known = isChosen ? column : _saved.GetValueOrDefault(sample.Key)
+        let inferred = column.TakesNumbers ? column with { Role = ColumnRole.Field } : column
+        select new SavedColumn(_keys.SourceOf(sample.Key), sample.Key, (known ?? (sample.Values.Any() ? inferred : null))?.RoleName, column.Name);
+
+    public IEnumerable<string> Notes()
+    {
+        string[] ignored = [.. _samples.Keys.Where(key => _columns[key].Role == ColumnRole.Ignore && !_stated.Contains(key))];
+        IEnumerable<string> unfit =
+            from sample in _inferred
+            where ColumnNames.IsOrigin(sample.Key) && !sample.FitsTag
+            select $"{sample.Key} is a field, because a value is too long for a tag, has a line break, or ends with a backslash";
+        string[] omitted = ignored is [] ? [] : [$"columns that were left out, as the table's mapping says: {string.Join(", ", ignored)}"];
+        return [.. _keys.Notes, .. unfit, .. omitted];
+    }
+
     /// <summary>The value of the parameter that states these roles.</summary>
     public override string ToString() => string.Join(',', _timeKeys.Union(_samples.Keys).Select(key => _columns[key]));
-
-    private void Collect(List<TableRow> rows)
-    {
-        string[] keys = [];
-        foreach ((int index, TableRow row) in rows.Index())
-        {
-            keys = index > 0 && rows[index - 1].Names == row.Names ? keys : ColumnNames.KeysOf(row.Names);
-            for (int i = 0; i < keys.Length; i++)
-            {
-                ColumnSample sample = SampleOf(keys[i], row.Names[i]);
-                if (row.Cells[i].Text.Length > 0)
-                {
-                    sample.Cells[index] = row.Cells[i];
-                }
-            }
-        }
-    }
-
-    private ColumnSample SampleOf(string key, string header)
-    {
-        if (!_samples.TryGetValue(key, out ColumnSample? sample))
-        {
-            _request.Import.ReserveMemory?.Invoke(sizeof(char) * (key.Length + header.Length));
-            _samples[key] = sample = new ColumnSample(key, header);
-        }
-
-        return _samples.Count <= CsvColumns.MaxColumns ? sample : throw new MalformedMessageException($"The table has over {CsvColumns.MaxColumns} columns.");
-    }
 
     private static string Resolve(TableColumn stated, string[] keys, string[] headers, bool mustExist)
     {
@@ -136,6 +131,48 @@ internal sealed class ColumnMapping
             : ColumnNames.Normalize(stated.Key);
     }
 
+    private void Collect(List<TableRow> rows)
+    {
+        string[] keys = [];
+        foreach ((int index, TableRow row) in rows.Index())
+        {
+            keys = index > 0 && rows[index - 1].Names == row.Names ? keys : _keys.Of(row.Names);
+            for (int i = 0; i < keys.Length; i++)
+            {
+                ColumnSample sample = SampleOf(keys[i], row, i);
+                if (row.Cells[i].Text.Length > 0)
+                {
+                    sample.Cells[index] = row.Cells[i];
+                }
+            }
+        }
+    }
+
+    private ColumnSample SampleOf(string key, TableRow row, int index)
+    {
+        if (!_samples.TryGetValue(key, out ColumnSample? sample))
+        {
+            _request.Import.ReserveMemory?.Invoke(sizeof(char) * (key.Length + row.Names[index].Length));
+            _samples[key] = sample = new ColumnSample(key, row.Names[index]) { IsOfEnvelope = index >= row.Cells.Length - row.EnvelopeCells };
+        }
+
+        return _samples.Count <= CsvColumns.MaxColumns ? sample : throw new MalformedMessageException($"The table has over {CsvColumns.MaxColumns} columns.");
+    }
+
+    private void AssignStated(bool isJson)
+    {
+        string[] keys = [.. _samples.Keys];
+        string[] headers = [.. Samples.Select(sample => sample.Header)];
+        foreach (TableColumn stated in _request.Columns)
+        {
+            string key = Resolve(stated, keys, headers, mustExist: !isJson || stated.Role == ColumnRole.Time);
+            _columns[key] = stated with { Key = key, Name = stated.Role == ColumnRole.Time ? null : stated.Name ?? _saved.GetValueOrDefault(key)?.Name };
+            _stated.Add(key);
+            _timeKeys.Remove(key);
+            _timeKeys.AddRange(stated.Role == ColumnRole.Time ? [key] : []);
+        }
+    }
+
     private void ClaimName(TableColumn column)
     {
         if (column.Role >= ColumnRole.Tag && !_storedNames.Add(column.StoredName))
@@ -146,9 +183,14 @@ internal sealed class ColumnMapping
 
     private List<ColumnSample> Undecided() => [.. Samples.Where(sample => !_columns.ContainsKey(sample.Key))];
 
-    private void InferTime(bool needsName)
+    private void FindTime(bool isJson)
     {
-        List<ColumnSample[]> found = TimeColumns.Find(Undecided(), needsName);
+        // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
+        bool predatesMappings = _request.Stored is { MappingJson: null, Fields.Count: > 0 };
+        List<ColumnSample> columns = Undecided();
+        List<ColumnSample[]> found = Saved.Time is [_, ..] && Saved.Time.All(key => columns.Exists(sample => sample.Key == key))
+            ? [Array.ConvertAll(Saved.Time, key => _samples[key])]
+            : TimeColumns.Find(columns.FindAll(sample => !_saved.ContainsKey(sample.Key)), needsName: isJson, IsNamed);
         if (found.Count > 1)
         {
             string[] choices = [.. found.Select(time => string.Join(',', time.Select(sample => $"{sample.Key}:time")))];
@@ -157,80 +199,35 @@ internal sealed class ColumnMapping
         }
 
         _timeKeys.AddRange(found.SelectMany(time => time).Select(sample => sample.Key));
-        _timeKeys.ForEach(key => Assign(key, ColumnRole.Time));
+        _timeKeys.ForEach(key => _columns[key] = new TableColumn(key, ColumnRole.Time));
+
+        bool IsNamed(string key) =>
+            ColumnNames.IsReadingTime(key) || (predatesMappings && ColumnNames.SuggestsTime(key) && !_request.Stored.Fields.Contains(key));
     }
 
-    private void InferRoles()
+    // Assigns the role that the column's own values suggest, and returns false, if the table does not know the column.
+    private bool TryAssignKnown(ColumnSample sample)
     {
-        var inferred = new List<ColumnSample>();
-        foreach (ColumnSample sample in Undecided())
+        if (_saved.TryGetValue(sample.Key, out TableColumn? saved))
         {
-            ColumnRole own = sample.InferRole();
-            ColumnRole? stored = _request.StoredRole(sample.Key, own);
-            Assign(sample.Key, stored ?? own);
-            inferred.AddRange(stored is null ? [sample] : []);
+            _columns[sample.Key] = saved;
+            return true;
         }
 
-        // An occasional remark, such as a logger's "Stopped", must not move its row to another series, unless it tells rows apart.
-        foreach (ColumnSample sample in inferred.Where(IsOccasionalTag).Take(MaxTagCandidates))
-        {
-            Assign(sample.Key, ColumnRole.String);
-            if (CountEqualRows() > CountEqualRows(sample))
-            {
-                Assign(sample.Key, ColumnRole.Tag);
-            }
-        }
-
-        // A row needs a field. Of events such as "time, door, person", the last column says what happened.
-        if (!_columns.Values.Any(column => column.IsField)
-            && inferred.OrderBy(sample => !ColumnNames.IsIdentifier(sample.Key)).LastOrDefault(CanBeField) is { } last)
-        {
-            Assign(last.Key, last.Values.Any(CellValues.HasLeadingZero) ? ColumnRole.String : ColumnRole.Field);
-        }
-
-        // If times repeat throughout, the text that tells their rows apart is a tag whatever its name, as in "date, state, cases".
-        if (_timeKeys.Count > 0 && _columns.Values.Count(column => column.IsField) > 1 && 2 * CountEqualRows() >= _rowCount)
-        {
-            ColumnSample? tag = inferred.Where(sample => _columns[sample.Key].IsField && sample.FitsTag && !sample.Values.Any(CellValues.IsNumber))
-                .Take(MaxTagCandidates).FirstOrDefault(sample => 2 * sample.DistinctCount <= _rowCount && CountEqualRows(sample) == 0);
-            if (tag is not null)
-            {
-                Assign(tag.Key, ColumnRole.Tag);
-            }
-        }
+        ColumnRole own = sample.InferRole();
+        ColumnRole? stored = _request.Stored.RoleOf(sample.Key, own);
+        _columns[sample.Key] = new TableColumn(sample.Key, stored ?? own);
+        return stored is not null;
     }
 
     // The role field takes the type from each value: it would store the string "1.50" as a number, and an unsigned column as two types.
-    private void KeepDeclaredType(ColumnSample sample)
+    private void KeepDeclaredType(ColumnSample sample, ColumnRole? declaredRole)
     {
-        if (_columns[sample.Key].TakesNumbers && _request.DeclaredRole(sample.Key) is { } declared)
+        TableColumn column = _columns[sample.Key];
+        if (column.TakesNumbers && _saved.GetValueOrDefault(sample.Key) is null or { Role: ColumnRole.Field }
+            && declaredRole is { } declared && !_request.Stored.HasOtherType(column.StoredName, declared))
         {
-            Assign(sample.Key, declared);
+            _columns[sample.Key] = column with { Role = declared };
         }
-    }
-
-    private bool IsOccasionalTag(ColumnSample sample) =>
-        _columns[sample.Key].Role == ColumnRole.Tag && !ColumnNames.IsIdentifier(sample.Key) && 2 * sample.Cells.Count < _rowCount
-        && _request.StoredRole(sample.Key, ColumnRole.String) is null;
-
-    // A device's post without readings must not turn its name into a field for all later posts.
-    private bool CanBeField(ColumnSample sample) =>
-        (_rowCount > 1 || !ColumnNames.IsIdentifier(sample.Key)) && _request.StoredRole(sample.Key, ColumnRole.Field) is null;
-
-    private void Assign(string key, ColumnRole role) => _columns[key] = new TableColumn(key, role);
-
-    // The rows whose time and tags are those of an earlier row.
-    private int CountEqualRows(ColumnSample? furtherTag = null)
-    {
-        long[] hashes = new long[_rowCount];
-        foreach ((int index, ColumnSample sample) in Samples.Index())
-        {
-            foreach ((int row, TableCell cell) in sample == furtherTag || _columns[sample.Key].Role is ColumnRole.Time or ColumnRole.Tag ? sample.Cells : [])
-            {
-                hashes[row] ^= (long)System.IO.Hashing.XxHash3.HashToUInt64(cell.Text, index);
-            }
-        }
-
-        return _rowCount - hashes.Distinct().Count();
     }
 }

@@ -10,13 +10,16 @@ internal sealed class ColumnSample(string key, string header)
 {
     private const int ShapeCells = 50;
     private const int MaxTagBytes = 100;
-    private const int FewValues = 100; // so few series are harmless, even if each has one row
+    private const int ManyValues = 100;
 
     private TimeShape? _shape;
 
     public string Key => key;
 
     public string Header => header;
+
+    /// <inheritdoc cref="TableRow.EnvelopeCells"/>
+    public bool IsOfEnvelope { get; init; }
 
     /// <summary>The cells that are not empty, by the index of their row.</summary>
     public Dictionary<int, TableCell> Cells { get; } = [];
@@ -29,7 +32,12 @@ internal sealed class ColumnSample(string key, string header)
 
     public int DistinctCount => Cells.Values.DistinctBy(cell => cell.ToString()).Count();
 
+    public bool Repeats => 2 * DistinctCount <= Cells.Count;
+
     public bool FitsTag => Values.All(cell => cell.Text.Length <= MaxTagBytes && cell.Kind != CellKind.Array && LineSyntax.IsTagValue(cell.ToString()));
+
+    // The elements of a list, such as the gateways that have received a post, come and go.
+    private bool IsInArray => header.Split('.').Skip(1).SkipLast(1).Any(part => part is [>= '0' and <= '9'] or ['1', >= '0' and <= '9']);
 
     public string TextAt(int row) => Cells.GetValueOrDefault(row, TableCell.Empty).ToString();
 
@@ -43,9 +51,13 @@ internal sealed class ColumnSample(string key, string header)
             return ColumnRole.Field;
         }
 
+        // A single value may be an error message in place of a number.
+        ColumnRole text = Cells.Count > 1 ? ColumnRole.String : ColumnRole.Field;
         if (ColumnNames.IsIdentifier(key) && (numbers < values.Length || values.All(CellValues.IsDigits)))
         {
-            return TagOrString();
+            return FitsTag && !IsInArray && (ColumnNames.NamesSource(key) || Cells.Count < 2 || DistinctCount < Math.Min(Cells.Count, ManyValues) || Repeats)
+                ? ColumnRole.Tag
+                : ColumnRole.String;
         }
 
         if (ColumnNames.IsText(key) || Shape is TimeShape.Date or TimeShape.Clock or TimeShape.DateAndTime)
@@ -60,19 +72,17 @@ internal sealed class ColumnSample(string key, string header)
 
         if (values.Length > 0 && values.All(CellValues.IsQuantity))
         {
-            return ColumnRole.String;
-        }
-
-        if (ColumnNames.IsReading(key))
-        {
-            return ColumnRole.Field;
+            return text;
         }
 
         bool areCodes = values.Any(CellValues.HasLeadingZero) && values.Where(CellValues.IsNumber).All(CellValues.IsDigits);
         int readings = numbers + values.Count(cell => CellValues.IsState(cell) || CellValues.IsQuantity(cell));
-        return !areCodes && 2 * readings >= values.Length ? ColumnRole.Field : TagOrString();
-    }
+        if (ColumnNames.IsReading(key) || (!areCodes && 2 * readings >= values.Length))
+        {
+            return ColumnRole.Field;
+        }
 
-    private ColumnRole TagOrString() =>
-        FitsTag && (ColumnNames.IsOrigin(key) || DistinctCount <= Math.Max(FewValues, Cells.Count / 2)) ? ColumnRole.Tag : ColumnRole.String;
+        bool isSource = ColumnNames.NamesSource(key) && FitsTag && !IsInArray && (DistinctCount < ManyValues || Repeats);
+        return isSource ? ColumnRole.Tag : text;
+    }
 }

@@ -7,12 +7,17 @@ namespace Tsdb.Ingest.Importing.Tables.Mapping;
 /// <summary>The roles of the cells of rows with the same names.</summary>
 /// <param name="columns">The column of each cell.</param>
 /// <param name="timeKeys">The columns of the table's time.</param>
-internal sealed class RowShape(TableColumn[] columns, IEnumerable<string> timeKeys)
+/// <param name="storedTags">The tags that the table has.</param>
+internal sealed class RowShape(TableColumn[] columns, IEnumerable<string> timeKeys, IReadOnlySet<string> storedTags)
 {
     private readonly int[] _times = [.. timeKeys.Select(key => Array.FindIndex(columns, column => column.Key == key))];
 
     /// <summary>The tags by name, so that the order of a JSON object's members does not matter.</summary>
-    public MappedCell[] Tags { get; } = [.. Map(columns, column => column.Role == ColumnRole.Tag).OrderBy(tag => tag.Column.Key, StringComparer.Ordinal)];
+    public MappedCell[] Tags { get; } =
+        [.. Map(columns, column => column.Role == ColumnRole.Tag).OrderBy(tag => tag.Column.StoredName, StringComparer.Ordinal)];
+
+    /// <summary>The cells that an earlier import has stored as tags, but this one does not.</summary>
+    public MappedCell[] FormerTags { get; } = [.. Map(columns, column => column.Role != ColumnRole.Tag && storedTags.Contains(column.StoredName))];
 
     public MappedCell[] Fields { get; } = [.. Map(columns, column => column.IsField)];
 
@@ -20,9 +25,9 @@ internal sealed class RowShape(TableColumn[] columns, IEnumerable<string> timeKe
     public int TimeIndex => Math.Max(0, _times.FirstOrDefault());
 
     /// <summary>Returns the time cells, joined with spaces; empty if one of them is.</summary>
-    public byte[] TimeOf(TableRow row)
+    public ReadOnlySpan<byte> TimeOf(TableRow row)
     {
-        byte[] text = [];
+        ReadOnlySpan<byte> text = [];
         foreach (int index in _times)
         {
             if (index < 0 || row.Cells[index].Text.Length == 0)
@@ -30,7 +35,7 @@ internal sealed class RowShape(TableColumn[] columns, IEnumerable<string> timeKe
                 return [];
             }
 
-            text = text.Length == 0 ? row.Cells[index].Text : [.. text, (byte)' ', .. row.Cells[index].Text];
+            text = text.Length == 0 ? row.Cells[index].Text : (byte[])[.. text, (byte)' ', .. row.Cells[index].Text];
         }
 
         return text;

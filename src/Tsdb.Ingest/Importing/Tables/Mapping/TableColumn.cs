@@ -24,26 +24,30 @@ internal sealed record TableColumn(string Key, ColumnRole Role, string? Name = n
 
     public override string ToString() => Name is null ? $"{Key}:{RoleName}" : $"{Key}:{RoleName}:{Name}";
 
-    private static TableColumn Parse(string text)
+    /// <exception cref="MalformedMessageException">The role or the name is invalid.</exception>
+    public static TableColumn Of(string key, string word, string? name, string definition)
     {
-        string[] parts = text.Split(':', 3, StringSplitOptions.TrimEntries);
-        string word = parts.ElementAtOrDefault(1) ?? "";
-        string? name = parts is [_, _, { Length: > 0 } stated] ? stated : null;
         if (!word.All(char.IsAsciiLetter) || !Enum.TryParse(word == "label" ? "tag" : word, ignoreCase: true, out ColumnRole role))
         {
             throw new MalformedMessageException(
-                $"Invalid column definition \"{text}\". Use COLUMN:ROLE or COLUMN:ROLE:NAME, where ROLE is time, tag, field, float, integer, unsigned, " +
+                $"Invalid column definition \"{definition}\". Use COLUMN:ROLE or COLUMN:ROLE:NAME, where ROLE is time, tag, field, float, integer, unsigned, " +
                 "boolean, string or ignore.");
         }
 
         if (role == ColumnRole.Time && name is not null)
         {
-            throw new MalformedMessageException($"Invalid column definition \"{text}\". Specify a format with time_format (tsdb import: --time-format).");
+            throw new MalformedMessageException($"Invalid column definition \"{definition}\". Specify a format with time_format (tsdb import: --time-format).");
         }
 
         return name is null || (LineSyntax.IsKey(name) && name != "time")
-            ? new TableColumn(parts[0], role, name)
+            ? new TableColumn(key, role, name)
             : throw new MalformedMessageException($"\"{name}\" cannot be the name of a tag or field.");
+    }
+
+    private static TableColumn Parse(string text)
+    {
+        string[] parts = text.Split(':', 3, StringSplitOptions.TrimEntries);
+        return Of(parts[0], parts.ElementAtOrDefault(1) ?? "", parts is [_, _, { Length: > 0 } name] ? name : null, text);
     }
 }
 

@@ -16,22 +16,29 @@ internal sealed class TableNotation
     private readonly NotationEvidence _evidence;
     private readonly List<(byte[] Text, long Line)> _times = [];
     private readonly CsvOptions _known;
+    private readonly string[] _likelyZones;
     private int _timeIndex;
     private string? _invalidText;
 
-    public TableNotation(ColumnMapping columns, ImportRequest request, bool prefersPoint)
+    public TableNotation(ColumnMapping columns, TableRequest table, bool prefersPoint)
     {
+        ImportRequest request = table.Import;
         _columns = columns;
         _request = request;
         _evidence = new NotationEvidence(prefersPoint);
         PrefersPoint = prefersPoint;
         _invalidText = columns.Samples.Any(sample => sample.Header.Contains('\uFFFD', StringComparison.Ordinal)) ? "The header" : null;
-        IEnumerable<string> timeHeaders = columns.Samples.Where(sample => columns.TimeKeys.Contains(sample.Key)).Select(sample => sample.Header);
+        string timeHeader = string.Join(' ', columns.Samples.Where(sample => columns.TimeKeys.Contains(sample.Key)).Select(sample => sample.Header));
+        string? savedZone = table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeZone);
+        bool hasSavedTime = savedZone is not null && columns.TimeKeys.SequenceEqual(table.Stored.Mapping.Time);
+        _likelyZones = [.. ColumnNames.ZonesSuggestedBy(timeHeader), .. ZonesOfEnvelope(columns), .. table.LikelyZones, "UTC"];
         _known = request.Csv with
         {
-            TimeFormat = request.Csv.TimeFormat ?? TimeColumns.FormatOf(columns.TimeKeys),
-            TimeZone = request.Csv.TimeZone ?? ColumnNames.ZoneOf(string.Join(' ', timeHeaders)),
+            TimeFormat = request.Csv.TimeFormat ?? (columns.Samples.Any(IsWholeDate) ? null : TimeColumns.FormatOf(columns.TimeKeys)),
+            TimeZone = request.Csv.TimeZone ?? ColumnNames.ZoneOf(timeHeader) ?? (hasSavedTime ? LocalTimes.FindZone(savedZone!) : null),
         };
+
+        bool IsWholeDate(ColumnSample sample) => columns.TimeKeys.Contains(sample.Key) && sample.Shape != TimeShape.None;
     }
 
     /// <inheritdoc cref="TableSource.PrefersPoint"/>
@@ -45,16 +52,19 @@ internal sealed class TableNotation
     public bool NeedsMoreRows => AmbiguousDate is not null
         || (_known.DecimalSeparator is null && _evidence.DecimalSeparator is null && (!PrefersPoint || _evidence.AmbiguousNumber is not null));
 
+    /// <summary>Whether dates have points, with which the day comes first wherever the year comes last.</summary>
+    public bool HasDottedDates => _times is [var (first, _), ..] && first.AsSpan(0, Math.Min(first.Length, "dd.".Length)).Contains((byte)'.');
+
     private string? AmbiguousDate => _known is { DateOrder: null, TimeFormat: null } ? _evidence.AmbiguousDate : null;
 
     public void Add(TableRow row)
     {
         RowShape shape = _columns.ShapeOf(row);
-        byte[] time = shape.TimeOf(row);
+        ReadOnlySpan<byte> time = shape.TimeOf(row);
         _evidence.AddDate(time, row.Line, shape.TimeIndex);
         if (time.Length > 0 && _times.Count < TimesTried)
         {
-            _times.Add((time, row.Line));
+            _times.Add((time.ToArray(), row.Line));
             _timeIndex = shape.TimeIndex;
         }
 
@@ -93,7 +103,8 @@ internal sealed class TableNotation
 
         if (_known.DecimalSeparator is null && _evidence.AmbiguousNumber is { } number)
         {
-            yield return new(ImportParameters.DecimalSeparator, $"{number} may have a decimal or a thousands separator.", ["point", "comma"]);
+            string[] choices = !PrefersPoint && _columns.Samples.Select(IsCommaLikelier).Contains(true) ? ["comma", "point"] : ["point", "comma"];
+            yield return new(ImportParameters.DecimalSeparator, $"{number} may have a decimal or a thousands separator.", choices);
         }
 
         if (AskAboutTimes() is { } question)
@@ -102,17 +113,31 @@ internal sealed class TableNotation
         }
     }
 
+    // A fixed number of decimals is in every cell, but a thousands separator only in those from 1,000 on.
+    private static bool IsCommaLikelier(ColumnSample sample)
+    {
+        TableCell[] numbers = [.. sample.Values.Where(cell => CellValues.IsNumber(cell) && cell.Text is not [(byte)'0'])];
+        return Array.Exists(numbers, cell => cell.Text.Contains((byte)','))
+            ? !Array.Exists(numbers, CellValues.IsDigits)
+            : Array.Exists(numbers, CellValues.IsDigits) && Array.Exists(numbers, cell => cell.Text.Contains((byte)'.'));
+    }
+
+    // A response may say itself which zone its times have.
+    private static IEnumerable<string> ZonesOfEnvelope(ColumnMapping columns) =>
+        columns.Samples.Where(sample => sample.Key.Replace("_", "", StringComparison.Ordinal).EndsWith("timezone", StringComparison.Ordinal))
+            .Select(sample => sample.TextAt(0)).Where(zone => zone.Length > 0 && LocalTimes.FindZone(zone) is not null);
+
     private TableQuestion? AskAboutTimes()
     {
         CsvTimeReader reader = CreateTimeReader(Options with { DateOrder = Options.DateOrder ?? CsvDateOrder.DayFirst });
         bool isAnyRead = false;
         foreach ((byte[] text, long line) in _times)
         {
-            isAnyRead |= reader.TryRead(text, out _);
+            isAnyRead |= reader.TryRead(text, out _) || reader.Repeated is not null;
             if (reader.LacksZone)
             {
                 string message = $"{NotationEvidence.Describe(text, line, _timeIndex)} has no time zone, such as UTC, Europe/Berlin or +01:00.";
-                return new TableQuestion(ImportParameters.TimeZone, message, ["UTC"]);
+                return new TableQuestion(ImportParameters.TimeZone, message, [.. _likelyZones.Distinct()]);
             }
         }
 
@@ -121,7 +146,7 @@ internal sealed class TableNotation
             return null;
         }
 
-        string[] formats = TimeShapes.FormatsFor(Encoding.UTF8.GetString(_times[^1].Text));
+        string[] formats = [.. _times.SelectMany(time => TimeShapes.FormatsFor(Encoding.UTF8.GetString(time.Text))).Distinct()];
         string uptime = _times.Count == 1 && _columns.TimeKeys is [var key] ? $" For the current time instead, specify columns={key}:ignore." : "";
         return new TableQuestion(ImportParameters.TimeFormat, $"Line {_times[^1].Line}: {reader.Fault}.{uptime}", formats);
     }

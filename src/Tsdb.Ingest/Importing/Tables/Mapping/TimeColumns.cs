@@ -11,12 +11,14 @@ internal static class TimeColumns
     /// <summary>Returns the equally likely candidates, each a list of columns to join.</summary>
     /// <param name="columns">The columns without a stated role.</param>
     /// <param name="needsName">Whether the table may have no time, so that a date alone, such as that of a calibration, is no evidence.</param>
-    public static List<ColumnSample[]> Find(List<ColumnSample> columns, bool needsName)
+    /// <param name="isNamed">Returns true for a name that is evidence then.</param>
+    public static List<ColumnSample[]> Find(List<ColumnSample> columns, bool needsName, Predicate<string> isNamed)
     {
+        columns = columns.FindAll(column => !ColumnNames.IsOtherTime(column.Key));
         List<ColumnSample> clocks = columns.FindAll(column => column.Shape == TimeShape.Clock);
         clocks = Prefer(clocks, clock => ColumnNames.IsTime(clock.Key));
         var found = new List<ColumnSample[]>();
-        foreach ((int index, ColumnSample column) in columns.Index().Where(column => !needsName || ColumnNames.SuggestsTime(column.Item.Key)))
+        foreach ((int index, ColumnSample column) in columns.Index().Where(column => IsEvident(column.Item)))
         {
             if (column.Shape == TimeShape.Date && clocks.Count > 0)
             {
@@ -38,13 +40,20 @@ internal static class TimeColumns
 
         if (found.Count > 0)
         {
-            return Prefer(found, time => ColumnNames.IsTime(time[0].Key));
+            return Prefer(Prefer(found, time => !time[0].IsOfEnvelope), time => ColumnNames.IsTime(time[0].Key));
         }
 
         ColumnSample[] parts = [.. Parts.Select(part => columns.Find(column => column.Key == part.Key)).TakeWhile(one => one is not null).Select(one => one!)];
         ColumnSample[] named = [.. columns.Where(column => ColumnNames.IsTime(column.Key))];
         return [.. new[] { parts.Length > 1 ? parts : [], named, needsName ? [] : parts }.Where(time => time.Length > 0).Take(1)];
+
+        bool IsEvident(ColumnSample column) => !needsName || isNamed(column.Key) || column.DistinctCount > 1;
     }
+
+    /// <summary>Returns the columns that the user may choose as the time, because some format reads their first values.</summary>
+    public static IEnumerable<ColumnSample> FindPossible(IEnumerable<ColumnSample> columns) => columns.Where(column => column.Shape != TimeShape.None
+        || (column.Values.FirstOrDefault().ToString() is var first && (first.Length >= "yyyyMMdd".Length || ColumnNames.SuggestsTime(column.Key))
+            && TimeShapes.FormatsFor(first).Length > 0));
 
     /// <summary>Returns the format of the columns <c>year</c>, <c>month</c> and so on; null for others.</summary>
     public static string? FormatOf(IReadOnlyList<string> keys) => keys.Count > 0 && Parts.Take(keys.Count).Select(part => part.Key).SequenceEqual(keys)

@@ -13,22 +13,8 @@ internal static partial class ColumnNames
         WordBreak().Replace(header.Replace("%", " percent ", StringComparison.Ordinal).Replace('µ', 'u').Replace('²', '2').Replace('³', '3')
             .Replace('₂', '2'), "_").Trim('_').ToLowerInvariant();
 
-    /// <summary>Returns a distinct name for each header of a row.</summary>
-    public static string[] KeysOf(string[] headers)
-    {
-        var counts = new Dictionary<string, int>();
-        string[] keys = new string[headers.Length];
-        for (int i = 0; i < keys.Length; i++)
-        {
-            string name = keys[i] = Normalize(headers[i]) is { Length: > 0 } words ? words : $"column_{i + 1}";
-            while (!counts.TryAdd(keys[i], 1))
-            {
-                keys[i] = $"{name}_{++counts[name]}";
-            }
-        }
-
-        return keys;
-    }
+    /// <summary>Returns what remains of a header without its case, blanks and brackets. Short words keep their case, as mW and MW must.</summary>
+    public static string Spelling(string header) => Spacing().Replace(LongWord().Replace(header, word => word.Value.ToLowerInvariant()), "");
 
     /// <summary>Returns the index of the column that a user means by its key, its header or its position from 1; null if there is none.</summary>
     public static int? Find(string stated, string[] keys, string[] headers)
@@ -44,6 +30,15 @@ internal static partial class ColumnNames
 
     /// <summary>Whether the name means some time.</summary>
     public static bool SuggestsTime(string key) => IsTime(key) || SomeTime().IsMatch(key);
+
+    /// <summary>Whether the name means when a reading was taken or sent, so that one value suffices as evidence.</summary>
+    public static bool IsReadingTime(string key) => SuggestsTime(key) && key.Split('_').All(word => ReadingTimeWord().IsMatch(word));
+
+    /// <summary>Whether the name means a time of the device or the calendar, and never that of a reading.</summary>
+    public static bool IsOtherTime(string key) => OtherTime().IsMatch(key);
+
+    /// <summary>Whether text under this name says where a reading comes from. A number may be a reading, as under <c>room</c>.</summary>
+    public static bool NamesSource(string key) => IsOrigin(key) || Source().IsMatch(key);
 
     /// <summary>Whether the name means the origin of a reading, of which there may be thousands.</summary>
     public static bool IsOrigin(string key) => Origin().IsMatch(key);
@@ -62,14 +57,53 @@ internal static partial class ColumnNames
         ? LocalTimes.FindZone(zone.Groups[1].Success ? zone.Groups[1].Value.Replace(" ", "", StringComparison.Ordinal) : "Z")
         : null;
 
+    /// <summary>Returns the offsets of abbreviations such as <c>MST</c>. Some writers mean daylight saving time too, so they are only offered.</summary>
+    public static IEnumerable<string> ZonesSuggestedBy(string header) => Normalize(header).Split('_').Select(word => word switch
+    {
+        "pst" => "-08:00",
+        "mst" or "pdt" => "-07:00",
+        "mdt" => "-06:00",
+        "est" or "cdt" => "-05:00",
+        "edt" => "-04:00",
+        "cet" or "mez" => "+01:00",
+        "cest" or "mesz" => "+02:00",
+        "jst" => "+09:00",
+        _ => null,
+    }).OfType<string>();
+
     [GeneratedRegex(@"[^\p{L}\p{M}\p{Nd}]+|(?<=[a-z]{2})(?=[A-Z])")]
     private static partial Regex WordBreak();
 
     [GeneratedRegex(@"^(time(_?stamp)?|date(_?time)?|ts|epoch|unix_?time)(_(utc|gmt)[_0-9]*|_[mun]?s)?\z")]
     private static partial Regex Time();
 
-    [GeneratedRegex(@"(^|_)(time|timestamp|date|datetime|ts|epoch|unix|at|changed|updated|created|seen)(_|\z)|^(t|dt|tst|when|column_1)\z")]
+    [GeneratedRegex(
+        @"(^|_)((time|timestamp|date)s?|datetime|(unix|local|utc)time|dateutc|ts|epoch|unix|at|changed|updated|created|seen)(_|\z)|^(t|dt|tst|when|column_1)\z")]
     private static partial Regex SomeTime();
+
+    [GeneratedRegex(
+        @"^(\d+|t|dt|tst|when|column|at|of|[mun]?s|sec(ond)?s?|millis|ts|epoch|unix|iso|utc|gmt|local|(unix|local|utc|date)?time(stamp)?s?|date(s|utc)?|stamp"
+        + @"|last|current|changed|updated?|created|seen|reading|read|measure(d|ment)|obs(erved|ervation)?|sampled?|event|record(ed)?|received|report(ed)?"
+        + @"|log(ged)?|published|sent|generated|captured|collected|device|sensor|server|data|payload|message|msg|status|sns|sys(tem)?|state"
+        + @"|meta(data)?|head(er)?|body|info|properties|attributes|response|result|uplink|telemetry)\z")]
+    private static partial Regex ReadingTimeWord();
+
+    [GeneratedRegex(
+        @"(^|_)((re)?boot(ed)?|uptime|restart(ed)?|reset|since|install\w*|calibrat\w*|build|built|firmware|fw|manufactur\w*|expir\w*|birth\w*|next"
+        + @"|sunrise|sunset|total_start)(_|\z)")]
+    private static partial Regex OtherTime();
+
+    [GeneratedRegex(
+        @"(^|_)(sensor|device|station|entity|host(name)?|node|channel|symbol|ticker|room|location|site|place|city|country|region|zone|area|building|floor"
+        + @"|machine|plant|turbine|inverter|meter|logger|probe|vehicle|asset|source|topic|series|metric|variable|parameter|tag(name)?|mac|imei|(dev_?)?eui"
+        + @"|serial|raum|ort|standort)(_?(id|name|code|no|number))?\z|^(friendly_)?name\z")]
+    private static partial Regex Source();
+
+    [GeneratedRegex(@"\p{L}{3,}")]
+    private static partial Regex LongWord();
+
+    [GeneratedRegex(@"[\s_()\[\]]")]
+    private static partial Regex Spacing();
 
     [GeneratedRegex(@"^(sensor|device|station|entity|host|node|channel|symbol)(_?(id|name|no|number))?\z")]
     private static partial Regex Origin();
@@ -81,7 +115,9 @@ internal static partial class ColumnNames
         @"(^|_)(state|status|value|reading|result|mode|action|event|error|alarm|conditions?|weather|direction|wind(_?dir)?)\z|^(temp|temperature|humidity)\z")]
     private static partial Regex Reading();
 
-    [GeneratedRegex(@"(^|_)(message|msg|text|notes?|comment|remarks?|description|summary|reason|version|firmware|fw|(entry|msg|message|packet)_id)\z")]
+    [GeneratedRegex(
+        @"(^|_)(message|msg|text|notes?|comment|remarks?|description|summary|reason|version|firmware|fw"
+        + @"|(entry|msg|message|packet|request|event|trace|transaction|correlation|deduplication)_id)\z")]
     private static partial Regex Text();
 
     [GeneratedRegex(@"(?<![A-Za-z])(?i:UTC|GMT)(?![A-Za-z])( ?[^\w\s)\]] ?[0-9][0-9:.]*)?")]

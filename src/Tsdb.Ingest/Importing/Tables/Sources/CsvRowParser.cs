@@ -8,6 +8,7 @@ namespace Tsdb.Ingest.Importing.Tables.Sources;
 internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
 {
     private const int QueuedCellBytes = 128;
+    private const int BlockBytes = 4 << 10;
 
     private readonly Queue<TableRow> _rows = new();
     private readonly LineSplitter _lines = new(CsvFields.MaxRecordBytes + 1);
@@ -17,6 +18,7 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
     private CsvLayout _table;
     private string[] _names;
     private string[] _laterHeader;
+    private Memory<byte> _free; // the rest of a block that many cells share
     private long _line;
     private int _mostQueued;
 
@@ -29,6 +31,9 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
         _records = new CsvRecordReader(_headers, FollowHeader, this, reserveMemory);
         _lines.ReserveMemory = _reserveMemory = reserveMemory;
     }
+
+    /// <inheritdoc cref="SourceOptions.QuotesText"/>
+    public bool QuotesText { get; init; }
 
     /// <inheritdoc/>
     public string Fault { get; private set; } = "";
@@ -73,7 +78,14 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
         var cells = new TableCell[_names.Length];
         for (int i = 0; i < cells.Length; i++)
         {
-            cells[i] = new TableCell(SpreadsheetText.Unescape(row.Trimmed(i)).ToArray());
+            // Exports for spreadsheets write ="007" to keep a code from becoming a number.
+            bool isCode = row.Trimmed(i) is [(byte)'=', (byte)'"', .. var inner, (byte)'"'] && !inner.Contains((byte)'"');
+            ReadOnlySpan<byte> cell = isCode ? row.Trimmed(i)[2..^1] : SpreadsheetText.Unescape(row.Trimmed(i));
+            _free = cell.Length <= _free.Length ? _free : new byte[Math.Max(BlockBytes, cell.Length)];
+            cell.CopyTo(_free.Span);
+            CellKind plain = QuotesText && !row.IsQuoted(i) ? CellKind.Number : CellKind.Text;
+            cells[i] = cell.IsEmpty ? TableCell.Empty : new TableCell(_free[..cell.Length], isCode ? CellKind.String : plain);
+            _free = _free[cell.Length..];
         }
 
         Enqueue(new TableRow(line, _names, cells));

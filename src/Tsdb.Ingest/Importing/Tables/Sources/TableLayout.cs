@@ -1,3 +1,4 @@
+using System.Text;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.RemoteWrite;
@@ -8,7 +9,7 @@ namespace Tsdb.Ingest.Importing.Tables.Sources;
 /// <param name="Table">The delimiter, the width and the lines before the rows.</param>
 /// <param name="Names">The names of the columns; all empty if there is no header.</param>
 /// <param name="KeyName">The name by which a later header is recognized.</param>
-/// <param name="TitleRows">The rows with several cells above the header.</param>
+/// <param name="TitleRows">The rows with several cells above the header, and those without values below it.</param>
 /// <param name="Score">How well the delimiter fits: the rows of the right width that have a time, and all of them.</param>
 internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyName, int TitleRows, (int TimedRows, int Rows) Score)
 {
@@ -62,6 +63,11 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
         Shape shape = FindShapeOfRows(records);
         Record? header = FindHeader(records, shape);
 
+        // Loggers write units and methods between the names and the first time. Their ID may stand in the place of that time.
+        List<Record> subheads = header is null || !shape.HasTime
+            ? []
+            : [.. records.Skip(records.IndexOf(header) + 1).TakeWhile(record => !record.HasTime && !record.HasNumberBesides(shape.TimeAt))];
+
         // A CSV layout needs a column, although none is described here. A header replaces the width of the rows by its own.
         var csv = new CsvLayout(delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
         int rowsStart = start;
@@ -69,8 +75,11 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
         {
             fields.Split(text[header.Range].TrimEnd("\r\n"u8));
             csv = CsvLayoutDetector.WithHeader(csv, fields, text[header.Range]);
-            rowsStart = header.Range.End.Value;
+            rowsStart = subheads.LastOrDefault(header).Range.End.Value;
         }
+
+        string[]? grouped = subheads is [var below, ..] ? JoinGroups(header!.Cells, below.Cells[..below.Filled], shape.TimeAt) : null;
+        csv = csv with { Width = Math.Max(csv.Width, grouped?.Length ?? 0) };
 
         // Spreadsheets pad rows with delimiters, so a row may have empty cells beyond the width.
         int width = csv.Width;
@@ -81,11 +90,32 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
             HasTrailingDelimiters = csv.HasTrailingDelimiters || rows.TrueForAll(row => row.Cells.Length > width),
         };
 
-        string[] names = header?.Cells[..width] ?? [.. Enumerable.Repeat("", width)];
+        string[] names = grouped ?? header?.Cells[..width] ?? [.. Enumerable.Repeat("", width)];
         string timeName = names.ElementAtOrDefault(shape.TimeAt) ?? "";
-        int titleRows = header is null ? 0 : records.IndexOf(header);
+        int titleRows = header is null ? 0 : records.IndexOf(header) + subheads.Count;
         int timedRows = rows.Count(row => row.HasTime);
         return new TableLayout(csv, names, timeName, titleRows, (timedRows, rows.Count));
+    }
+
+    // In a header such as "time,Inside,,Outside," above ",temp,hum,temp,hum", a name stands for the empty cells after it. Returns null for others.
+    private static string[]? JoinGroups(string[] groups, string[] members, int timeAt)
+    {
+        if (!members.Where((name, i) => i > timeAt && name.Length > 0 && string.IsNullOrEmpty(groups.ElementAtOrDefault(i))).Any())
+        {
+            return null;
+        }
+
+        string[] names = new string[Math.Max(members.Length, Array.FindLastIndex(groups, name => name.Length > 0) + 1)];
+        string group = "";
+        for (int i = 0; i < names.Length; i++)
+        {
+            string member = members.ElementAtOrDefault(i) ?? "";
+            group = groups.ElementAtOrDefault(i) is { Length: > 0 } own ? own : group;
+            names[i] = member == group ? group : $"{group} {member}".Trim();
+            group = i == timeAt ? "" : group;
+        }
+
+        return names;
     }
 
     // The rows are the most common shape, among the records with a time if there are any. A title may have a date too, but rarely in the same
@@ -97,13 +127,13 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
     }
 
     // The header is above the first row, and has words but no time. Among several such records, the one that names a time column wins, and
-    // then the one with the most names.
+    // then the one with the most distinct names beside the time.
     private static Record? FindHeader(List<Record> records, Shape shape)
     {
         // A table of only words has no recognizable row. Its header can then only be the first record.
         int firstRow = records.FindIndex(shape.Fits);
         IEnumerable<Record> above = records.Take(firstRow < 0 ? 1 : firstRow);
-        return above.Where(record => !record.HasTime && record.HasWord).MaxBy(record => (record.NamesATime, record.NameCount));
+        return above.Where(record => !record.HasTime && record.HasWord).MaxBy(record => (record.NamesATime, record.CountNames(besides: shape.TimeAt)));
     }
 
     // Of concatenated files, a short first one must not pass for the title of the second. So the records end before the next header, which repeats the
@@ -179,6 +209,9 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
 
         public bool NamesATime => Cells.Any(name => ColumnNames.IsTime(ColumnNames.Normalize(name)));
 
-        public int NameCount => Cells.Count(name => name.Length > 0);
+        public bool HasNumberBesides(int column) => HasNumber
+            && Cells.Where((_, index) => index != column).Any(cell => CsvNumbers.Read(Encoding.UTF8.GetBytes(cell), out _) != CsvNumberKind.None);
+
+        public int CountNames(int besides) => Cells.Where((name, index) => name.Length > 0 && index != besides).Distinct().Count();
     }
 }

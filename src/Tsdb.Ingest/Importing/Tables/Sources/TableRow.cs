@@ -12,6 +12,9 @@ internal sealed record TableRow(long Line, string[] Names, TableCell[] Cells)
     /// <summary>Why the row cannot be read; it then has no cells.</summary>
     public WriteError? Error { get; private init; }
 
+    /// <summary>The number of its last cells that come from the JSON object around the rows.</summary>
+    public int EnvelopeCells { get; init; }
+
     public static TableRow Unreadable(long line, ReadOnlySpan<byte> text, string reason) =>
         new(line, [], []) { Error = new WriteError(line, LineResults.Excerpt(text), reason) };
 
@@ -19,9 +22,11 @@ internal sealed record TableRow(long Line, string[] Names, TableCell[] Cells)
 }
 
 /// <summary>A value as UTF-8 text; empty for none.</summary>
-internal readonly record struct TableCell(byte[] Text, CellKind Kind = CellKind.Text)
+internal readonly record struct TableCell(ReadOnlyMemory<byte> Bytes, CellKind Kind = CellKind.Text)
 {
-    public static TableCell Empty { get; } = new([]);
+    public static TableCell Empty => default;
+
+    public ReadOnlySpan<byte> Text => Bytes.Span;
 
     public override string ToString() => Encoding.UTF8.GetString(Text);
 }
@@ -41,6 +46,6 @@ internal enum CellKind
     /// <summary>A value of a column that can hold only strings. Even an empty one is a value.</summary>
     String,
 
-    /// <summary>A JSON array.</summary>
+    /// <summary>A JSON array that is stored as its text.</summary>
     Array,
 }

@@ -1,13 +1,14 @@
+using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Ingest.Importing.Tables.Sources;
 
-/// <summary>The rows of a table.</summary>
+/// <summary>One pass over the rows of a table.</summary>
 /// <param name="Rows">The rows, which can be read once.</param>
 /// <param name="Delimiter">The delimiter of CSV; null for other formats.</param>
-internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimiter = null)
+internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimiter = null) : IAsyncDisposable
 {
     private const int MinBufferBytes = 4 << 10;
 
@@ -19,23 +20,48 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
     /// <summary>Whether <c>1.234</c> has a decimal point unless other cells show otherwise.</summary>
     public bool PrefersPoint => Delimiter is null or ',';
 
-    /// <summary>Reads CSV or JSON objects, whichever the text is.</summary>
-    /// <exception cref="MalformedMessageException">It is neither.</exception>
-    public static TableSource Open(ImportText text, ImportRequest request)
+    private Func<ValueTask> Close { get; init; } = () => default;
+
+    /// <summary>Reads CSV or JSON, whichever the bytes are. The result completes their reader.</summary>
+    /// <exception cref="MalformedMessageException">They are neither.</exception>
+    public static async Task<TableSource> OpenAsync(PipeReader bytes, SourceOptions options, CancellationToken cancellationToken)
     {
-        string? fault = text.Sample.Text.StartsWith("PAR1\u0015"u8) ? "The body is Parquet; import it with tsdb import." : text.Sample.BinaryFault;
-        if (fault is not null)
+        ImportText text = await ImportText.OpenAsync(bytes, options.Import.Encoding, ImportText.MaxSampleBytes, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return Open(text, options) with { Close = CloseAsync };
+        }
+        catch
+        {
+            await CloseAsync().ConfigureAwait(false);
+            throw;
+        }
+
+        async ValueTask CloseAsync()
+        {
+            await text.DisposeAsync().ConfigureAwait(false);
+            await bytes.CompleteAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => Close();
+
+    private static TableSource Open(ImportText text, SourceOptions options)
+    {
+        if (text.Sample.BinaryFault is { } fault)
         {
             throw new MalformedMessageException(fault);
         }
 
+        ImportRequest request = options.Import;
         if (JsonRowParser.IsJson(text.Sample))
         {
-            return new TableSource(ReadAsync(text, new JsonRowParser(), request)) { IsJson = true };
+            return new TableSource(ReadAsync(text, new JsonRowParser(options), request)) { IsJson = true };
         }
 
         var layout = TableLayout.Detect(text.Sample, request.Csv.Delimiter);
-        var parser = new CsvRowParser(layout, request.ReserveMemory);
+        var parser = new CsvRowParser(layout, request.ReserveMemory) { QuotesText = options.QuotesText };
         return new TableSource(ReadAsync(text, parser, request), (char)layout.Table.Delimiter) { TitleRows = layout.TitleRows };
     }
 
@@ -45,18 +71,10 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
         using Stream stream = text.Reader.AsStream(leaveOpen: true);
         byte[] buffer = new byte[MinBufferBytes];
         int count = 0;
-        long totalBytes = 0;
         for (bool isFinal = false; !isFinal;)
         {
-            int read = await stream.ReadAtLeastAsync(buffer.AsMemory(count), buffer.Length - count, false, cancellationToken).ConfigureAwait(false);
-            count += read;
-            totalBytes += read;
+            count += await stream.ReadAtLeastAsync(buffer.AsMemory(count), buffer.Length - count, false, cancellationToken).ConfigureAwait(false);
             isFinal = count < buffer.Length;
-            if (totalBytes > request.MaxBodyBytes)
-            {
-                throw new RequestTooLargeException(request.MaxBodyBytes, request.MaxBodySetting);
-            }
-
             int at = 0;
             while (parser.Next(buffer.AsSpan(0, count), ref at, isFinal) is { } row)
             {

@@ -41,7 +41,7 @@ internal static partial class TimeShapes
         string[] clocks = ["", " H:mm", " H:mm:ss", " h:mm tt", " h:mm:ss tt"];
         return
         [
-            .. dates.SelectMany(date => clocks.Select(clock => date + clock)).Concat(["yyyy", "yyyyMMddHH", "yyyyMMddHHmm", "yyyyMMddHHmmss"])
+            .. dates.SelectMany(date => clocks.Select(clock => date + clock)).Concat(["yyyy", "yyyyMMddHH", "yyyyMMddHHmm", "yyyyMMddHHmmss", "yyyyMMdd:HHmm"])
                 .Concat(["yyyy-M-d H", "yyyy/M/d H", "d.M.yyyy H", "d/M/yyyy H", "M/d/yyyy H"])
                 .Where(format => time.Length <= CsvDates.MaxLength && CsvDates.TryRead(time.ToCharArray(), format, null, out _, out _)),
         ];

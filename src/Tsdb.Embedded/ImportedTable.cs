@@ -1,0 +1,164 @@
+using System.Runtime.CompilerServices;
+using Tsdb.InfluxQL;
+using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Storage;
+using Tsdb.Storage.Threads;
+using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Embedded;
+
+/// <summary>A measurement of an open database, as an import sees it.</summary>
+/// <param name="open">The tenant's data.</param>
+/// <param name="database">The name of its database; null for none.</param>
+/// <param name="policy">That of its retention policy; null for the default.</param>
+/// <param name="measurement">Its name.</param>
+internal sealed class ImportedTable(OpenDatabase open, string? database, string? policy, string measurement) : IStoredTable
+{
+    private static readonly ConditionalWeakTable<TenantStore, SemaphoreSlim> Saving = [];
+
+    private readonly ResolvedDatabase _resolved = open.Databases.Resolve(database, DatabaseRoute.Tables);
+    private readonly string _name = string.IsNullOrEmpty(database) ? SchemaNames.DefaultDatabase : database;
+
+    /// <summary>False if the caller must learn nothing about the stored values.</summary>
+    public bool MayRead { get; init; } = true;
+
+    /// <summary>Returns the stored mapping; null if there is none.</summary>
+    public string? ReadMapping() => FindMapping(ReadSchemas()).Entry?.Json;
+
+    /// <inheritdoc/>
+    public async Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken)
+    {
+        await open.TryLearnTagsAsync(repeats: false, cancellationToken).ConfigureAwait(false);
+        (string Label, DatabaseSchema Schema)[] all = ReadSchemas();
+        IEnumerable<string> tags =
+            from own in all
+            from tag in own.Schema.TagsOf(measurement)
+            select tag.Label == own.Schema.DatabaseTags.GetValueOrDefault(measurement)?.Label ? SchemaNames.DatabaseLabel : tag.Label;
+        IEnumerable<(string Name, FieldType Type)> fields =
+            from own in all
+            from field in own.Schema.FieldsOf(measurement).Values
+            from type in field.Types
+            select (field.Name, type);
+        return new StoredColumns(tags.ToHashSet(), fields.Distinct().ToLookup(field => field.Name, field => field.Type), FindMapping(all).Entry?.Json);
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken)
+    {
+        SemaphoreSlim saving = Saving.GetOrAdd(open.Tenant, _ => new SemaphoreSlim(1));
+        await saving.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            (string label, MappingEntry? present) = FindMapping(ReadSchemas());
+            if (present?.Json != expectedJson)
+            {
+                return false;
+            }
+
+            // A database that has entries but no policy would count as one of an earlier release.
+            await open.Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+            _resolved.DeclareFirstPolicy(open.Data.Schema);
+            await open.Data.Schema.SaveAsync(cancellationToken).ConfigureAwait(false);
+            var change = new SchemaChange(label, new MappingEntry(measurement, json ?? ""), IsRemoval: json is null);
+            await open.Data.Schema.ChangeAsync([change], cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            saving.Release();
+        }
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken) =>
+        MayRead ? Select(query, cancellationToken).ToAsyncEnumerable() : throw new UnreadableTableException("that needs the read permission");
+
+    /// <inheritdoc/>
+    /// <exception cref="MalformedMessageException">The deletion could not be exact.</exception>
+    public async Task DeleteAsync(RowSelection rows, CancellationToken cancellationToken)
+    {
+        StoredColumns stored = await ReadColumnsAsync(cancellationToken).ConfigureAwait(false);
+
+        // A tag that the table lacks is absent from all its rows.
+        if (stored.Fields.Count > 0 && rows.Tags.All(tag => stored.Tags.Contains(tag.Key) || tag.Value?.Contains("") != false))
+        {
+            RowSelection known = rows with { Tags = rows.Tags.Where(tag => stored.Tags.Contains(tag.Key)).ToDictionary() };
+            await DeleteAsync(string.Join(" AND ", known.TagConditions(stored.Tags)), rows.Range, cancellationToken).ConfigureAwait(false);
+        }
+
+        // A field would hide the tag that takes its place.
+        if (rows.Tags.Keys.Where(stored.Fields.Contains).ToArray() is [_, ..] names)
+        {
+            await DedicatedThread.RunAsync(() => open.InfluxQL.ForgetEmptyFields(_name, measurement, names, cancellationToken)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task DeleteAsync(string condition, TimeRange range, CancellationToken cancellationToken)
+    {
+        string text = $"DELETE FROM {LineSyntax.Quote(measurement)}{(condition is "" ? "" : " WHERE ")}{condition}";
+        try
+        {
+            var statement = (DeleteStatement)open.InfluxQL.Parse(text, values: null).Statements[0];
+            if (open.InfluxQL.SelectorsAsRead(statement, range, _name, policy, cancellationToken) is [_, ..] selectors)
+            {
+                await open.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (StatementException error)
+        {
+            throw new MalformedMessageException($"The stored rows cannot be replaced: {error.Message}.");
+        }
+    }
+
+    // The default database has two schemas, with and without its label.
+    private (string Label, DatabaseSchema Schema)[] ReadSchemas() =>
+        [.. _resolved.ReadLabels.DefaultIfEmpty(_resolved.Label).Select(label => (label, open.Data.Schema.Read(label)))];
+
+    private (string Label, MappingEntry? Entry) FindMapping((string Label, DatabaseSchema Schema)[] schemas) =>
+        schemas.Select(own => (own.Label, Entry: own.Schema.Mappings.GetValueOrDefault(measurement)))
+            .FirstOrDefault(found => found.Entry is not null, (_resolved.Label, null));
+
+    private IEnumerable<StoredRow> Select(string query, CancellationToken cancellationToken)
+    {
+        var parameters = new InfluxQueryParameters { Database = _name, RetentionPolicy = policy, Timeout = open.Options.Query.Timeout };
+        using IEnumerator<ResultPart> parts = Guarded(() => open.InfluxQL.Stream(open.InfluxQL.Parse(query, values: null), parameters, cancellationToken))
+            .GetEnumerator();
+        while (Guarded(parts.MoveNext))
+        {
+            InfluxStatementResult result = parts.Current.Result;
+            if (result.Error is not null && !UnreadableTableException.MeansEmpty(result.Error))
+            {
+                throw new UnreadableTableException(result.Error);
+            }
+
+            foreach (InfluxSeries series in result.Series)
+            {
+                for (int row = 0; row < series.RowCount; row++)
+                {
+                    yield return new StoredRow(series.Tags, series.TimesNs[row], ValuesOf(series, row));
+                }
+            }
+        }
+
+        static FieldValue[] ValuesOf(InfluxSeries series, int row) => [.. Enumerable.Range(1, series.Columns.Count - 1).Select(column => series[row, column])];
+
+        static T Guarded<T>(Func<T> step)
+        {
+            try
+            {
+                return step();
+            }
+            catch (TsdbException error)
+            {
+                throw new UnreadableTableException(error.Message);
+            }
+        }
+    }
+}

@@ -1,0 +1,277 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Unicode;
+using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Model.Collections;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Ingest.Importing.Tables.Converting;
+
+/// <summary>Receives a value of a row: a hash of its measurement and tags, its time, the name of its field, and the value as line protocol.</summary>
+internal delegate void ValueVisitor(ulong series, long timeNs, string field, ReadOnlySpan<byte> value);
+
+/// <summary>Converts one pass over the rows to line protocol, and counts what happens to them. An invalid cell rejects its row. Not thread-safe.</summary>
+/// <param name="mapping">The mapping.</param>
+/// <param name="placer">Decides the time of rows with equal ones.</param>
+/// <param name="hours">Decides local times with two meanings; null if the zone has none.</param>
+internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, RepeatedHours? hours)
+{
+    private const int MaxErrors = 100;
+    private const long ClockToleranceNs = 10 * TimeSpan.TicksPerMinute * TimeSpan.NanosecondsPerTick;
+
+    private static readonly SearchValues<byte> Special = SearchValues.Create(",= \\\n"u8);
+
+    private readonly CsvTimeReader _times = mapping.Notation.CreateTimeReader();
+    private readonly FieldWriter _values = new(mapping.Notation.Options.DecimalSeparator, mapping.Notation.PrefersPoint);
+    private readonly byte[] _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(mapping.Request.Measurement));
+    private readonly ArrayBufferWriter<byte> _line = new();
+    private readonly Dictionary<string, FieldUse> _fields = [];
+    private readonly List<(FieldUse Field, Range Text)> _written = []; // the values of the current row
+    private readonly List<WriteError> _errors = [];
+    private (RowShape? Shape, FieldUse?[] Fields) _last;
+    private long _emptyRows;
+    private int _repeatedRows;
+    private long _placedRows;
+    private long _futureRows;
+
+    public RowPlacer Placer => placer;
+
+    /// <summary>The converted rows.</summary>
+    public RowExtent Extent { get; } = new();
+
+    public long RejectedRows { get; private set; }
+
+    /// <summary>Those that were rejected for a time that cannot be read.</summary>
+    public long InvalidTimes { get; private set; }
+
+    /// <summary>The first rejected rows.</summary>
+    public IReadOnlyList<WriteError> Errors => _errors;
+
+    public ValueVisitor? OnValue { private get; init; }
+
+    /// <summary>Returns the line of a row, without a line feed and valid until the next call; empty if the row is rejected or has no value.</summary>
+    public ReadOnlySpan<byte> Convert(TableRow row)
+    {
+        _line.ResetWrittenCount();
+        if ((row.Error?.Reason ?? Write(row)) is not { } fault)
+        {
+            return _line.WrittenSpan;
+        }
+
+        if (RejectedRows++ < MaxErrors)
+        {
+            _errors.Add(row.Error ?? row.Reject(fault));
+        }
+
+        return [];
+    }
+
+    /// <summary>Returns what the user should know about the rows that were not rejected.</summary>
+    public IEnumerable<string> Notes()
+    {
+        (string different, string identical) = mapping.Request.Overwrites
+            ? ("overwrote it", "are stored once")
+            : ("were moved to later nanoseconds; if a column tells them apart, make it a tag",
+                "were moved to later nanoseconds, and so count twice; duplicates=overwrite (tsdb import: --duplicates) stores them once");
+        string[] empty = [.. mapping.Columns.Samples.Select(sample => sample.Key).Where(key => mapping.Columns[key].IsField && !_fields.ContainsKey(key))];
+        (long Count, string Text)[] notes =
+        [
+            (mapping.Columns.TimeKeys.Count == 0 ? Extent.Rows : 0, $"rows that got the current time, because the table has none{DescribePossibleTime()}"),
+            (mapping.TitleRows, "rows above the first time that are not the header, which were skipped"),
+            (_emptyRows, "rows without a value, which were skipped"),
+            (_placedRows, "rows whose local time occurs twice, which were placed by the order of the rows or the time of receipt"),
+            (_futureRows, "rows with a time in the future, which alerts do not see until then; check the clock and the time zone"),
+            (placer.DifferentRows, $"rows with the tags and time of an earlier row, which {different}"),
+            (placer.IdenticalRows, $"rows that are identical to an earlier row, which {identical}"),
+            (placer.UncertainRows, "rows that overwrote any much earlier row with the same tags and time; sort the table by time to have them compared"),
+            .. _fields.Where(field => field.Value.HasOthers || mapping.Request.Stored.Fields[field.Value.Name].Any(type => type != FieldType.Text))
+                .Select(field => (
+                    field.Value.Strings,
+                    $"values of {field.Key} that are not numbers, and were stored as strings from line {field.Value.FirstStringLine} on")),
+        ];
+        return notes.Where(note => note.Count > 0).Select(note => string.Create(CultureInfo.InvariantCulture, $"{note.Text}: {note.Count:N0}"))
+            .Concat(empty is [] || Extent.Rows < 2 ? [] : [$"columns without any value: {string.Join(", ", empty)}"]);
+    }
+
+    private static string Invalid(TableCell cell, TableColumn column, string fault) => $"\"{LineResults.Excerpt(cell.Text)}\" in column {column.Key} {fault}";
+
+    private static bool IsPossibleTime(ColumnSample sample) => sample.Shape == TimeShape.DateAndTime && !ColumnNames.IsOtherTime(sample.Key);
+
+    // "none" is also a state, as of an alarm, while Python writes a missing number as "None".
+    private static bool HasValue(TableCell cell, ColumnRole role) => role == ColumnRole.String
+        ? cell.Text.Length > 0 || cell.Kind == CellKind.String
+        : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
+
+    private string DescribePossibleTime() => mapping.Columns.Samples.FirstOrDefault(IsPossibleTime) is { } sample
+        ? $"; if {sample.Key} is their time, give it the role time"
+        : "";
+
+    private string? Write(TableRow row)
+    {
+        RowShape shape = mapping.Columns.ShapeOf(row);
+        if (WriteSeries(row, shape) is { } invalidTag)
+        {
+            return invalidTag;
+        }
+
+        (int fieldsStart, ulong series) = (_line.WrittenCount, XxHash3.HashToUInt64(_line.WrittenSpan));
+        long timeNs = mapping.Request.ReceivedNs;
+        if (mapping.Columns.TimeKeys.Count > 0 && ReadTime(shape.TimeOf(row), series, out timeNs) is { } invalidTime)
+        {
+            return invalidTime;
+        }
+
+        if (WriteFields(row, shape, out ulong fields) is { } invalidField)
+        {
+            return invalidField;
+        }
+
+        if (fields == 0)
+        {
+            _emptyRows++;
+            _line.ResetWrittenCount();
+            return null;
+        }
+
+        timeNs = placer.Place(series, timeNs, new PointUse(fields, XxHash3.HashToUInt64(_line.WrittenSpan[fieldsStart..])));
+        for (int i = 0; OnValue is not null && i < _written.Count; i++)
+        {
+            OnValue(series, timeNs, _written[i].Field.Name, _line.WrittenSpan[_written[i].Text]);
+        }
+
+        _line.Write(" "u8);
+        FieldWriter.Format(timeNs, _line);
+        Extent.Add(row, shape, series, timeNs);
+        _futureRows += timeNs > mapping.Request.ReceivedNs + ClockToleranceNs ? 1 : 0;
+        return null;
+    }
+
+    private string? ReadTime(ReadOnlySpan<byte> text, ulong series, out long timeNs)
+    {
+        if (_times.TryRead(text, out timeNs))
+        {
+            hours?.Add(series, timeNs);
+            return null;
+        }
+
+        if (_times.Repeated is not { } both)
+        {
+            InvalidTimes++;
+            return _times.Fault;
+        }
+
+        if (hours?.Choose(_repeatedRows++, series, both.FirstNs, both.SecondNs) is not { } chosenNs)
+        {
+            return $"{_times.Fault}; or specify {TableRequest.RepeatedHourParameter}=first or second (tsdb import: --repeated-hour)";
+        }
+
+        (timeNs, _placedRows) = (chosenNs, _placedRows + 1);
+        return null;
+    }
+
+    private string? WriteSeries(TableRow row, RowShape shape)
+    {
+        _line.Write(_measurement);
+        foreach ((int index, TableColumn column, byte[] prefix) in shape.Tags)
+        {
+            TableCell cell = row.Cells[index];
+            string? special = cell.Text.ContainsAny(Special) ? cell.ToString() : null;
+            if (!Utf8.IsValid(cell.Text))
+            {
+                return Invalid(cell, column, $"is not valid UTF-8; {ImportText.EncodingRemedy}");
+            }
+
+            if (special is not null && !LineSyntax.IsTagValue(special))
+            {
+                return Invalid(cell, column, "has a line break or ends with a backslash, which a tag cannot; give its column the role string");
+            }
+
+            if (cell.Text.Length > 0)
+            {
+                _line.Write(","u8);
+                _line.Write(prefix);
+                _line.Write(special is null ? cell.Text : Encoding.UTF8.GetBytes(LineSyntax.EscapeName(special)));
+            }
+        }
+
+        return null;
+    }
+
+    private string? WriteFields(TableRow row, RowShape shape, out ulong fields)
+    {
+        fields = 0;
+        _written.Clear();
+        _last = _last.Shape == shape ? _last : (shape, new FieldUse?[row.Cells.Length]);
+        foreach ((int index, TableColumn column, byte[] prefix) in shape.Fields)
+        {
+            TableCell cell = row.Cells[index];
+            if (!HasValue(cell, column.Role))
+            {
+                continue;
+            }
+
+            FieldUse use = _last.Fields[index] ??= UseOf(column);
+            _line.Write(fields == 0 ? " "u8 : ","u8);
+            _line.Write(prefix);
+            int start = _line.WrittenCount;
+            if (!_values.TryWritePlain(cell, column.Role, _line) && WriteValue(cell, column, use) is { } fault)
+            {
+                return Invalid(cell, column, fault);
+            }
+
+            _written.Add((use, start.._line.WrittenCount));
+            use.Count(isString: _line.WrittenSpan[^1] == '"', row.Line);
+            fields |= use.Bit;
+        }
+
+        return shape.Fields.Length == 0 ? "the row has no field; give a column the role field" : null;
+    }
+
+    private FieldUse UseOf(TableColumn column) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_fields, column.Key, out _) ??= new FieldUse(column.StoredName, 1UL << _fields.Count);
+
+    private string? WriteValue(TableCell cell, TableColumn column, FieldUse use)
+    {
+        if (column.TakesNumbers)
+        {
+            cell = CellValues.WithoutSymbol(cell, column.Role, out string? symbol);
+            use.Symbol ??= symbol;
+            if (symbol is not null && symbol != use.Symbol)
+            {
+                return $"is in {symbol}, but earlier values are in {use.Symbol}";
+            }
+        }
+
+        bool isCode = column.Role == ColumnRole.Field && CellValues.HasLeadingZero(cell) && !ColumnNames.IsReading(column.Key);
+        return _values.Write(cell, isCode ? ColumnRole.String : column.Role, _line);
+    }
+
+    // Beyond 64 fields the bits repeat, which at worst moves a row that could have merged.
+    private sealed class FieldUse(string name, ulong bit)
+    {
+        public string Name => name;
+
+        public ulong Bit => bit;
+
+        public string? Symbol { get; set; }
+
+        public long Strings { get; private set; }
+
+        public long? FirstStringLine { get; private set; }
+
+        public bool HasOthers { get; private set; }
+
+        public void Count(bool isString, long line)
+        {
+            Strings += isString ? 1 : 0;
+            FirstStringLine ??= isString ? line : null;
+            HasOthers |= !isString;
+        }
+    }
+}

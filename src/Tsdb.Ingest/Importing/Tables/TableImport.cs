@@ -1,0 +1,232 @@
+using System.IO.Hashing;
+using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Tables.Converting;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Time;
+
+namespace Tsdb.Ingest.Importing.Tables;
+
+/// <summary>The outline of a table's import, in the server and in the tool: infer, ask, check, compare and prepare (docs/decisions/0129). Single use.</summary>
+/// <param name="input">The rows.</param>
+/// <param name="table">Where they go.</param>
+/// <param name="mode">What to do with the stored rows.</param>
+/// <param name="createScratch">Creates a temporary file.</param>
+internal sealed class TableImport(ITableInput input, IStoredTable table, TableMode mode, Func<Stream> createScratch)
+{
+    private const int MaxInvalidTimesShare = 100; // a saved notation that fails for more than one row in so many is not that of this file
+    private const int MinEqualRowsShare = 10;
+    private const int MaxRejectedShare = 10; // a footer may be rejected, but a damaged file must not replace a sound one
+    private const long LiveNs = 600 * Timestamps.NsPerSecond;
+
+    /// <summary>Does everything but write the rows. Nothing is changed unless the result <see cref="TablePlan.IsReady"/>.</summary>
+    /// <exception cref="MalformedMessageException">The input is no table, or the request does not fit it.</exception>
+    public async Task<TablePlan> PrepareAsync(TableRequest request, CancellationToken cancellationToken)
+    {
+        var memory = new PassMemory(request.Import.ReserveMemory);
+        request = request with { Memory = memory, Import = request.Import with { ReserveMemory = memory.Reserve } };
+        while (true)
+        {
+            StoredColumns stored = await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false);
+            TablePlan plan = await ReadAsync(request with { Stored = stored }, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                if (await TryPrepareAsync(plan, cancellationToken).ConfigureAwait(false) is { } prepared)
+                {
+                    return prepared;
+                }
+            }
+            catch
+            {
+                plan.Dispose();
+                throw;
+            }
+
+            plan.Dispose(); // another import has named a new column first
+        }
+    }
+
+    // The saved notation answers questions, and so never overrides what a file shows.
+    private async Task<TablePlan> ReadAsync(TableRequest request, CancellationToken cancellationToken)
+    {
+        TablePlan own = await CheckAsync(request, cancellationToken).ConfigureAwait(false);
+        TablePlan plan = own;
+        for (TableRequest answered = request; FindSavedAnswer(plan, answered) is { } parameter;)
+        {
+            answered = answered.With(parameter, request.Stored.Mapping.Options[parameter]);
+            plan = await CheckAsync(answered, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (plan.Rows?.Outcome is { } outcome && (plan == own || MaxInvalidTimesShare * outcome.InvalidTimes <= outcome.Extent.Rows))
+        {
+            return plan;
+        }
+
+        plan.Dispose();
+        bool hasHelped = plan is { Rows: null, Mapping: not null } && plan.Questions.Length < own.Questions.Length;
+        (plan, request) = hasHelped ? (plan, plan.Mapping!.Request) : (own, request);
+        var trials = new TableSuggestions(input, cancellationToken);
+        TableSuggestion[] suggestions = await trials.FindAsync(request, plan.Questions[0]).ConfigureAwait(false);
+        return plan with { Suggestions = suggestions, Questions = Array.ConvertAll(plan.Questions, trials.WithoutWrongChoices) };
+    }
+
+    // A unit also decides a time that is no date. The saved zone has been applied already, if it is that of these times.
+    private static string? FindSavedAnswer(TablePlan plan, TableRequest request) => plan.Questions.Select(question => question.Parameter)
+        .Concat(Array.Exists(plan.Questions, question => question.Parameter == ImportParameters.TimeFormat) ? [ImportParameters.Precision] : [])
+        .Except([ImportParameters.TimeZone, .. request.Stated.Keys]).FirstOrDefault(request.Stored.Mapping.Options.ContainsKey);
+
+    private async Task<TablePlan> CheckAsync(TableRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using PassMemory.Pass pass = request.Memory.Begin();
+            TableMapping mapping = await TableMapping.InferAsync(input, request, cancellationToken).ConfigureAwait(false);
+            if (mapping.Questions is [_, ..])
+            {
+                return new TablePlan(mapping, mapping.Questions);
+            }
+
+            CheckedTable rows = await CheckedTable.CheckAsync(mapping, createScratch, cancellationToken).ConfigureAwait(false);
+            return await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TableQuestionException asked)
+        {
+            return new TablePlan(Mapping: null, [asked.Question]);
+        }
+    }
+
+    // In a table that is sorted by its source, only later rows show which text tells equal times apart.
+    private async Task<TablePlan> WithLaterTagsAsync(TablePlan plan, CancellationToken cancellationToken)
+    {
+        foreach (string key in plan.Mapping!.IsAllSampled ? [] : plan.Mapping.Columns.ConstantTexts.ToArray())
+        {
+            RowConverter before = plan.Rows!.Outcome;
+            if (MinEqualRowsShare * before.Placer.DifferentRows < before.Extent.Rows)
+            {
+                break;
+            }
+
+            using PassMemory.Pass pass = plan.Mapping!.Request.Memory.Begin();
+            TableRequest tagged = plan.Mapping!.Request.With(TableRequest.ColumnsParameter, $"{key}:tag");
+            TableMapping mapping = await TableMapping.InferAsync(input, tagged, cancellationToken).ConfigureAwait(false);
+            CheckedTable rows = await CheckedTable.CheckAsync(mapping, createScratch, cancellationToken).ConfigureAwait(false);
+            bool isTag = rows.Outcome.Extent.Rows == before.Extent.Rows
+                && MinEqualRowsShare * (before.Placer.DifferentRows - rows.Outcome.Placer.DifferentRows) >= before.Extent.Rows;
+            (isTag ? plan.Rows : rows).Dispose();
+            plan = isTag ? new TablePlan(mapping, []) { Rows = rows } : plan;
+        }
+
+        return plan;
+    }
+
+    // Returns null if the import must start over.
+    private async Task<TablePlan?> TryPrepareAsync(TablePlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Rows is not { Outcome.Extent.Rows: > 0 } rows)
+        {
+            return plan with { IsReady = plan.Rows is not null && !mode.IsDryRun };
+        }
+
+        SavedImport? import = Describe(rows);
+        var replaced = new ReplacedRows(rows, import);
+        plan = await CompareAsync(plan with { Place = replaced.Own }, replaced, cancellationToken).ConfigureAwait(false);
+        if (mode.Replaces && plan.Stored?.Rows > rows.Outcome.Extent.Rows && MaxRejectedShare * rows.Outcome.RejectedRows > rows.Outcome.Extent.Rows)
+        {
+            throw new MalformedMessageException(
+                $"Replacing would delete {plan.Stored.Rows} rows for {rows.Outcome.Extent.Rows}, since {rows.Outcome.RejectedRows} are invalid, so nothing " +
+                $"was changed. Line {rows.Outcome.Errors[0].Line}: {rows.Outcome.Errors[0].Reason}.");
+        }
+
+        bool mayHaveRows = replaced.Own is not null && plan.Stored?.Rows != 0;
+        if (mode.IsDryRun || (mode is { RequiresEmpty: true, Replaces: false } && mayHaveRows))
+        {
+            return plan;
+        }
+
+        // The earlier imports are forgotten only after their rows are gone, so this can be repeated after a crash at any point.
+        foreach (RowSelection selection in mode.Replaces ? replaced.Selections : [])
+        {
+            await DeleteAsync(selection, rows, cancellationToken).ConfigureAwait(false);
+        }
+
+        StoredColumns left = mode.Replaces ? await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false) : rows.Mapping.Request.Stored;
+        plan = plan with { IsReady = true, Remarks = [.. plan.Remarks, .. DescribeHiddenTags(rows.Mapping.Columns, left)] };
+        return await TrySaveAsync(rows.Mapping, import, cancellationToken).ConfigureAwait(false) ? plan : null;
+    }
+
+    private static IEnumerable<string> DescribeHiddenTags(ColumnMapping columns, StoredColumns stored) =>
+        from sample in columns.Samples
+        let column = columns[sample.Key]
+        where column.Role == ColumnRole.Tag && stored.Fields.Contains(column.StoredName)
+        select $"other rows have {column.StoredName} as a field, which hides the tag in queries until those are replaced too";
+
+    private async Task DeleteAsync(RowSelection selection, CheckedTable rows, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (RowSelection part in await new StoredComparison(table, rows).NarrowAsync(selection, cancellationToken).ConfigureAwait(false))
+            {
+                await table.DeleteAsync(part, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (UnreadableTableException unreadable)
+        {
+            throw new MalformedMessageException($"The rows to replace cannot be found: {unreadable.Message.TrimEnd('.')}.");
+        }
+    }
+
+    private async Task<TablePlan> CompareAsync(TablePlan plan, ReplacedRows replaced, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return replaced.Own is not { } own ? plan : plan with
+            {
+                Stored = await new StoredComparison(table, plan.Rows!).CompareAsync(own, replaced.Selections, cancellationToken).ConfigureAwait(false),
+                Remarks = mode.Replaces ? [.. replaced.Remarks] : [],
+            };
+        }
+        catch (UnreadableTableException unreadable)
+        {
+            // A device's token may usually only write, and the device has no use for the note.
+            return plan with { Remarks = plan.Rows!.Outcome.Extent.Rows > 1 ? [$"not compared with the stored rows: {unreadable.Message}"] : [] };
+        }
+    }
+
+    // The posts of a device, whose rows span minutes at most, are not remembered: each would change the catalog.
+    private SavedImport? Describe(CheckedTable rows)
+    {
+        (TableRequest request, RowExtent extent) = (rows.Mapping.Request, rows.Outcome.Extent);
+        if (request.IsPreview || extent.Rows < 2 || extent.Range.MaxTimeNs - (double)extent.Range.MinTimeNs < LiveNs)
+        {
+            return null;
+        }
+
+        var hash = new XxHash128();
+        input.Bytes.Position = 0;
+        hash.Append(input.Bytes);
+        string part = $"{input.Context}\n{request.Source.Sheet}\n{string.Join(',', request.Source.RowPaths)}"
+            + string.Concat(request.Import.ExtraLabels.Select(tag => $"\n{tag.Name}={tag.Value}").Order(StringComparer.Ordinal));
+        hash.Append(System.Text.Encoding.UTF8.GetBytes(part));
+        string file = $"{hash.GetCurrentHashAsUInt128():x32}";
+        return new SavedImport(file, request.Import.RetentionPolicy ?? "", extent.ToSelection(request.Import.ExtraLabels), extent.FindGaps());
+    }
+
+    private async Task<bool> TrySaveAsync(TableMapping mapping, SavedImport? import, CancellationToken cancellationToken)
+    {
+        SavedMapping learned = mapping.ToSaved();
+        for (StoredColumns now = mapping.Request.Stored; now.Mapping.With(learned, before: mapping.Request.Stored.Mapping) is { } merged;)
+        {
+            merged = merged with { Imports = [.. merged.Imports.Where(earlier => !mode.Replaces || import?.IsOfSameFile(earlier) != true)] };
+            string json = (import is null ? merged : merged.With(import)).ToJson();
+            if (json == now.MappingJson || await table.TrySaveMappingAsync(now.MappingJson, json, cancellationToken).ConfigureAwait(false))
+            {
+                return true;
+            }
+
+            now = await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,59 @@
+using System.Globalization;
+using Tsdb.Ingest.Importing.Tables.Converting;
+using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Ingest.Importing.Tables.Sources;
+
+namespace Tsdb.Ingest.Importing.Tables;
+
+/// <summary>What an import does beyond writing its rows.</summary>
+/// <param name="IsDryRun">True to change nothing.</param>
+/// <param name="Replaces">True to delete the stored rows in their place first.</param>
+/// <param name="RequiresEmpty">True to change nothing unless there are known to be none.</param>
+internal sealed record TableMode(bool IsDryRun = false, bool Replaces = false, bool RequiresEmpty = false);
+
+/// <summary>What an import has found before it writes: questions, or else checked rows.</summary>
+/// <param name="Mapping">Null if not even the rows were found.</param>
+/// <param name="Questions">The ambiguities.</param>
+internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Questions) : IDisposable
+{
+    /// <inheritdoc cref="TableSuggestions.FindAsync"/>
+    public TableSuggestion[] Suggestions { get; init; } = [];
+
+    /// <summary>Null if there are questions.</summary>
+    public CheckedTable? Rows { get; init; }
+
+    /// <inheritdoc cref="ReplacedRows.Own"/>
+    public RowSelection? Place { get; init; }
+
+    /// <summary>Null if the stored rows were not compared.</summary>
+    public StoredOverlap? Stored { get; init; }
+
+    public IReadOnlyList<string> Remarks { get; init; } = [];
+
+    /// <summary>True once the table is prepared, so that the caller must write the rows.</summary>
+    public bool IsReady { get; init; }
+
+    /// <summary>Returns what the user should know.</summary>
+    public IEnumerable<string> Notes(TableMode mode) => [.. Rows?.Outcome.Notes() ?? [], .. Rows?.Mapping.Notes() ?? [], .. DescribeStored(mode), .. Remarks];
+
+    public void Dispose() => Rows?.Dispose();
+
+    private IEnumerable<string> DescribeStored(TableMode mode)
+    {
+        if (Stored is not { Rows: > 0 } stored)
+        {
+            yield break;
+        }
+
+        string range = TableSuggestion.Describe(stored.Range);
+        yield return mode.Replaces
+            ? $"stored rows that these replace, {range}: {Count(stored.Rows)}"
+            : $"stored rows in their place, {range}, which replace=true (tsdb import: --replace) would delete: {Count(stored.Rows)}";
+        if (!mode.Replaces)
+        {
+            yield return $"stored values that these rows overwrite with other ones: {Count(stored.ChangedValues)}";
+        }
+
+        string Count(long count) => string.Create(CultureInfo.InvariantCulture, $"{(stored.IsExact ? "" : "at least ")}{count:N0}");
+    }
+}
