@@ -65,7 +65,7 @@ public sealed class InfluxTests : WebPageTest
         await Button("site tag").ClickAsync();
         await Expect(Button("ab1")).ToBeVisibleAsync();
         await Button("flow float").ClickAsync();
-        await Expect(Rows).ToContainTextAsync("pump.mean");
+        await Expect(Rows).ToHaveCountAsync(4);
         await CheckAppearanceAsync("influxql-schema");
 
         await WriteAsync("SELECT max(flow) FROM");
@@ -82,6 +82,16 @@ public sealed class InfluxTests : WebPageTest
         await Button("Add panel").ClickAsync();
         await Expect(Page.Locator(".panel tbody td").Last).ToHaveTextAsync("97");
         await Expect(Field("Database")).ToHaveValueAsync("works");
+
+        await Button("Edit").ClickAsync();
+        await Button("Add panel").ClickAsync();
+        await Field("Measurement").SelectOptionAsync("pump");
+        await Field("Field to show").SelectOptionAsync("flow");
+        await Field("Type").SelectOptionAsync("stat");
+        await Field("Unit").SelectOptionAsync("suffix:kWh");
+        await Expect(Dialog.Locator(".stats strong")).ToHaveTextAsync(Enumerable.Repeat("6 kWh", 4));
+        await Expect(Field("Title")).ToHaveValueAsync("flow");
+        await CheckAppearanceAsync("influxql-field-picker");
     }
 
     [Test]

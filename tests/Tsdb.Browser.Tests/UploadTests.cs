@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;
@@ -35,10 +36,10 @@ public sealed class UploadTests : WebPageTest
         phone.TimezoneId = "Europe/Berlin";
         await OpenAsync($"{_address}?page=connect", phone);
         await Link("Upload a file").ClickAsync();
-        await ChooseAsync("Book.xlsx", "PK\u0003\u0004");
-        await Expect(Notice).ToContainTextAsync("save the sheet as CSV");
-        await ChooseAsync("room.parquet", "PAR1\u0015");
-        await ExpectTextAsync("tsdb import room.parquet --db home");
+        await ChooseAsync("Book.ods", "PK\u0003\u0004");
+        await Expect(Notice).ToContainTextAsync("as .xlsx");
+        await ChooseAsync("room.lp", "room t=1");
+        await ExpectTextAsync("tsdb import room.lp");
 
         await ChooseAsync("Meter.csv", """
             Date;Room;Zähler;Note
@@ -69,6 +70,78 @@ public sealed class UploadTests : WebPageTest
             """));
         await Button("Show rows").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(2);
+    }
+
+    [Test]
+    public async Task WrongRoleAndZone_NoticedAndReplaced_StoresEachRowOnce([Values("desktop", "phone")] string size)
+    {
+        ExpectConsoleErrors("status of 409");
+        BrowserNewPageOptions options = size == "phone" ? Phone : new();
+        options.TimezoneId = "Europe/Berlin";
+        await OpenAsync($"{_address}?page=upload", options);
+        await ChooseAsync($"{size}.csv", "time,door,person,v\n2024-04-03 10:00,open,ann,1\n2024-04-03 11:00,shut,ann,2\n2024-04-03 12:00,open,ann,3\n");
+        await Notice.GetByRole(AriaRole.Button, new() { Name = "UTC" }).ClickAsync();
+        await Field("Import door as").SelectOptionAsync("tag");
+        await Button("Import").ClickAsync();
+        await ExpectTextAsync("Stored 3 rows from 2024-04-03 12:00");
+
+        await Button("Back to preview").ClickAsync();
+        await Field("Import door as").SelectOptionAsync("string");
+        await Page.GetByText("File format").ClickAsync();
+        await Field("Time zone").FillAsync("Europe/Berlin");
+        await Field("Time zone").PressAsync("Tab");
+        await ExpectTextAsync("3 rows from 2024-04-03 10:00");
+        await Button("Import").ClickAsync();
+        await ExpectTextAsync("Nothing is stored yet");
+        await CheckAppearanceAsync($"upload-overlap-{size}");
+        await Button("Replace 3 rows").ClickAsync();
+        await ExpectTextAsync("Stored 3 rows from 2024-04-03 10:00");
+
+        Assert.That(await QueryAsync($"SELECT door::field, v FROM {size}"), Does.Contain("""
+            "values":[["2024-04-03T08:00:00Z","open",1],["2024-04-03T09:00:00Z","shut",2],["2024-04-03T10:00:00Z","open",3]]
+            """));
+    }
+
+    [Test]
+    public async Task Workbook_BrowsedExportedAndDeleted_ShowsWhatIsThere()
+    {
+        IEnumerable<string> rows =
+            from day in Enumerable.Range(0, 10)
+            from city in (string[])["007", "Rome"]
+            select Workbooks.Time(new DateTime(2020, 1, 1).AddDays(day)) + Workbooks.Text(city) + Workbooks.Number(day);
+        byte[] book = Workbooks.Of(rows.Prepend(Workbooks.Text("Time (UTC)") + Workbooks.Text("City") + Workbooks.Text("Rain")));
+        await OpenAsync($"{_address}?page=upload", new() { TimezoneId = "America/Chicago" });
+        await Field("Choose a file").SetInputFilesAsync(new FilePayload { Name = "weather.xlsx", MimeType = "application/zip", Buffer = book });
+        await Button("Import").ClickAsync();
+        await ExpectTextAsync("Stored 20 rows from 2020-01-01 to 2020-01-10");
+
+        await Button("Show rows").ClickAsync();
+        await Expect(Rows).ToHaveCountAsync(20);
+        Assert.That(await ExportAsync("CSV"), Does.StartWith("time,city,rain\r\n").And.Contain("2020-01-10T00:00:00Z,007,9\r\n"));
+        Assert.That(await ExportAsync("For a spreadsheet"), Does.Contain(",\"=\"\"007\"\"\",9"));
+
+        await OpenAsync($"{_address}?db=home");
+        await Button("Databases").ClickAsync();
+        await Button("weather").ClickAsync();
+        await Expect(Page.GetByText("20 rows from 2020-01-01 to 2020-01-10")).ToBeVisibleAsync();
+        await Button("rain float").ClickAsync();
+        await Expect(Plot).ToHaveAccessibleNameAsync(new Regex("^Graph of 2 series"));
+
+        await Button("Delete from weather").ClickAsync();
+        await Field("Time range to delete").FillAsync("2020-01-01 00:00 to 2020-01-03 12:00");
+        await Expect(Dialog).ToContainTextAsync("This deletes 6 rows");
+        await CheckAppearanceAsync("table-delete");
+        await Button("Delete 6 rows").ClickAsync();
+        await Expect(Page.GetByText("14 rows from 2020-01-04 to 2020-01-10")).ToBeVisibleAsync();
+        await Button("Delete from weather").ClickAsync();
+        await Button("Delete 14 rows").ClickAsync();
+        await Expect(Button("weather")).ToHaveCountAsync(0);
+
+        async Task<string> ExportAsync(string format)
+        {
+            await Button("Export").ClickAsync();
+            return await File.ReadAllTextAsync(await (await Page.RunAndWaitForDownloadAsync(() => Button(format).ClickAsync())).PathAsync());
+        }
     }
 
     [Test]

@@ -29,10 +29,10 @@ export async function listTagValues(database: string, measurements: string[], ke
   return [...new Set(rows.map(([, value]) => value))].slice(0, limit);
 }
 
-/** The time of the newest row that has a field and a tag value, each if given. */
-export async function newestTime(database: string, measurement: string, field?: string, tag?: [key: string, value: string]) {
+/** The time of the newest or oldest row that has a field and a tag value, each if given. */
+export async function timeAtEnd(order: "ASC" | "DESC", database: string, measurement: string, field?: string, tag?: [key: string, value: string]) {
   const condition = tag ? ` WHERE ${identifier(tag[0])}::tag = ${literal(tag[1])}` : "";
-  const [row] = await rowsOf(`SELECT ${field ? identifier(field) : "*"}${from([measurement])}${condition} ORDER BY time DESC LIMIT 1`, database);
+  const [row] = await rowsOf(`SELECT ${field ? identifier(field) : "*"}${from([measurement])}${condition} ORDER BY time ${order} LIMIT 1`, database);
   return row ? Number(row[0]) : undefined;
 }
 

@@ -1,7 +1,7 @@
 import { ApiError, rejection, requestHeaders, send, serverUrl } from "./client";
 import { token } from "./token";
 
-export type Role = "time" | "tag" | "field" | "float" | "integer" | "boolean" | "string" | "ignore";
+export type Role = "time" | "tag" | "field" | "float" | "integer" | "unsigned" | "boolean" | "string" | "ignore";
 
 export interface Column {
   /** The heading in the file. */
@@ -21,7 +21,18 @@ export interface Question {
   choices: string[];
 }
 
+/** The rows that the table already holds in the place of those of an import. */
+export interface Overlap {
+  rows: number;
+  minTimeMs?: number;
+  maxTimeMs?: number;
+  changedValues: number;
+  /** False if the counts are lower bounds. */
+  exact: boolean;
+}
+
 export interface TableReport {
+  errorType?: string;
   error?: string;
   measurement: string;
   columns: Column[];
@@ -33,6 +44,9 @@ export interface TableReport {
   minTimeMs?: number;
   maxTimeMs?: number;
   notes: string[];
+  stored?: Overlap;
+  /** Answers to all questions, with the rows that they give. */
+  suggestions?: { options: Record<string, string>; rows: number; minTimeMs: number; maxTimeMs: number }[];
 }
 
 const path = "api/v1/import/table";
@@ -40,9 +54,15 @@ const path = "api/v1/import/table";
 // The server infers from 1 MiB of UTF-8, which takes more in other encodings.
 const previewBytes = 4 << 20;
 
+// A workbook or Parquet can only be read whole, and so can a JSON object up to the server's limit.
+const maxObjectBytes = 32 << 20;
+
 /** Reports how the start of a file would be imported. */
-export const previewTable = async (file: Blob, query: string, signal: AbortSignal): Promise<TableReport> =>
-  (await send("POST", `${path}/preview?${query}`, file.slice(0, previewBytes), signal)).json();
+export async function previewTable(file: Blob, query: string, signal: AbortSignal): Promise<TableReport> {
+  const start = await file.slice(0, 64).text();
+  const isWhole = start.startsWith("PK\x03\x04") || start.startsWith("PAR1\x15") || (/^\s*[[{]/.test(start) && file.size <= maxObjectBytes);
+  return (await send("POST", `${path}/preview?${query}`, isWhole ? file : file.slice(0, previewBytes), signal)).json();
+}
 
 /** The browser streams the file from disk. This uses XMLHttpRequest because `fetch` reports no upload progress. */
 export async function importTable(file: Blob, query: string, onProgress: (sentBytes: number) => void, signal: AbortSignal): Promise<TableReport> {
@@ -62,6 +82,6 @@ export async function importTable(file: Blob, query: string, onProgress: (sentBy
   const headers = new Headers();
   for (const [, name, value] of request.getAllResponseHeaders().matchAll(/^(.+?): (.*)$/gm)) headers.append(name, value);
   const report: TableReport | undefined = headers.get("Content-Type")?.includes("json") ? JSON.parse(responseText) : undefined;
-  if (report && (status === 200 || (status === 400 && report.rejectedRows > 0))) return report;
+  if (report && (status === 200 || status === 409 || (status === 400 && report.rejectedRows > 0))) return report;
   throw await rejection(new Response(responseText, { status, headers }), secret);
 }

@@ -19,6 +19,9 @@ export const units: Record<NamedUnit, { title: string; unit: Unit; factor?: numb
 
 export const suffixUnit = "suffix:";
 
+/** The symbols that the editor offers. They are saved like any other suffix. */
+export const commonSymbols = ["°C", "°F", "hPa", "ppm", "W", "kW", "Wh", "kWh", "V", "A", "m³", "L", "mm", "m/s", "km/h"];
+
 const isNamed = (name: UnitName): name is NamedUnit => !name.startsWith(suffixUnit);
 
 export const unitOf = ({ unit }: ValueOptions): Unit | undefined =>

@@ -1,26 +1,46 @@
-import { isNumber } from "../influxql/tables";
+import { hasTime, isNumber } from "../influxql/tables";
 import { field } from "../series/export";
-import type { Cell, TargetResponse } from "../series/response";
+import type { Cell, Table, TargetResponse } from "../series/response";
+import { isoTime } from "../text/time";
 
 const rowsPerChunk = 1000;
 
-/** Yields the rows in chunks. With several queries, each row starts with its own. */
+/** What the rows of a table have in common: their query if there are several, and the name and tags of an InfluxQL series. */
+function originOf(table: Table, query: string, responses: TargetResponse[], hasNames: boolean): [string, Cell][] {
+  const distinct = (name: string): string => (table.columns.includes(name) ? distinct(`${name}_`) : name);
+  const origin: [string, Cell][] = [...(responses.length > 1 ? [["query", query] as [string, Cell]] : []), ...table.tags];
+  return [...(hasNames ? [["name", table.name] as [string, Cell]] : []), ...origin].map(([name, cell]) => [distinct(name), cell]);
+}
+
+function partsOf(responses: TargetResponse[]) {
+  const hasNames = new Set(responses.flatMap(({ tables = [] }) => tables.map(({ name }) => name))).size > 1;
+  return responses.flatMap(({ query, tables = [] }) => tables.map((table) => ({ table, origin: originOf(table, query, responses, hasNames) })));
+}
+
+/** Yields the rows in chunks. */
 function* chunksOf(responses: TargetResponse[]): Generator<Map<string, Cell>[]> {
-  for (const { query, tables = [] } of responses) {
-    const origin: [string, Cell][] = responses.length > 1 ? [["query", query]] : [];
-    for (const { columns, rows } of tables) {
-      const named = (cells: Cell[]) => new Map([...origin, ...columns.map((name, i): [string, Cell] => [name, cells[i]])]);
-      for (let start = 0; start < rows.length; start += rowsPerChunk) yield rows.slice(start, start + rowsPerChunk).map(named);
-    }
+  for (const { table, origin } of partsOf(responses)) {
+    const { columns, rows } = table;
+    const cellOf = (cells: Cell[], i: number) => (i === 0 && hasTime(table) ? isoTime(Number(cells[0])) : cells[i]);
+    const named = (cells: Cell[]) => new Map([...origin, ...columns.map((name, i): [string, Cell] => [name, cellOf(cells, i)])]);
+    for (let start = 0; start < rows.length; start += rowsPerChunk) yield rows.slice(start, start + rowsPerChunk).map(named);
   }
 }
 
-export function* toCsv(responses: TargetResponse[]): Generator<string> {
-  const columns = responses.flatMap(({ tables = [] }) => tables.flatMap((table) => table.columns));
-  const names = [...new Set(responses.length > 1 ? ["query", ...columns] : columns)];
-  const line = (cells: Cell[]) => `${cells.map((cell) => (isNumber(cell) ? cell : field(String(cell ?? "")))).join(",")}\r\n`;
+function* csvOf(responses: TargetResponse[], textOf: (text: string) => string): Generator<string> {
+  const names = [...new Set(partsOf(responses).flatMap(({ table, origin }) => [...origin.map(([name]) => name), ...table.columns]))];
+  const line = (cells: Cell[]) => `${cells.map((cell) => (typeof cell === "string" ? textOf(cell) : (cell ?? ""))).join(",")}\r\n`;
   yield line(names);
   for (const rows of chunksOf(responses)) yield rows.map((row) => line(names.map((name) => row.get(name) ?? null))).join("");
+}
+
+export const toCsv = (responses: TargetResponse[]) => csvOf(responses, field);
+
+/** Spreadsheets turn text such as 007, 1-2 or MAR1 into numbers and dates, quoted or not, unless it is the result of a formula. */
+export function* toSpreadsheet(responses: TargetResponse[]): Generator<string> {
+  const isAtRisk = (text: string) => /^(?=.*\d)[\w\s.,:/%$+-]{1,40}$|^(true|false)$/i.test(text) && !/^\d{4}-\d\d-\d\dT/.test(text);
+  yield "\uFEFF"; // or Excel reads a legacy encoding
+  yield* csvOf(responses, (text) => (isAtRisk(text) ? `"=""${text}"""` : field(text)));
 }
 
 function jsonOf(cell: Cell): string {

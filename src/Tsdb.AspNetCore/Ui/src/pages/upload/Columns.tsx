@@ -8,6 +8,7 @@ const roles: Record<Role, string> = {
   field: "Field",
   float: "Float field",
   integer: "Integer field",
+  unsigned: "Unsigned field",
   boolean: "Boolean field",
   string: "String field",
   ignore: "Ignore",

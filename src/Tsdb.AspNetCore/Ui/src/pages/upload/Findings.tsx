@@ -1,14 +1,11 @@
 import type { TableReport } from "../../api/tables";
+import { describeExtent, type Extent } from "../../series/extent";
 import { utc } from "../../state/url";
 import { formatCount, pluralize } from "../../text/numbers";
-import { formatTime } from "../../text/time";
 import { Notice } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
 
-export function describeRows({ rows, minTimeMs, maxTimeMs }: TableReport): string {
-  if (minTimeMs === undefined || maxTimeMs === undefined) return pluralize(rows, "row");
-  return `${pluralize(rows, "row")} from ${formatTime(minTimeMs, utc.value)} to ${formatTime(maxTimeMs, utc.value)}`;
-}
+export const describeRows = (rows: Extent) => describeExtent(rows, utc.value);
 
 /** The notes and the rejected rows of a preview or an import. */
 export const Findings = ({ report: { notes, rejectedRows, errors }, verb }: { report: TableReport; verb?: string }) => (

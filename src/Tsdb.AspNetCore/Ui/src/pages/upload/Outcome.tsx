@@ -1,27 +1,29 @@
 import { ApiError } from "../../api/client";
+import { isAdmin } from "../../api/status";
 import type { Column } from "../../api/tables";
 import { newQueryView } from "../../state/view";
-import { formatBytes } from "../../text/numbers";
+import { formatBytes, pluralize } from "../../text/numbers";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
 import { ErrorNotice } from "../../widgets/Notice";
 import { submit } from "../query/model/drafts";
 import { describeRows, Findings } from "./Findings";
 import { graphOf } from "./graphOf";
-import { returnToPreview, type Transfer } from "./state";
+import { returnToPreview, startImport, type Transfer } from "./state";
 
 const Back = () => <Button onClick={returnToPreview}>Back to preview</Button>;
 
 /** An import while it runs, and after it has ended. */
 export function Outcome({ transfer, totalBytes }: { transfer: Transfer; totalBytes: number }) {
   if (transfer.state === "done") return <Imported {...transfer} />;
+  if (transfer.state === "overlapping") return <Overlapping {...transfer} />;
   if (transfer.state === "sending")
     return (
       <Card title="Importing" actions={<Button onClick={transfer.cancel}>Cancel</Button>}>
         <progress aria-label="Progress" max={totalBytes} value={transfer.sentBytes} />
         <p class="muted">
-          {transfer.sentBytes < totalBytes ? `Sent ${formatBytes(transfer.sentBytes)} of ${formatBytes(totalBytes)}.` : "Storing the last rows."} Keep this tab
-          open.
+          {transfer.sentBytes < totalBytes ? `Sent ${formatBytes(transfer.sentBytes)} of ${formatBytes(totalBytes)}.` : "Checking and storing the rows."} Keep
+          this tab open.
         </p>
       </Card>
     );
@@ -38,11 +40,44 @@ export function Outcome({ transfer, totalBytes }: { transfer: Transfer; totalByt
   );
 }
 
+function Overlapping({ report, draft }: Extract<Transfer, { state: "overlapping" }>) {
+  const { stored } = report;
+  const atLeast = stored?.exact ? "" : "at least ";
+  const add = <Button onClick={() => startImport(draft, "add")}>Add the file</Button>;
+  if (!stored)
+    return (
+      <Card title="The table may already have rows there" actions={<Back />}>
+        <p role="status">Nothing is stored yet.</p>
+        <Findings report={report} verb="would be" />
+        <div class="row">{add}</div>
+      </Card>
+    );
+  return (
+    <Card title="The table already has rows there" actions={<Back />}>
+      <p role="status">
+        Nothing is stored yet. The file has {describeRows(report)}. In their place, <code>{report.measurement}</code> holds {atLeast}
+        {describeRows(stored)}.
+      </p>
+      <p>
+        Replace them to correct an earlier import. Adding the file keeps them, and overwrites {atLeast}
+        {pluralize(stored.changedValues, "value")} with other ones. For another device's file, go back and choose another measurement.
+      </p>
+      <div class="row wrapping">
+        <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startImport(draft, "replace")}>
+          Replace {pluralize(stored.rows, "row")}
+        </Button>
+        {add}
+        {!isAdmin() && <p class="muted">Replacing needs the admin permission.</p>}
+      </div>
+    </Card>
+  );
+}
+
 function Imported({ report, db, tenant }: Extract<Transfer, { state: "done" }>) {
   const open = (field?: Column) => submit({ ...newQueryView, ...graphOf(report, field), db, tenant });
   const fields = report.columns.filter(({ numeric }) => numeric);
   return (
-    <Card title={report.rows ? "Imported" : "Nothing was imported"} actions={(report.rejectedRows > 0 || !report.rows) && <Back />}>
+    <Card title={report.rows ? "Imported" : "Nothing was imported"} actions={<Back />}>
       <p role="status">
         Stored {describeRows(report)} as <code>{report.measurement}</code> in the database <code>{db}</code>.
       </p>

@@ -35,7 +35,7 @@ export function Preview({ file, mapping }: Draft) {
   };
   return (
     <Card title="Preview" description="Tags identify a series, such as a room or a device. Fields hold its values.">
-      {report && <Questions questions={report.questions} {...options} />}
+      {report && <Questions report={report} {...options} />}
       <div class="options">
         <TextOption label="Database" parameter="db" suggestions={databases} {...options} />
         <TextOption label="Measurement" parameter="measurement" {...options} />

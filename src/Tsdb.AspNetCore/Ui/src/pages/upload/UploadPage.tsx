@@ -11,13 +11,11 @@ export function UploadPage() {
   if (access.value && !access.value.allow.includes("write")) return <Notice kind="warning">Uploading a file needs the write permission.</Notice>;
   return (
     <div class="upload stack">
-      <Card title="Upload a file" description="A table with a time in each row: CSV with a header, or JSON objects. Nothing is stored until you click Import.">
+      <Card
+        title="Upload a file"
+        description="A table with a time in each row: CSV, JSON, an .xlsx workbook or Parquet. Nothing is stored until you click Import."
+      >
         <FilePicker file={draft.value?.file} />
-        {!draft.value && (
-          <p class="muted">
-            Save a spreadsheet as CSV first. For Parquet, use <code>tsdb import</code>.
-          </p>
-        )}
       </Card>
       {draft.value && <Step {...draft.value} />}
     </div>

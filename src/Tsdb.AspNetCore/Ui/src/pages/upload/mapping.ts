@@ -35,7 +35,7 @@ export function withOption(mapping: Mapping, parameter: string, value: string): 
     return entries.reduce((before, [key, role]) => withColumn(before, key, { ...before.columns.get(key), role: role as Role }), mapping);
   }
 
-  const changesKeys = parameter === "delimiter" || parameter === "encoding";
+  const changesKeys = ["delimiter", "encoding", "sheet", "rows"].includes(parameter);
   return { options: { ...mapping.options, [parameter]: value }, columns: changesKeys ? new Map() : mapping.columns };
 }
 

@@ -1,5 +1,6 @@
 import { useId } from "preact/hooks";
-import type { Question, TableReport } from "../../api/tables";
+import type { TableReport } from "../../api/tables";
+import { describeExtent } from "../../series/extent";
 import { Button } from "../../widgets/Button";
 import { Notice } from "../../widgets/Notice";
 import { Select } from "../dashboards/editing/inputs";
@@ -24,6 +25,9 @@ const formatOptions: Record<string, Option> = {
   decimal: { label: "Decimal mark", titles: { point: "Point (1,234.5)", comma: "Comma (1.234,5)" } },
   delimiter: { label: "Delimiter", titles: { ",": "Comma", ";": "Semicolon", tab: "Tab", "|": "Vertical bar" } },
   encoding: { label: "Encoding" },
+  sheet: { label: "Sheet" },
+  rows: { label: "JSON member with the rows" },
+  repeated_hour: { label: "Repeated autumn hour", titles: { first: "The first", second: "The second" } },
   duplicates: { label: "Rows with equal tags and time", titles: { keep: "Keep all", overwrite: "Keep the last" } },
 };
 
@@ -82,13 +86,20 @@ export function FormatOptions({ inferred, values, onChange }: Options & { inferr
 }
 
 /** No answer is preselected: a wrong one would store wrong data without an error. */
-export const Questions = ({ questions, onChange }: Options & { questions: Question[] }) =>
+export const Questions = ({ report: { questions, suggestions = [] }, onChange }: Options & { report: TableReport }) =>
   questions.map(({ parameter, message, choices }) => {
     const option: Option | undefined = formatOptions[parameter];
     const answers = parameter === "timezone" ? [...new Set([Intl.DateTimeFormat().resolvedOptions().timeZone, ...choices])] : choices;
     return (
       <Notice key={message} kind="warning" title={`${option?.label ?? "Columns"}?`}>
         <bdi>{message}</bdi>
+        {suggestions
+          .filter(({ options }) => parameter in options && /^(date_order|time_format)$/.test(parameter))
+          .map(({ options, ...rows }) => (
+            <p key={options[parameter]}>
+              {titleOf(parameter, options[parameter])}: {describeExtent(rows, true)}
+            </p>
+          ))}
         <div class="row wrapping answers">
           {answers.map((answer) => (
             <Button key={answer} onClick={() => onChange(parameter, answer)}>

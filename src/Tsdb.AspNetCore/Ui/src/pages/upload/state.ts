@@ -14,6 +14,7 @@ export interface Draft {
 export type Transfer =
   | { state: "sending"; sentBytes: number; cancel: () => void }
   | { state: "canceled" }
+  | { state: "overlapping"; report: TableReport; draft: Draft }
   | { state: "failed"; error: Error }
   | { state: "done"; report: TableReport; db: string; tenant: string };
 
@@ -32,7 +33,10 @@ export async function choose(file: File) {
   draft.value = { file, advice, mapping: initialMapping(file.name, db) };
 }
 
-export async function startImport({ file, mapping }: Draft) {
+/** What to do about the rows that the table already holds in the place of the file's. */
+const onOverlap = { ask: "&if_empty=true", add: "", replace: "&replace=true" };
+
+export async function startImport({ file, mapping }: Draft, choice: keyof typeof onOverlap = "ask") {
   const request = new AbortController();
   const destination = { db: mapping.options.db.trim(), tenant: tenant.value };
   const showProgress = (sentBytes: number) => {
@@ -40,7 +44,8 @@ export async function startImport({ file, mapping }: Draft) {
   };
   showProgress(0);
   try {
-    transfer.value = { state: "done", report: await importTable(file, queryOf(mapping), showProgress, request.signal), ...destination };
+    const report = await importTable(file, queryOf(mapping) + onOverlap[choice], showProgress, request.signal);
+    transfer.value = report.errorType === "conflict" ? { state: "overlapping", report, draft: { file, mapping } } : { state: "done", report, ...destination };
   } catch (error) {
     transfer.value = request.signal.aborted ? { state: "canceled" } : { state: "failed", error: error as Error };
   }

@@ -26,9 +26,10 @@ test("a mapping that the server would misread is rejected", () => {
 
 test.each([
   ["a.csv", "", "empty"],
-  ["part-0", "PAR1\x15\x04", "Parquet"],
-  ["a.xlsx", "PK\x03\x04", "as CSV"],
-  ["renamed.csv", "\xd0\xcf\x11\xe0", "as CSV"],
+  ["part-0", "PAR1\x15\x04", "none"],
+  ["a.xlsx", "PK\x03\x04", "none"],
+  ["a.ods", "PK\x03\x04", "as .xlsx"],
+  ["renamed.csv", "\xd0\xcf\x11\xe0", "as .xlsx"],
   ["a.zip", "PK\x03\x04", "Extract"],
   ["a.csv.gz", "\x1f\x8b\x08", "Decompress"],
   ["light.csv", "PAR1,PAR2,time", "none"],

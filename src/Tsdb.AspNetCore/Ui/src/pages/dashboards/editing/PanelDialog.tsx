@@ -10,6 +10,7 @@ import { Button } from "../../../widgets/Button";
 import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { PanelCard } from "../panels/PanelCard";
+import { FieldPicker } from "./FieldPicker";
 import { Checkbox, NumberInput, QueryInput, Select, TextInput } from "./inputs";
 import { LimitInputs, Overrides, type Setter, UnitInputs, ValueLists } from "./lists";
 import { SourceFields } from "./SourceFields";
@@ -63,6 +64,15 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
     return () => clearTimeout(timer);
   }, [panel]);
 
+  // The inputs keep their own text, so they are recreated when a picked field changes it.
+  const isNew = !initial.queries?.some(({ query }) => query.trim());
+  const [picks, setPicks] = useState({ count: 0, title: initial.title });
+  const pick = ({ database, field, query }: { database: string; field: string; query: string }) => {
+    const title = panel.title === picks.title ? field : panel.title;
+    set({ title, queries: panel.queries?.with(0, { query }), database: database === scope.database ? undefined : database });
+    setPicks({ count: picks.count + 1, title: field });
+  };
+
   const apply = () => {
     const result = cleaned(panel);
     if (!isSection && panel.type !== "text" && !result.queries?.length) throw new Error("Enter a query.");
@@ -72,16 +82,17 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
   return (
     <Dialog title="Panel" onClose={onClose}>
       <Form action="Apply" onSubmit={apply}>
-        <div class="fields">
+        {isNew && !isSection && panel.type !== "text" && <FieldPicker database={scope.database} isSql={panel.language === "sql"} onPick={pick} />}
+        <div key={`title ${picks.count}`} class="fields">
           <TextInput label="Title" value={panel.title} onChange={(title = "") => set({ title })} />
           <Select label="Type" value={panel.type} options={types as [PanelType, string][]} onChange={(type) => set({ type })} />
           {!isSection && <TextInput label="Description" value={panel.description} onChange={(description) => set({ description })} />}
         </div>
-        <SourceFields panel={panel} scope={scope} set={set} />
+        <SourceFields key={`source ${picks.count}`} panel={panel} scope={scope} set={set} />
         {isSection && <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />}
         {!isSection && panel.type !== "text" && (
           <>
-            <Queries panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
+            <Queries key={picks.count} panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
             <Options panel={panel} set={set} />
             {panel.type !== "heatmap" && (
               <details>

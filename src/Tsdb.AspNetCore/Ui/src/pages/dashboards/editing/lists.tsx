@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Override, Panel, Threshold, UnitName, ValueMapping, ValueOptions } from "../../../api/dashboards";
 import { colorNames } from "../../../dashboards/colors";
-import { suffixUnit, units } from "../../../dashboards/units";
+import { commonSymbols, suffixUnit, units } from "../../../dashboards/units";
 import { queryLetter } from "../../../series/response";
 import { Button } from "../../../widgets/Button";
 import { Checkbox, NumberInput, Select, TextInput } from "./inputs";
@@ -43,11 +43,18 @@ function ColorSelect({ value, onChange, isRequired }: { value: string | undefine
 }
 
 export function UnitInputs({ options: { unit, scale }, unset, set }: { options: ValueOptions; unset: string; set: Setter<ValueOptions> }) {
-  const hasSuffix = unit?.startsWith(suffixUnit);
-  const choices = [["", unset], ...Object.entries(units).map(([name, { title }]) => [name, title]), [suffixUnit, "Other"]] as [UnitName, string][];
+  const symbols = commonSymbols.map((symbol) => [`${suffixUnit}${symbol}`, symbol]);
+  const choices = [["", unset], ...Object.entries(units).map(([name, { title }]) => [name, title]), ...symbols, [suffixUnit, "Other"]] as [UnitName, string][];
+
+  // A symbol that is being typed may begin like an offered one.
+  const [hasSuffix, setHasSuffix] = useState(Boolean(unit) && !choices.slice(0, -1).some(([name]) => name === unit));
+  const choose = (unit?: UnitName) => {
+    setHasSuffix(unit === suffixUnit);
+    set({ unit });
+  };
   return (
     <>
-      <Select label="Unit" value={hasSuffix ? suffixUnit : unit} options={choices} onChange={(unit) => set({ unit })} />
+      <Select label="Unit" value={hasSuffix ? suffixUnit : unit} options={choices} onChange={choose} />
       {hasSuffix && (
         <TextInput label="Symbol" required value={unit?.slice(suffixUnit.length)} onChange={(text = "") => set({ unit: `${suffixUnit}${text}` })} />
       )}

@@ -1,13 +1,18 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { defaultDatabase, listDatabases } from "../../../api/influx";
+import { countRows } from "../../../api/rows";
 import { listFields, listMeasurements, listTagKeys, listTagValues } from "../../../api/schema";
-import { view } from "../../../state/url";
+import { isAdmin } from "../../../api/status";
+import { describeExtent } from "../../../series/extent";
+import { utc, view } from "../../../state/url";
 import { second } from "../../../text/duration";
+import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
 import { useRequest } from "../../../widgets/hooks";
 import { Icon } from "../../../widgets/Icon";
 import { openField, openTagValue, type Source } from "../model/openMeasurement";
+import { DeleteRows } from "./DeleteRows";
 
 const maxNames = 200;
 const every = 60 * second;
@@ -59,16 +64,33 @@ const Remark = ({ names, error, kind }: { names?: string[]; error?: Error; kind:
 
 function Measurements({ database, search, onOpen }: { database: string; search: string; onOpen: () => void }) {
   const timing = { after: search ? 150 : 0, every };
-  const { data: names, error } = useRequest((signal) => listMeasurements(database, search, maxNames + 1, signal), [search], timing);
+  const { data: names, error, reload } = useRequest((signal) => listMeasurements(database, search, maxNames + 1, signal), [search], timing);
   return (
     <>
       {names?.slice(0, maxNames).map((measurement) => (
         <Branch key={measurement} name={measurement}>
+          <Summary source={{ database, measurement }} onChange={reload} />
           <Columns source={{ database, measurement }} onOpen={onOpen} />
         </Branch>
       ))}
       <Remark names={names} error={error} kind="measurements" />
     </>
+  );
+}
+
+function Summary({ source, onChange }: { source: Source; onChange: () => void }) {
+  const [isDeleting, setDeleting] = useState(false);
+  const { data: extent, reload } = useRequest((signal) => countRows(source, signal), []);
+  const showChange = () => {
+    reload();
+    onChange();
+  };
+  return (
+    <div class="row tight">
+      <p class="muted grow">{extent && describeExtent(extent, utc.value)}</p>
+      {isAdmin() && <Button class="quiet" icon="trash" title={`Delete from ${source.measurement}`} onClick={() => setDeleting(true)} />}
+      {isDeleting && <DeleteRows table={source} onDeleted={showChange} onClose={() => setDeleting(false)} />}
+    </div>
   );
 }
 
@@ -78,7 +100,7 @@ function Columns({ source, onOpen }: { source: Source; onOpen: () => void }) {
   const [tags = [], fields = []] = data ?? [];
   const open = (name: string, type: string) => {
     onOpen();
-    openField(source, name, type);
+    openField(source, name, type, tags);
   };
   return (
     <>

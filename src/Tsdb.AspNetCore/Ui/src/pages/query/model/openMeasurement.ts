@@ -1,8 +1,9 @@
-import { newestTime } from "../../../api/schema";
-import { identifier, literal } from "../../../influxql/text";
-import { fieldQuery, tagValueQuery } from "../../../sql/browsing";
+import { timeAtEnd } from "../../../api/schema";
+import * as influxql from "../../../influxql/browsing";
+import { viewOf } from "../../../series/extent";
+import * as sql from "../../../sql/browsing";
 import { view } from "../../../state/url";
-import { newQueryView } from "../../../state/view";
+import { newQueryView, type View } from "../../../state/view";
 import { currentField, submitAt } from "./drafts";
 
 export interface Source {
@@ -10,33 +11,36 @@ export interface Source {
   measurement: string;
 }
 
-const newestRows = "ORDER BY time DESC LIMIT 100";
 let lastOpening = 0;
 
-/** Graphs a numeric field, or lists the newest values of another. */
-export function openField(source: Source, field: string, type: string) {
-  const isNumeric = type !== "string" && type !== "boolean";
-  const [column, rest] = isNumeric ? [`mean(${identifier(field)})`, "GROUP BY time($__interval)"] : [identifier(field), newestRows];
-  const query = view.value.sql
-    ? fieldQuery(source.measurement, field, isNumeric)
-    : `SELECT ${column} FROM ${identifier(source.measurement)} WHERE $timeFilter ${rest}`;
-  return open(source, query, "chart", newestTime(source.database, source.measurement, field));
+const language = () => (view.value.sql ? sql : influxql);
+
+/** Graphs a numeric field over the range that has its values, or lists the newest values of another. */
+export function openField(source: Source, field: string, type: string, tags: string[]) {
+  const { database, measurement } = source;
+  const query = language().fieldQuery(measurement, field, influxql.isNumericType(type), tags);
+  const times = Promise.all([timeAtEnd("ASC", database, measurement, field), timeAtEnd("DESC", database, measurement, field)]);
+  return open(
+    source,
+    query,
+    times.then(([first, last]) => ({ display: "chart", ...(first !== undefined && last !== undefined && viewOf(first, last)) })),
+  );
 }
 
-/** Lists the newest rows that have a tag value. */
+/** Lists the newest rows that have a tag value. If the time range starts after them, it is moved there. */
 export function openTagValue(source: Source, tag: string, value: string) {
-  const query = view.value.sql
-    ? tagValueQuery(source.measurement, tag, value)
-    : `SELECT * FROM ${identifier(source.measurement)} WHERE ${identifier(tag)} = ${literal(value)} AND $timeFilter ${newestRows}`;
-  return open(source, query, "table", newestTime(source.database, source.measurement, undefined, [tag, value]));
+  const moveTo = (newest: number | undefined): Partial<View> => {
+    const { range, end } = view.value;
+    return { display: "table", end: newest !== undefined && newest < (end ?? Date.now()) - range ? newest + 1 : end };
+  };
+  const newest = timeAtEnd("DESC", source.database, source.measurement, undefined, [tag, value]);
+  return open(source, language().tagValueQuery(source.measurement, tag, value), newest.then(moveTo));
 }
 
-/** Runs a query in the most recently used field. If the time range starts after the newest row, it is moved there. */
-async function open({ database }: Source, query: string, display: "chart" | "table", newest: Promise<number | undefined>) {
+/** Runs a query in the most recently used field. */
+async function open({ database }: Source, query: string, change: Promise<Partial<View>>) {
   const opening = ++lastOpening;
   const { sql } = view.value;
-  const time = await newest.catch(() => undefined); // running the query reports the error
-  const { range, end } = view.value;
-  const isOutside = time !== undefined && time < (end ?? Date.now()) - range;
-  if (opening === lastOpening) submitAt(currentField.value, query, { ...newQueryView, sql, db: database, display, end: isOutside ? time + 1 : end });
+  const found = await change.catch(() => ({})); // running the query reports the error
+  if (opening === lastOpening) submitAt(currentField.value, query, { ...newQueryView, sql, db: database, ...found });
 }

@@ -1,5 +1,4 @@
 import { createTimeSlicer } from "../../../api/pacing";
-import type { TargetResponse } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { replaceView, urlOf, view } from "../../../state/url";
 import { displays } from "../../../state/view";
@@ -34,6 +33,9 @@ export function Toolbar() {
   const { display, end } = view.value;
   const hasAxis = display === "chart" && !distribution.value;
   const responses = result.value?.responses ?? [];
+  const showsRows = display === "table" || !result.value?.lines.length;
+  const hasTables = view.value.sql || (showsRows && responses.every((response) => response.tables));
+  const writers = () => (hasTables ? import("../../../sql/export") : import("../../../series/export"));
   const link = () => urlOf({ end: end ?? result.value?.instant ?? result.value?.grid.end ?? Date.now(), live: undefined });
   return (
     <div class="toolbar row tight wrapping">
@@ -63,15 +65,20 @@ export function Toolbar() {
       <Menu
         class="quiet"
         icon="download"
-        disabled={responses.every((response) => response.tables && !(view.value.sql ? response.tables : response.series).length)}
+        disabled={responses.every((response) => response.tables && !(hasTables ? response.tables : response.series).length)}
         label={<span class="button-text">Export</span>}
       >
         {() => (
           <>
-            <Button class="item" onClick={() => download("query-result.csv", "toCsv", responses)}>
+            <Button class="item" onClick={async () => download("query-result.csv", (await writers()).toCsv(responses))}>
               CSV
             </Button>
-            <Button class="item" onClick={() => download("query-result.json", "toJson", responses)}>
+            {hasTables && (
+              <Button class="item" onClick={async () => download("query-result.csv", (await import("../../../sql/export")).toSpreadsheet(responses))}>
+                For a spreadsheet
+              </Button>
+            )}
+            <Button class="item" onClick={async () => download("query-result.json", (await writers()).toJson(responses))}>
               JSON
             </Button>
           </>
@@ -135,11 +142,10 @@ function Limits({ onDone }: { onDone: () => void }) {
   );
 }
 
-async function download(name: string, format: "toCsv" | "toJson", responses: TargetResponse[]) {
-  const writers = await (view.value.sql ? import("../../../sql/export") : import("../../../series/export"));
+async function download(name: string, parts: Iterable<string>) {
   const chunks: Blob[] = [];
   const maybeYield = createTimeSlicer();
-  for (const chunk of writers[format](responses)) {
+  for (const chunk of parts) {
     chunks.push(new Blob([chunk]));
     await maybeYield();
   }
