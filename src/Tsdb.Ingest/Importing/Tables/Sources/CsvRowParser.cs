@@ -78,9 +78,11 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
         var cells = new TableCell[_names.Length];
         for (int i = 0; i < cells.Length; i++)
         {
+            ReadOnlySpan<byte> cell = row.Trimmed(i);
+
             // Exports for spreadsheets write ="007" to keep a code from becoming a number.
-            bool isCode = row.Trimmed(i) is [(byte)'=', (byte)'"', .. var inner, (byte)'"'] && !inner.Contains((byte)'"');
-            ReadOnlySpan<byte> cell = isCode ? row.Trimmed(i)[2..^1] : SpreadsheetText.Unescape(row.Trimmed(i));
+            bool isCode = cell is [(byte)'=', (byte)'"', .. var inner, (byte)'"'] && !inner.Contains((byte)'"');
+            cell = isCode ? cell[2..^1] : SpreadsheetText.Unescape(cell);
             _free = cell.Length <= _free.Length ? _free : new byte[Math.Max(BlockBytes, cell.Length)];
             cell.CopyTo(_free.Span);
             CellKind plain = QuotesText && !row.IsQuoted(i) ? CellKind.Number : CellKind.Text;
