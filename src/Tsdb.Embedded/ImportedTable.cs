@@ -9,7 +9,6 @@ using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
 using Tsdb.Storage.Threads;
-using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;

@@ -1,11 +1,9 @@
-using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Measurements;
-using Tsdb.Tables.Ordering;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
@@ -14,6 +15,7 @@ namespace Tsdb.Storage.Packing;
 /// <param name="seriesOf">Returns the series of some consecutive tag sets, given the first and their number.</param>
 /// <param name="groups">The groups.</param>
 /// <param name="range">The times to read.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The garbage collector takes the few pooled buffers.")]
 internal sealed class LooseReader(
     IReadOnlyList<LooseSource> sources, RowField[] fields, Func<int, int, ReadOnlySpan<LooseSeries>> seriesOf, List<GroupEntry> groups, TimeRange range)
     : GroupReader
@@ -26,7 +28,6 @@ internal sealed class LooseReader(
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<uint> _upcoming = [];
 
-    // Never disposed: the garbage collector takes the few pooled buffers.
     private readonly MergedColumnReader _floats = new();
     private readonly MergedOpaqueReader _opaque = new();
 

@@ -4,7 +4,6 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Writing.Packs;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Postings;

@@ -1,13 +1,9 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
-using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
-using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
-using Tsdb.Tables.Kernels;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Storage;
-using Tsdb.Tables.Values;
 
 namespace Tsdb.Tables.Fields;
 

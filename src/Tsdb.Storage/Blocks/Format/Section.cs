@@ -38,7 +38,8 @@ internal sealed unsafe class Section
     /// <summary>The payload's length.</summary>
     public int LengthBytes => _lengthBytes;
 
-    private byte[]? Copy { get; init; } // keeps the bytes alive
+    [SuppressMessage("Style", "IDE0052", Justification = "It keeps the bytes alive.")]
+    private byte[]? Copy { get; init; }
 
     /// <summary>The 4 bytes at an offset.</summary>
     public uint UInt32At(int offset) => BinaryPrimitives.ReadUInt32LittleEndian(FieldAt(offset, sizeof(uint)));

@@ -1,4 +1,3 @@
-using System.Text;
 using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Packs;

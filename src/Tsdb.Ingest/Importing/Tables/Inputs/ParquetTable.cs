@@ -70,13 +70,13 @@ internal sealed class ParquetTable(Stream file, ParquetFooter footer, Dictionary
     {
         foreach ((int index, ParquetColumn column) in footer.Columns.Index().Where(column => roles[column.Index] is null or ColumnRole.Field))
         {
-            if (!_inexact.ContainsKey(index))
+            if (!_inexact.TryGetValue(index, out (string Message, string[] Roles)? inexact))
             {
-                _inexact[index] = footer.ReadGroups(file, memory, cancellationToken).Select(group => ColumnCells.FindInexact(group, column))
+                _inexact[index] = inexact = footer.ReadGroups(file, memory, cancellationToken).Select(group => ColumnCells.FindInexact(group, column))
                     .FirstOrDefault(found => found is not null);
             }
 
-            if (_inexact[index] is var (message, remedies))
+            if (inexact is var (message, remedies))
             {
                 throw new TableQuestionException(new(TableRequest.ColumnsParameter, message, [.. remedies.Select(role => $"{keys[index]}:{role}")]));
             }
