@@ -1,6 +1,5 @@
 using Tsdb.Embedded;
 using Tsdb.InfluxQL;
-using Tsdb.Model.Operations;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Storage.Packing;

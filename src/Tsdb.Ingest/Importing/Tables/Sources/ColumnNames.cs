@@ -78,7 +78,8 @@ internal static partial class ColumnNames
     private static partial Regex Time();
 
     [GeneratedRegex(
-        @"(^|_)((time|timestamp|date)s?|datetime|(unix|local|utc)time|dateutc|ts|epoch|unix|at|changed|updated|created|seen)(_|\z)|^(t|dt|tst|when|column_1)\z")]
+        @"(^|_)((time|timestamp|date)s?|datetime|(unix|local|utc)time|dateutc|ts|epoch|unix|at|changed|updated|created|seen)(_|\z)" +
+        @"|^(t|dt|tst|when|column_1)\z")]
     private static partial Regex SomeTime();
 
     [GeneratedRegex(
