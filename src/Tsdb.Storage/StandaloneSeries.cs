@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Head.Memtable;
@@ -8,6 +9,7 @@ namespace Tsdb.Storage;
 
 /// <summary>An in-memory series source that reads like an engine's head, but has no data directory, threads or metrics.</summary>
 /// <remarks>One thread adds all samples before the first read; then any number of threads may read. Dispose it after the last read.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StandaloneSeries : ISeriesSource, IDisposable
 {
     private readonly SeriesTable _series = new();

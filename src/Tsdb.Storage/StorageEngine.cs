@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
@@ -30,6 +31,7 @@ namespace Tsdb.Storage;
 /// Background loops flush full memtables to blocks and compact them. Thread-safe until disposed.
 /// </summary>
 /// <remarks>Writes, statistics and deletions apply to the default tenant; use <see cref="Tenant"/> for the others.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StorageEngine : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
@@ -53,6 +55,7 @@ public sealed class StorageEngine : IAsyncDisposable
         WalSource log,
         RepairTools repair,
         StatisticsReader statistics,
+        ClosingMaintenance closing,
         LockedDirectory directory,
         IReadOnlyList<IDisposable> opened)
     {
@@ -67,6 +70,7 @@ public sealed class StorageEngine : IAsyncDisposable
         Log = log;
         Repair = repair;
         _statistics = statistics;
+        Closing = closing;
         _lifetime = new EngineLifetime(shards, flushing, compaction, tiering, repair.Scrub, directory, opened);
         _default = Tenant(TenantId.Default);
         _lifetime.Start();
@@ -327,6 +331,9 @@ public sealed class StorageEngine : IAsyncDisposable
     /// blocks. No call may be in flight.
     /// </summary>
     public ValueTask DisposeAsync() => _lifetime.DisposeAsync();
+
+    /// <summary>The maintenance that a short-lived program runs before <see cref="DisposeAsync"/>.</summary>
+    internal ClosingMaintenance Closing { get; }
 
     /// <summary>Flushes the memtables, so that a snapshot needs none of the WAL that exists now.</summary>
     /// <exception cref="UnavailableException">A flush failed.</exception>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 
@@ -8,4 +9,5 @@ namespace Tsdb.Storage;
 /// <param name="Time">The clock, for timers, block names and retention. Correctness does not depend on it being monotonic.</param>
 /// <param name="Random">The random source, for block names. The engine serializes access to it.</param>
 /// <param name="Logging">Creates the engine's loggers.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StorageServices(IFileSystem Files, TimeProvider Time, Random Random, ILoggerFactory Logging);

@@ -111,7 +111,7 @@ public sealed partial class FormatDocumentationTests
     }
 
     // An on-disk enum is identified by "format" or "never change meaning" in its summary.
-    [GeneratedRegex(@"(format|never change meaning)[^\n]*</summary>(\r?\n///[^\n]*|\r?\n\[Flags\])*\r?\n(public|internal) enum ")]
+    [GeneratedRegex(@"(format|never change meaning)[^\n]*</summary>(\r?\n///[^\n]*|\r?\n\[[^\n]*)*\r?\n(public|internal) enum ")]
     private static partial Regex FormatEnum();
 
     [GeneratedRegex(@"^ {4}(?<name>[A-Z]\w*)( = (?<number>[\w< ]+))?,\s*$", RegexOptions.Multiline)]

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Encoding.Gorilla;
 using Tsdb.Encoding.Histograms;
 using Tsdb.Encoding.Opaque;
@@ -7,6 +8,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Encoding.Chunks;
 
 /// <summary>Decodes a chunk of any supported codec.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChunkDecoder
 {
     /// <summary>

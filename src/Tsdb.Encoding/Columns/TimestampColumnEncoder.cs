@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using Tsdb.Encoding.Entropy;
 using Tsdb.Encoding.Gorilla;
@@ -13,6 +14,7 @@ namespace Tsdb.Encoding.Columns;
 /// </code>
 /// Authoritative: docs/formats.md#sealed-timestamps.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimestampColumnEncoder
 {
     private readonly CodebookSet _codebooks;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.Encoding.Decimals;
@@ -13,6 +14,7 @@ namespace Tsdb.Encoding.Columns;
 /// </code>
 /// Authoritative: docs/formats.md#sealed-columns.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ValueColumnEncoder
 {
     internal const byte HasExceptions = 0x80;

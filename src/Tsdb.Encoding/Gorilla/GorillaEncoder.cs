@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.CompilerServices;
@@ -32,6 +33,7 @@ namespace Tsdb.Encoding.Gorilla;
 /// progress, provided the words are 8-byte aligned. One writer at a time.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GorillaEncoder
 {
     /// <summary>The minimum number of words in a chunk, which hold its first sample.</summary>

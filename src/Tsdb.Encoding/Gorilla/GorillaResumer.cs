@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
@@ -7,6 +8,7 @@ namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>Reconstructs the encoder state from a chunk's bytes, so that appending can resume. Thread-safe.</summary>
 /// <remarks>See <see cref="GorillaEncoder"/> for the bit layout.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GorillaResumer
 {
     /// <summary>Reads the first <paramref name="count"/> samples of a chunk and returns the encoder state after them.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Compression;
 using Tsdb.Model.Time;
@@ -17,6 +18,7 @@ namespace Tsdb.Encoding.Opaque;
 /// </code>
 /// Authoritative: docs/formats.md#opaque. Successive histograms of a series differ in few bytes, so LZ4 compresses them well.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OpaqueChunk
 {
     /// <summary>The maximum decompressed chunk size, which readers must support. Part of the format: never changes.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Encoding.Opaque;
 
 /// <summary>A buffer of samples with opaque byte values, such as native histograms, for writing and reading chunks. Reusable; not thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpaqueSamples
 {
     private long[] _timestampsNs = [];

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.IO.Pipelines;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
@@ -18,6 +19,7 @@ namespace Tsdb.Ingest.Importing;
 
 /// <summary>Imports samples from the text formats of other databases. Thread-safe; one instance serves all requests, which share its series cache.</summary>
 /// <remarks>An invalid line is reported and skipped; it does not affect valid lines.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ImportWriter
 {
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain several MB each

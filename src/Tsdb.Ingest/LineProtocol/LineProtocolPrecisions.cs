@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>The spellings and lengths of <see cref="LineProtocolPrecision"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LineProtocolPrecisions
 {
     private const long SecondsOf2000 = 946_684_800;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Model.Labels;
 
@@ -6,6 +7,7 @@ namespace Tsdb.Ingest.PrometheusData;
 /// <summary>Converts the series of a Prometheus data directory to remote-write 1.0 messages. Not thread-safe.</summary>
 /// <param name="folder">The data directory; owned by the caller.</param>
 /// <param name="samplesPerMessage">The approximate number of samples per message.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ImportMessages(PrometheusFolder folder, int samplesPerMessage)
 {
     private readonly ProtobufWriter _message = new();

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>The remote-read response types. The values match the protocol's.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RemoteReadForm : byte
 {
     /// <summary>One message of samples, as a Snappy block.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 
@@ -6,4 +7,5 @@ namespace Tsdb.Ingest.RemoteRead;
 /// <summary>One query of a remote-read request.</summary>
 /// <param name="Range">The time range, inclusive, in whole milliseconds.</param>
 /// <param name="Matchers">All must match; none selects every series.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemoteReadQuery(TimeRange Range, IReadOnlyList<LabelMatcher> Matchers);

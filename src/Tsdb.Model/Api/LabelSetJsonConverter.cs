@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Tsdb.Model.Labels;
@@ -5,6 +6,7 @@ using Tsdb.Model.Labels;
 namespace Tsdb;
 
 /// <summary>Converts labels to and from an array of objects with a name and a value. It is public for generated serializers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LabelSetJsonConverter : JsonConverter<LabelSet>
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -16,6 +17,7 @@ namespace Tsdb.Model.Collections;
 /// a replaced segment misses only ids added since.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HashIndex
 {
     private const int FirstLength = 64;      // entries of the first segment; lengths are powers of two

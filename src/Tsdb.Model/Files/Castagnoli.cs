@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Tsdb.Model.Files;
@@ -8,6 +9,7 @@ namespace Tsdb.Model.Files;
 /// Reflected polynomial 0x82F63B78, initial value and final XOR all ones; the check value of "123456789" is 0xE3069283. The runtime uses the CPU instruction if
 /// available, otherwise a table. Thread-safe.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Castagnoli
 {
     /// <summary>The checksum of <paramref name="data"/>; 0 for no bytes.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Model.Files;
 
 /// <summary>Reads checksummed files, treating I/O errors as corruption of only the unreadable bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DamagedFiles
 {
     /// <summary>

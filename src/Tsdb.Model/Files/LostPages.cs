@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Files;
@@ -7,6 +8,7 @@ namespace Tsdb.Model.Files;
 /// A page can be lost long after it was verified, because the OS evicts it under memory pressure and reloads it. Code that relies on verified mapped bytes must
 /// record the count before verifying, and verify again if the count has changed after reading.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static unsafe class LostPages
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Samples;
@@ -17,6 +18,7 @@ namespace Tsdb.Model.Histograms;
 /// </code>
 /// Authoritative: docs/formats.md#histogram. The number of counts is the sum of the span lengths and is not stored, so the two cannot disagree.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HistogramCodec
 {
     /// <summary>The maximum encoded size of a histogram; about 100,000 buckets.</summary>

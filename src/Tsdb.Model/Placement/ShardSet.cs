@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -5,6 +6,7 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Model.Placement;
 
 /// <summary>A set of virtual shards. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ShardSet : IEquatable<ShardSet>
 {
     /// <summary>The length of <see cref="Bitmap"/>.</summary>

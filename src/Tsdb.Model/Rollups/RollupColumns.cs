@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Tsdb.Model.Rollups;
 
 /// <summary>A set of <see cref="RollupColumn"/>s. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RollupColumns
 {
     /// <summary>The number of columns.</summary>

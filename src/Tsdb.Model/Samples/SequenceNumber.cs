@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Tsdb.Model.Samples;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Tsdb.Model.Samples;
 /// Independent of the wall clock. 0 precedes every write.
 /// </summary>
 /// <param name="Value">The number.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SequenceNumber(ulong Value) : IComparable<SequenceNumber>
 {
     /// <inheritdoc/>

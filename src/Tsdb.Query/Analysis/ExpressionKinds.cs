@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
 /// <summary>Determines and names the value kinds of expressions.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ExpressionKinds
 {
     /// <summary>The kind of an expression that the analysis accepted.</summary>

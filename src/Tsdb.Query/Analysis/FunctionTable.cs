@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using Tsdb.Query.Functions;
 using Tsdb.Query.Functions.Absence;
 using Tsdb.Query.Functions.Calendar;
@@ -16,6 +17,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Analysis;
 
 /// <summary>All functions of PromQL (Prometheus 3.14, experimental ones included) by their names.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FunctionTable
 {
     private static readonly FrozenDictionary<string, Function> Functions = ((Function[])

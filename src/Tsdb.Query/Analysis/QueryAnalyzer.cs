@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
@@ -5,6 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Analysis;
 
 /// <summary>Semantic analysis: detects unknown functions, wrong argument kinds and counts, and invalid vector matching.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QueryAnalyzer
 {
     /// <summary>Checks a query.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 using Tsdb.Model.Formatting;
@@ -13,6 +14,7 @@ namespace Tsdb.Query.Results;
 /// least 1e21 use an exponent of at least two digits (<c>1e-07</c>, <c>1e+21</c>). Integers and short decimals, the common case, skip the shortest-digit
 /// search.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrometheusNumber
 {
     /// <summary>A span this long holds any number's text.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -12,6 +13,7 @@ namespace Tsdb.Query.Results;
 /// Without it the serializer treats a series as a collection and drops its labels. A series is written as <c>{"Labels":[…],"Points":[…]}</c>;
 /// <c>Scalar</c> and <c>Text</c> are null in results of another kind. Deserialization is not supported.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ResultJsonConverter : JsonConverterFactory
 {
     /// <inheritdoc/>

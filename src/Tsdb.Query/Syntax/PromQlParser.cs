@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Sprache;
 using Tsdb.Query.Syntax.Grammar;
 using Tsdb.Query.Syntax.Lexing;
@@ -6,6 +7,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax;
 
 /// <summary>Parses PromQL. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PromQlParser
 {
     /// <summary>Parses a query into a syntax tree, without semantic checks.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
@@ -5,6 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax.Printing;
 
 /// <summary>Prints a query in canonical PromQL on one line. Reparsing the output gives the same tree, except for positions.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ExpressionPrinter
 {
     /// <summary>The query as text.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Tsdb.Query.Syntax.Tree;
 
@@ -6,4 +7,5 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="Span">The source span.</param>
 /// <param name="Function">The function's name as written; the parser accepts any.</param>
 /// <param name="Arguments">The arguments in order.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Call(TextSpan Span, string Function, ImmutableArray<Expression> Arguments) : Expression(Span);

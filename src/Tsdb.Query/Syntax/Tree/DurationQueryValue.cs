@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A value of the running query: <c>step()</c> or <c>range()</c>.</summary>
@@ -6,4 +8,5 @@ namespace Tsdb.Query.Syntax.Tree;
 /// True for <c>step()</c>, the interval between steps. False for <c>range()</c>, the time from the start to the requested end, which may be after the last
 /// step. Both are 0 in an instant query.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DurationQueryValue(TextSpan Span, bool IsStep) : Duration(Span);

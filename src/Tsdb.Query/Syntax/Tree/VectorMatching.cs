@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The vector matching modifiers of a binary operator.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VectorMatching
 {
     /// <summary>No modifier at all: all labels must be equal, one to one.</summary>
