@@ -124,7 +124,11 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
             if (Interlocked.Exchange(ref _open, null) is { } open)
             {
                 _closed = open;
-                await open.DisposeAsync().ConfigureAwait(false);
+                await using (open.ConfigureAwait(false))
+                {
+                    bool maintains = options.MaintainOnClose && !DeletesDirectory && open.Storage.Outage is null;
+                    await (maintains ? open.Storage.Closing.RunAsync() : Task.CompletedTask).ConfigureAwait(false);
+                }
             }
 
             if (DeletesDirectory)

@@ -385,7 +385,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
     Task<TsdbTableResult> ITsdb.QueryInfluxQLAsync(string query, IReadOnlyDictionary<string, object>? parameters, string? database, CancellationToken stop) =>
         CommonApi.QueryInfluxQLAsync(this, query, parameters, database, stop);
 
-    /// <summary>Closes the database: syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
+    /// <summary>Closes the database: does due maintenance and syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;
 
     /// <summary>Like <see cref="DisposeAsync"/>, but blocks.</summary>

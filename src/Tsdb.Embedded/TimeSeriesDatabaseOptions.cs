@@ -32,6 +32,11 @@ public sealed record TimeSeriesDatabaseOptions
     /// <summary>Whether writing line protocol from text or a stream throws <see cref="RejectedLinesException"/> if it rejects lines. Default false.</summary>
     public bool ThrowOnRejectedLines { get; set; }
 
+    /// <summary>
+    /// Whether closing does the flushes, compactions and retention that are due, which a program that runs for seconds would otherwise never get. Default true.
+    /// </summary>
+    public bool MaintainOnClose { get; set; } = true;
+
     /// <summary>Storage engine settings: memory, WAL, retention.</summary>
     public StorageOptions Storage { get; set; } = new();
 

@@ -224,6 +224,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
                 ? new BackgroundScrub(published, compaction, detector, options.ScrubBytesPerSecond, options.ScrubInterval, services.Time, metrics, _log)
                 : null),
             statistics,
+            new ClosingMaintenance(shards, flushing, compaction, directory, services.Files, options.MemtableAge, services.Time),
             files,
             _opened);
     }

@@ -35,6 +35,7 @@ public sealed class CalmDatabaseTests
         var options = new TimeSeriesDatabaseOptions
         {
             TimeProvider = time,
+            MaintainOnClose = false, // as in a server
             Storage = new StorageOptions { ShardCount = 2, MemtableAge = TimeSpan.FromDays(1), WalSegmentBytes = 1 << 20 },
         };
         await using TimeSeriesDatabase first = await TimeSeriesDatabase.OpenAsync(directory.Path, options);

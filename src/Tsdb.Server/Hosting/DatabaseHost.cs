@@ -227,6 +227,7 @@ internal sealed partial class DatabaseHost(
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,
         ListsWrittenDatabases = true,
+        MaintainOnClose = false,
         Relabeling = _relabeling,
         Ha = cluster.Options.Ingest.ToHaOptions(time, message => LogIngestWarning(logger, message)),
         FileSystem = files,

@@ -128,6 +128,30 @@ internal sealed class CompactionWorker : IAsyncDisposable
             },
             cancellationToken);
 
+    /// <summary>Runs a background round now, unthrottled, as far as its compactions read at most a number of samples in total.</summary>
+    /// <param name="maxSamples">The limit. Expired blocks are removed regardless.</param>
+    /// <param name="sealsFlushed">True if the flushed blocks must not wait for further ones.</param>
+    /// <exception cref="UnavailableException">A compaction failed. No data is lost.</exception>
+    public Task CatchUpAsync(long maxSamples, bool sealsFlushed)
+    {
+        if (sealsFlushed)
+        {
+            Picker.SealsBefore = _sequence.Last.Value + 1;
+            Picker.IsInBurst = () => false;
+        }
+
+        return _published.Samples.All.IsEmpty && _published.Rollups.Blocks.All.IsEmpty
+            ? Task.CompletedTask
+            : RunUnthrottledAsync(stop => Compact(Affordable(_planner.Next), Affordable(_planner.NextToReclaim), stop), CancellationToken.None);
+
+        Func<PlannedCompaction?> Affordable(Func<PlannedCompaction?> next) => () =>
+        {
+            PlannedCompaction? compaction = next() is { } due && due.Job.SampleCount <= maxSamples ? due : null;
+            maxSamples -= compaction?.Job.SampleCount ?? 0;
+            return compaction;
+        };
+    }
+
     /// <summary>Reclaims the disk space of samples deleted so far, unthrottled, without combining blocks.</summary>
     /// <exception cref="UnavailableException">A block could not be written or the engine is closing. No data is lost.</exception>
     public Task ReclaimAsync(bool includesTiered, CancellationToken cancellationToken) => RunUnthrottledAsync(

@@ -134,7 +134,8 @@ internal static class ImportVerb
         ServerOption.RejectTenantForDirectory();
         var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
         var silent = new NullLoggerFactory(); // by default, rejected lines go to standard error, where the import reports them itself
-        return TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions { Storage = storage, LoggerFactory = silent }, cancellationToken);
+        var options = new TimeSeriesDatabaseOptions { Storage = storage, LoggerFactory = silent, MaintainOnClose = false }; // it lacks the server's retention
+        return TimeSeriesDatabase.OpenAsync(directory, options, cancellationToken);
     }
 
     private static Task RunAsync(LineImport import, string[] files, List<ImportProgress> trackers, SendStats stats, CancellationToken cancellationToken)

@@ -20,5 +20,5 @@ internal static class UnlockedDirectoryOption
 
     /// <summary>The options to open a database with, given the value of this option.</summary>
     public static TimeSeriesDatabaseOptions ToDatabaseOptions(bool allowsUnlocked) =>
-        new() { Storage = new StorageOptions { AllowUnlockedFolder = allowsUnlocked } };
+        new() { Storage = new StorageOptions { AllowUnlockedFolder = allowsUnlocked }, MaintainOnClose = false };
 }

@@ -78,6 +78,9 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The current memtables. Call <see cref="ShardMemtable.TryAcquire"/> before reading one.</summary>
     public MemtableSet Memtables => _memtables;
 
+    /// <summary>The first WAL segment of the samples in memory.</summary>
+    public long FirstSegment => Volatile.Read(ref _firstSegment);
+
     /// <summary>The first write with samples in a memtable; null when all are flushed.</summary>
     public SequenceNumber? OldestUnflushed
     {
@@ -329,7 +332,7 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>Also frees the flushed segments that an earlier run has left, which otherwise wait for the next flush.</summary>
     public Task ShedWalAsync(CancellationToken cancellationToken)
     {
-        _wal.Release(Volatile.Read(ref _firstSegment));
+        _wal.Release(FirstSegment);
         return _wal.TrimAsync(cancellationToken);
     }
 
