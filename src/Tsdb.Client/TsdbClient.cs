@@ -37,6 +37,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private readonly SampleBuffer _buffer;
     private readonly BatchSender _sender;
     private readonly Notices _notices;
+    private readonly SingleRecords _records;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sending; // started by the constructor, awaited by CloseAsync
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -67,6 +68,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _buffer = new SampleBuffer(_options, _connection);
         _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
+        _records = new SingleRecords(_clock, _notices);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
 
         // Otherwise all batches would belong to the trace of the request that happened to create the client.
@@ -92,11 +94,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
     }
 
     /// <inheritdoc/>
-    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
-    {
-        using RecordLine line = RecordEncoder<T>.Encode(record, _clock, _notices);
-        _buffer.Add(DatabaseOf(database), line.Text);
-    }
+    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
+        _records.Write(record, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line.Text));
 
     /// <inheritdoc/>
     [OverloadResolutionPriority(1)]

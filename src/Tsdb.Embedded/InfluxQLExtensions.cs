@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
@@ -27,6 +28,23 @@ public static class InfluxQLExtensions
         return Task.Run(() => engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken), cancellationToken);
     }
 
+    /// <inheritdoc cref="ITsdb.QueryInfluxQLAsync(string, IReadOnlyDictionary{string, object}, string, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)] // a call without parameters keeps its released result type
+    public static Task<TsdbTableResult> QueryInfluxQLAsync(
+        this TimeSeriesDatabase db, string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(db);
+        return ((ITsdb)db).QueryInfluxQLAsync(query, parameters, database, cancellationToken);
+    }
+
+    /// <inheritdoc cref="ITsdb.QueryInfluxQLAsync(string, object, string, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
+    public static Task<TsdbTableResult> QueryInfluxQLAsync(
+        this TimeSeriesDatabase db, string query, object parameters, string? database = null, CancellationToken cancellationToken = default) =>
+        db.QueryInfluxQLAsync(query, TsdbParameters.FromObject(parameters), database, cancellationToken);
+
     /// <summary>Executes InfluxQL statements, and returns their results in parts that are computed as they are taken, on pool threads.</summary>
     /// <remarks>
     /// The raw rows of a <c>SELECT</c> take bounded memory, and a series may span several parts: see <see cref="InfluxSeries.Continues"/>. A part has the
@@ -34,7 +52,7 @@ public static class InfluxQLExtensions
     /// </remarks>
     /// <param name="database">The database, or a tenant's view of it.</param>
     /// <param name="query">One or more statements, separated by semicolons.</param>
-    /// <param name="parameters">As for <see cref="QueryInfluxQLAsync"/>.</param>
+    /// <param name="parameters">As for <c>QueryInfluxQLAsync</c>.</param>
     /// <param name="cancellationToken">Cancels the statements.</param>
     /// <exception cref="Model.Errors.TsdbException">The text is invalid, or a statement fails, possibly after some of its rows.</exception>
     public static async IAsyncEnumerable<InfluxStatementResult> StreamInfluxQLAsync(

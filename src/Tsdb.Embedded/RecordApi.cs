@@ -10,16 +10,16 @@ namespace Tsdb.Embedded;
 /// <summary>Implements the records of <see cref="ITsdb"/> with line protocol and streamed InfluxQL, as a server does for a client.</summary>
 internal static class RecordApi
 {
-    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database)
-    {
-        string name = ApiArguments.Database(database);
-        using RecordLine line = RecordEncoder<T>.Encode(record, state.Clock, state.Notices);
-        WriteReport report = open.WriteLinesTo(name, line.Text);
-        if (!report.IsComplete)
+    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database) =>
+        state.RecordsOf(open.Tenant.Id).Write(record, ApiArguments.Database(database), open, static (target, name, line) =>
         {
-            throw new TsdbRecordException($"The {typeof(T).Name} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
-        }
-    }
+            WriteReport report = target.WriteLinesTo(name, line.Text);
+            if (!report.IsComplete)
+            {
+                string subject = typeof(T) == typeof(DictionaryRow) ? "row" : typeof(T).Name;
+                throw new TsdbRecordException($"The {subject} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
+            }
+        });
 
     public static IAsyncEnumerable<T> QueryAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         TimeSeriesDatabase database, string query, IReadOnlyDictionary<string, object>? values, string? name, Action<string>? onWarning,
@@ -35,6 +35,7 @@ internal static class RecordApi
     private static async IAsyncEnumerable<RecordPart> StreamAsync(
         TimeSeriesDatabase database, string query, InfluxQueryParameters parameters, [EnumeratorCancellation] CancellationToken stop)
     {
+        SharedNames.Advise(database, parameters.Database);
         await foreach (InfluxStatementResult part in database.StreamInfluxQLAsync(query, parameters, stop).ConfigureAwait(false))
         {
             yield return new RecordPart(part.Series.Select(TableOf), part.Warnings) { Hints = part.Hints };

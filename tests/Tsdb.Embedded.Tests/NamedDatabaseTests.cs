@@ -1,5 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Logging;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -26,6 +27,20 @@ public sealed class NamedDatabaseTests
     {
         await _db.DisposeAsync();
         _directory.Dispose();
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task Read_NameWithoutRecords_SaysThatItReadsTheDefaultDatabase([Values] bool isSql)
+    {
+        using var errors = new CapturedStandardError();
+        _db.WriteRecord(Home, "home");
+
+        await ReadAsync("home", "tsdb");
+        Assert.That(errors.Text, Is.Empty);
+
+        await (isSql ? (Task)_db.QuerySqlAsync("SELECT * FROM sale", null, "hmoe") : ReadAsync("hmoe").AsTask());
+        Assert.That(errors.Text, Does.Contain("No record was written to the database \"hmoe\", so its queries read the default database"));
     }
 
     [Test]

@@ -7,7 +7,7 @@ using Tsdb.Tables.Storage;
 
 namespace Tsdb.InfluxQL.Analysis;
 
-/// <summary>Suggests why a <c>SELECT</c> had no rows: a name that differs only in case and underscores, or a tag that is compared with a number.</summary>
+/// <summary>Suggests why a <c>SELECT</c> had no rows: a name that differs only in case and underscores, or a comparison that never matches.</summary>
 internal static class EmptyResultHints
 {
     private const int MaxHints = 5;
@@ -41,7 +41,7 @@ internal static class EmptyResultHints
             select hint;
         IEnumerable<string> ofSubqueries = statement.Sources.OfType<SubquerySource>().Zip(plan.Subqueries)
             .SelectMany(subquery => Find(subquery.First.Statement, subquery.Second, range, context));
-        return range.IsEmpty ? [] : ofMeasurements.Concat(OfColumns(statement, plan, range, schema)).Concat(ofSubqueries);
+        return range.IsEmpty ? [] : ofMeasurements.Concat(OfColumns(statement, plan, range, schema)).Concat(OfOrder(statement, plan)).Concat(ofSubqueries);
     }
 
     private static IEnumerable<string> OfColumns(SelectStatement statement, SelectPlan plan, TimeRange range, SchemaReader schema)
@@ -68,6 +68,20 @@ internal static class EmptyResultHints
         return others.SelectMany(name => Misspelled("field or tag", name, known))
             .Concat(compared.Select(tag => $"\"{tag}\" is a tag, so it never matches a number or a Boolean: compare it with a string"));
     }
+
+    private static IEnumerable<string> OfOrder(SelectStatement statement, SelectPlan plan) =>
+        from part in statement.Condition?.Walk() ?? []
+        let name = OrderedAsText(part)
+        where name is not null && plan.Measurements.Any(measurement => measurement.Fields.ContainsKey(name))
+        select $"InfluxQL does not order strings, such as the dates of the field \"{name}\", so <, <=, > and >= never match: use SQL";
+
+    private static string? OrderedAsText(Expression expression) => expression switch
+    {
+        Binary { Operator: not (BinaryOperator.Less or BinaryOperator.LessOrEqual or BinaryOperator.Greater or BinaryOperator.GreaterOrEqual) } => null,
+        Binary { Left: Variable variable, Right: Literal { Value.Type: FieldType.Text } } => variable.Name,
+        Binary { Right: Variable variable, Left: Literal { Value.Type: FieldType.Text } } => variable.Name,
+        _ => null,
+    };
 
     private static string? ComparedWithNumber(Expression expression) => expression switch
     {

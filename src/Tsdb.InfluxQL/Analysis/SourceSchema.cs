@@ -98,7 +98,8 @@ internal sealed class SourceSchema(
             string fate = other == FieldType.Bool && type.IsNumber && EntriesOf(name).All(entry => entry.NumericType != FieldType.Bool) && columns is []
                 ? "read as 0 and 1"
                 : "left out";
-            notes.Warn($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {fate}: select them with \"{name}\"::{other.Keyword}");
+            notes.Warn(
+                $"{ColumnWarnings.ReadAs(name)}{type.Keyword}, so its {other.Keyword} values are {fate}: select them with \"{name}\"::{other.Keyword}");
         }
 
         return new Variable(name, VariableRole.Field, type) { IsInferred = true };
@@ -155,7 +156,7 @@ internal sealed class SourceSchema(
             isTag = EntriesOf(name).Any() && !_columns.Contains(name) && measurements.Any(source => schema.HasTag(source, name, condition.Range));
             if (isTag && measurements.Any(source => schema.HasValues(source, name, [], condition.Range)))
             {
-                notes.Warn($"{name} is both a field and a tag, and means the field: select the tag with \"{name}\"::tag");
+                notes.Warn(ColumnWarnings.FieldAndTag(name));
                 isTag = false;
             }
 

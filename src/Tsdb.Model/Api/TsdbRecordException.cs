@@ -14,4 +14,7 @@ public sealed class TsdbRecordException : TsdbException
         : base(message, innerException)
     {
     }
+
+    /// <summary>The warning that nothing has handled; null for another cause.</summary>
+    internal string? Warning { get; init; }
 }

@@ -14,4 +14,11 @@ public abstract class TsdbException : Exception
         : base(message, innerException)
     {
     }
+
+    /// <summary>The cause, for errors that a program may handle. It is the same in the library and in the client.</summary>
+    public TsdbErrorCode ErrorCode
+    {
+        get => field == TsdbErrorCode.Other ? QueryErrors.CodeOf(Message) : field;
+        internal init;
+    }
 }

@@ -42,7 +42,7 @@ public interface ITsdb : IAsyncDisposable
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecord)}.");
 
     /// <summary>Writes records in batches, and completes when they are durable. The sequence is read only as fast as they are stored.</summary>
-    /// <typeparam name="T">As for <see cref="WriteRecord"/>.</typeparam>
+    /// <typeparam name="T">As for <see cref="WriteRecord"/>, or a dictionary or <c>JsonElement</c>, whose measurement and tags are options.</typeparam>
     /// <param name="records">The records. The sequence may be endless: whenever it waits, the records so far are written.</param>
     /// <param name="options">The database, the measurement, and what happens to records with equal tags and times.</param>
     /// <param name="cancellationToken">Cancels the call. Some records may have been written.</param>
@@ -150,34 +150,16 @@ public interface ITsdb : IAsyncDisposable
         QuerySqlAsync<T>(query, TsdbParameters.FromObject(parameters), database, onWarning, cancellationToken);
 
     /// <summary>Streams the records that match a filter, or all, oldest first. Warnings and errors are those of <c>QueryRecordsAsync</c>.</summary>
+    /// <remarks>A database to which nothing was written has no records. <c>Dictionary&lt;string, object?&gt;</c> reads all columns.</remarks>
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
     IAsyncEnumerable<T> ReadRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default)
-    {
-        var selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
-        return QueryRecordsAsync<T>(selection.Select, selection.Parameters, filter?.Database, onWarning, cancellationToken);
-    }
+        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
+        new FilteredRecords<T>(this, filter, ending: "", onWarning, cancellationToken).ReadAsync(cancellationToken);
 
     /// <summary>Returns the newest record of <see cref="ReadRecordsAsync"/>. If there is none, it returns null, or the default value of a struct.</summary>
     Task<T?> ReadLatestRecordAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default)
-    {
-        var selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
-        string query = $"{selection.Select} ORDER BY time DESC LIMIT 1";
-        return LastAsync(QueryRecordsAsync<T>(query, selection.Parameters, filter?.Database, onWarning, cancellationToken));
-
-        // The result is read to its end, because a warning may follow the row. LastOrDefaultAsync would resume on the caller's context.
-        async Task<T?> LastAsync(IAsyncEnumerable<T> records)
-        {
-            T? last = default;
-            await foreach (T record in records.WithCancellation(cancellationToken).ConfigureAwait(false))
-            {
-                last = record;
-            }
-
-            return last;
-        }
-    }
+        TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
+        new FilteredRecords<T>(this, filter, ending: " ORDER BY time DESC LIMIT 1", onWarning, cancellationToken).LastAsync(cancellationToken);
 
     /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>

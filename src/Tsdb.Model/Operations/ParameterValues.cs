@@ -41,7 +41,18 @@ internal static class ParameterValues
     {
         ArgumentNullException.ThrowIfNull(query);
         CheckText(query, "the query");
-        return parameters?.ToDictionary(parameter => parameter.Key, parameter => SqlValueOf(parameter.Value, $"${parameter.Key}")) ?? [];
+        Dictionary<string, BoundValue> bound = [];
+        foreach ((string name, object? value) in parameters ?? Enumerable.Empty<KeyValuePair<string, object>>())
+        {
+            object?[]? items = ItemsOf(value)?.ToArray(); // a sequence may allow only one pass
+            bound[name] = SqlValueOf(items ?? value, $"${name}");
+            if (Array.Exists(items ?? [value], item => item is DateTimeOffset or DateTime))
+            {
+                bound.TryAdd(BoundScalar.TimeMarkerName(name), new BoundScalar(FieldValue.From(true)));
+            }
+        }
+
+        return bound;
     }
 
     /// <summary>Returns the items of a list; null for a single value.</summary>

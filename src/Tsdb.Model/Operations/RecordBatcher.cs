@@ -1,9 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using System.Text;
-using Tsdb.Model.Collections;
 using Tsdb.Model.Records;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Operations;
 
@@ -19,13 +16,10 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
-    private readonly RecentPoints? _times = options.Duplicates switch
-    {
-        TsdbDuplicates.Reject or TsdbDuplicates.Keep => new RecentPoints(ComparedRecords),
-        TsdbDuplicates.Overwrite => null,
-        _ => throw new ArgumentException($"{options.Duplicates} is not a value of {nameof(TsdbDuplicates)}.", nameof(options)),
-    };
+    private readonly TsdbDuplicates _duplicates =
+        DuplicateGuard.Checked(options.ChosenDuplicates ?? DuplicateGuard.OfType(typeof(T)) ?? TsdbDuplicates.Reject, nameof(options));
 
+    private readonly DuplicateGuard _guard = new(ComparedRecords);
     private readonly ArrayBufferWriter<byte> _line = new();
     private ArrayBufferWriter<byte> _open = new();
     private ArrayBufferWriter<byte> _inFlight = new();
@@ -67,18 +61,6 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
             await StartBatchAsync(stop).ConfigureAwait(false);
             await _storing.ConfigureAwait(false);
         }
-    }
-
-    // FNV-1a. The 32 bits of HashCode would collide among 100,000 series with one time.
-    private static ulong HashOf(ReadOnlySpan<byte> key)
-    {
-        ulong hash = 0xCBF29CE484222325;
-        foreach (byte next in key)
-        {
-            hash = unchecked((hash ^ next) * 0x100000001B3);
-        }
-
-        return hash;
     }
 
     private ValueTask<bool> MoveNextAsync(IAsyncEnumerator<T> source, CancellationTokenSource stop)
@@ -126,30 +108,20 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private void Encode(T record, long index)
     {
         using RecordLine line = LineOf(record, index);
-        long timeNs = _times?.Take(HashOf(line.SeriesKey), line.TimestampNs, PointUse.Whole) ?? line.TimestampNs;
+        if (!_guard.TryAdmit(line, DuplicateGuard.SeriesOf(line), _duplicates))
+        {
+            throw DuplicateGuard.Rejection(line, StoppedAt(index));
+        }
+
         _line.ResetWrittenCount();
-        if (timeNs == line.TimestampNs)
-        {
-            _line.Write(line.Text);
-        }
-        else if (options.Duplicates == TsdbDuplicates.Keep)
-        {
-            _line.Write(line.Text[..line.Text.LastIndexOf((byte)' ')]);
-            Encoding.UTF8.GetBytes(FormattableString.Invariant($" {timeNs}\n"), _line);
-        }
-        else
-        {
-            throw new TsdbRecordException(
-                $"{StoppedAt(index)} It would overwrite an earlier one of {Encoding.UTF8.GetString(line.SeriesKey)} at " +
-                $"{Timestamps.ToText(line.TimestampNs)}. Add a tag that tells them apart, or set the option Duplicates to Keep or Overwrite.");
-        }
+        _line.Write(line.Text);
     }
 
     private RecordLine LineOf(T record, long index)
     {
         try
         {
-            return RecordEncoder<T>.Encode(record, clock, notices, options.Measurement);
+            return RecordEncoder<T>.Encode(record, clock, notices, options);
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {

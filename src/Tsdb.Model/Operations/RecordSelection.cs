@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
@@ -6,29 +7,39 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Operations;
 
-/// <summary>A <see cref="TsdbFilter"/> as InfluxQL.</summary>
-internal sealed class RecordSelection
+/// <summary>A <see cref="TsdbFilter"/> as InfluxQL. Immutable.</summary>
+/// <remarks>
+/// Older rows may have a tag as a field, or an enum as a number. A condition on both forms cannot use the index, so a selection starts with the plain
+/// statement, and <see cref="Covering"/> widens it when the database warns of another form.
+/// </remarks>
+internal sealed record RecordSelection
 {
-    private readonly List<string> _conditions = [];
+    private readonly string _measurement;
+    private readonly RecordProperty[] _properties; // none for dictionaries
+    private readonly List<TagCondition> _tags = [];
+    private readonly List<string> _times = [];
 
     /// <exception cref="ArgumentException">The type cannot be mapped, or the filter does not fit it.</exception>
     public RecordSelection([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type, TsdbFilter filter)
     {
         ArgumentNullException.ThrowIfNull(filter);
         ApiArguments.CheckRange(filter.Start, filter.End);
-        string measurement = filter.Measurement ?? RecordType.MeasurementOf(type);
-        if (!LineSyntax.IsMeasurement(measurement))
+        bool isDictionary = DictionaryCells.CanBeReadAs(type);
+        _measurement = filter.Measurement
+            ?? (isDictionary ? throw new ArgumentException("A filter for dictionaries needs a Measurement.", nameof(filter)) : RecordType.MeasurementOf(type));
+        if (!LineSyntax.IsMeasurement(_measurement))
         {
-            throw new ArgumentException($"\"{measurement}\" is not a valid measurement.", nameof(filter));
+            throw new ArgumentException($"\"{_measurement}\" is not a valid measurement.", nameof(filter));
         }
 
-        RecordProperty[] tags = [.. RecordType.PropertiesOf(type).Where(property => property.IsTag)];
+        _properties = isDictionary ? [] : RecordType.PropertiesOf(type);
+        RecordProperty[] tags = [.. _properties.Where(property => property.IsTag)];
         foreach ((string name, object? value) in filter.Tags)
         {
-            RecordProperty tag = tags.FirstOrDefault(tag => tag.Name == name) ?? tags.FirstOrDefault(tag => tag.Column == name) ?? throw new ArgumentException(
+            RecordProperty? tag = tags.FirstOrDefault(tag => tag.Name == name) ?? tags.FirstOrDefault(tag => tag.Column == name);
+            _tags.Add(tag is not null || isDictionary ? ConditionOf(name, tag, value) : throw new ArgumentException(
                 $"{type.Name} has no tag \"{name}\". Its properties with [TsdbTag]: {string.Join(", ", tags.Select(tag => tag.Name).DefaultIfEmpty("none"))}.",
-                nameof(filter));
-            AddTag(tag, value);
+                nameof(filter)));
         }
 
         // A record that is read with the time of the end may be stored at any nanosecond of that tick.
@@ -36,51 +47,120 @@ internal sealed class RecordSelection
         long endNs = Timestamps.AddSaturating(range.MaxTimeNs, TimeSpan.NanosecondsPerTick - 1);
         if (range.MinTimeNs > Timestamps.EarliestNs)
         {
-            Add("time >=", Math.Min(range.MinTimeNs, Timestamps.LatestNs));
+            _times.Add($"time >= {Bind(Math.Min(range.MinTimeNs, Timestamps.LatestNs))}");
         }
 
         if (endNs < Timestamps.LatestNs)
         {
-            Add("time <=", Math.Max(endNs, Timestamps.EarliestNs));
+            _times.Add($"time <= {Bind(Math.Max(endNs, Timestamps.EarliestNs))}");
         }
-
-        string clauses = $"FROM {LineSyntax.Quote(measurement)}{(_conditions is [] ? "" : " WHERE ")}{string.Join(" AND ", _conditions)}";
-        Delete = $"DELETE {clauses}";
-
-        // The wildcard has no column for a tag that was empty in every record.
-        IEnumerable<string> required = tags.Where(tag => tag.Type == typeof(string) && !tag.IsNullable).Select(ColumnOf);
-        Select = $"SELECT {string.Join(", ", required.Prepend("*"))} {clauses}";
     }
 
-    public string Select { get; }
+    public string Select => $"SELECT {string.Join(", ", Changed is [] ? PlainColumns() : _properties.SelectMany(FormsOf))} {Clauses}";
 
-    public string Delete { get; }
+    public string Delete => $"DELETE {Clauses}";
 
-    public Dictionary<string, object> Parameters { get; } = [];
+    public Dictionary<string, object> Parameters { get; private init; } = [];
 
-    private static string ColumnOf(RecordProperty tag) => $"{LineSyntax.Quote(tag.Column)}::tag";
+    /// <summary>The columns that rows have in several forms.</summary>
+    private string[] Changed { get; init; } = [];
 
-    private void AddTag(RecordProperty tag, object? value)
+    private string Clauses => $"FROM {LineSyntax.Quote(_measurement)}{(_tags is [] && _times is [] ? "" : " WHERE ")}" +
+        string.Join(" AND ", _tags.Select(TextOf).Concat(_times));
+
+    /// <summary>The tags of conditions that, as fields, would be no text. Such a condition matches no older row, and the database has no warning.</summary>
+    public IEnumerable<string> TypedTags => _properties
+        .Where(tag => tag.IsTag && !tag.IsString && !Changed.Contains(tag.Column) && _tags.Exists(condition => condition.Column == tag.Column))
+        .Select(tag => tag.Column);
+
+    public string ShowFields => $"SHOW FIELD KEYS FROM {LineSyntax.Quote(_measurement)}";
+
+    /// <summary>Returns the selection that also reads the values which a warning reports as omitted; null if there is none.</summary>
+    public RecordSelection? Covering(string? warning)
     {
-        string column = LineSyntax.Quote(tag.Column); // with ::tag, older rows that have it as a field would count as lacking it
+        RecordProperty? changed = Array.Find(_properties, property => !property.IsTime && (warning == ColumnWarnings.FieldAndTag(property.Column)
+            || (IsEnum(property) && warning?.StartsWith(ColumnWarnings.ReadAs(property.Column), StringComparison.Ordinal) == true)));
+        if (changed is null || Changed.Contains(changed.Column))
+        {
+            return null;
+        }
+
+        Dictionary<string, object> parameters = new(Parameters);
+        foreach (TagCondition condition in _tags.Where(condition => condition.Column == changed.Column))
+        {
+            foreach (string form in FieldFormsOf(changed))
+            {
+                if (AsField(changed, form, Parameters[condition.Parameter[1..]]) is not { } value)
+                {
+                    return null;
+                }
+
+                parameters.Add($"{condition.Parameter[1..]}_{form}", value);
+            }
+        }
+
+        return this with { Changed = [.. Changed, changed.Column], Parameters = parameters };
+    }
+
+    private static bool IsEnum(RecordProperty property) => property.Type.IsEnum && !property.Values.HasConverter;
+
+    private static string[] FieldFormsOf(RecordProperty property) => IsEnum(property) ? ["string", "integer"] : ["field"];
+
+    // InfluxQL can neither test that a field is absent, nor match a number with a pattern.
+    private static object? AsField(RecordProperty tag, string form, object value) => value switch
+    {
+        "" => null,
+        string text when form == "integer" => Convert.ChangeType(tag.ValueOf(text), Enum.GetUnderlyingType(tag.Type), CultureInfo.InvariantCulture),
+        string text => tag.Values.ToField(tag.ValueOf(text)!).ToObject(),
+        string[] texts => texts.Contains("") ? null : texts.Select(text => AsField(tag, form, text)).ToArray(),
+        _ => tag.IsString ? value : null,
+    };
+
+    private static IEnumerable<string> FormsOf(RecordProperty property)
+    {
+        string[] forms = property.IsTag ? ["tag", .. FieldFormsOf(property)] : [.. FieldFormsOf(property), "tag"];
+        return from form in forms
+               where !property.IsTime
+               let alias = form == forms[0] ? property.Column : property.Column + RecordColumns.FormSeparator + form
+               select $"{LineSyntax.Quote(property.Column)}::{form} AS {LineSyntax.Quote(alias)}";
+    }
+
+    // The wildcard has no column for a tag that was empty in every record.
+    private IEnumerable<string> PlainColumns() => _properties.Where(tag => tag.IsTag && tag.Type == typeof(string) && !tag.IsNullable)
+        .Select(tag => $"{LineSyntax.Quote(tag.Column)}::tag").Prepend("*");
+
+    private TagCondition ConditionOf(string name, RecordProperty? tag, object? value)
+    {
+        (string column, string subject) = (tag?.Column ?? name, tag?.Name ?? name);
         if (value is Regex)
         {
-            Add($"{column} =~", value);
+            return new TagCondition(column, "=~", Bind(value));
         }
-        else if (!tag.Type.IsInstanceOfType(value) && ParameterValues.ItemsOf(value) is { } items)
-        {
-            Add($"{column} IN", items.Select(item => StoredValues.Tag(item, tag.Name, tag)).ToArray());
-        }
-        else
-        {
-            Add($"{column} =", StoredValues.Tag(value, tag.Name, tag));
-        }
+
+        return tag?.Type.IsInstanceOfType(value) != true && ParameterValues.ItemsOf(value) is { } items
+            ? new TagCondition(column, "IN", Bind(items.Select(item => StoredValues.Tag(item, subject, tag)).ToArray()))
+            : new TagCondition(column, "=", Bind(StoredValues.Tag(value, subject, tag)));
     }
 
-    private void Add(string comparison, object value)
+    // Without a cast, the database warns if the name is also a field. With ::tag, it would take older rows for ones that lack the tag.
+    private string TextOf(TagCondition condition)
+    {
+        (string column, string comparison) = (LineSyntax.Quote(condition.Column), $"{condition.Operator} {condition.Parameter}");
+        if (!Changed.Contains(condition.Column))
+        {
+            return $"{column} {comparison}";
+        }
+
+        string[] forms = FieldFormsOf(_properties.Single(property => property.Column == condition.Column));
+        return $"({column}::tag {comparison}{string.Concat(forms.Select(form => $" OR {column}::{form} {comparison}_{form}"))})";
+    }
+
+    private string Bind(object value)
     {
         string name = $"p{Parameters.Count}";
         Parameters.Add(name, value);
-        _conditions.Add($"{comparison} ${name}");
+        return $"${name}";
     }
+
+    private sealed record TagCondition(string Column, string Operator, string Parameter);
 }

@@ -25,20 +25,13 @@ internal static class SqlTable
                 foreach (object?[] row in table.Rows)
                 {
                     memory?.Take(ObjectBytes + row.Sum(SizeOf));
-                    rows.Add(Array.ConvertAll(row, PublicCell));
+                    rows.Add(Array.ConvertAll(row, DictionaryCells.PublicCell));
                 }
             }
         }
 
         return notices.ReportHintsOf(new TsdbTableResult([new TsdbTable { Columns = columns, Rows = rows }], warnings) { Hints = hints });
     }
-
-    private static object? PublicCell(object? cell) => cell switch
-    {
-        TimeCell time => time.Value,
-        Dictionary<string, object?> members => members.ToDictionary(member => member.Key, member => PublicCell(member.Value)),
-        _ => cell,
-    };
 
     private static long SizeOf(object? cell) => cell switch
     {

@@ -1,10 +1,24 @@
 using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Records;
 
 namespace Tsdb;
 
-/// <summary>Offers the members that <see cref="ITsdb"/> implements itself on its classes too, which do not inherit them.</summary>
+/// <summary>Further members of <see cref="ITsdb"/>, and those that it implements itself, which its classes do not inherit.</summary>
 public static class TsdbExtensions
 {
+    /// <summary>Writes a dictionary or JSON object as one row of a measurement, like <see cref="ITsdb.WriteRecord"/>.</summary>
+    /// <param name="db">The database.</param>
+    /// <param name="row">A dictionary with string keys, or a <c>JsonElement</c>. Null values are omitted. Without a time, it gets the current one.</param>
+    /// <param name="options">The measurement, the tags and the database.</param>
+    /// <exception cref="ArgumentException">The options name no measurement, or a value cannot be stored; the message names its key.</exception>
+    public static void WriteRow(this ITsdb db, object row, TsdbWriteOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(db);
+        ArgumentNullException.ThrowIfNull(row);
+        ArgumentNullException.ThrowIfNull(options);
+        db.WriteRecord(new DictionaryRow(row, options), options.Database);
+    }
+
     /// <inheritdoc cref="ITsdb.QueryRecordsAsync{T}(string, object, string, Action{string}, CancellationToken)"/>
     [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
     public static IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(

@@ -32,6 +32,9 @@ public static class TsdbParameters
             IEnumerable<KeyValuePair<string, object>> pairs => pairs.ToDictionary(),
             IDictionary entries => entries.Keys.Cast<object>().ToDictionary(key => $"{key}", key => entries[key]!),
 
+            // Only the type of new { } is anonymous and not generic, so trimming has removed nothing from it.
+            _ when type is { IsGenericType: false, Namespace: null } && type.Name.Contains("AnonymousType", StringComparison.Ordinal) => [],
+
             // A database name or a token in this position also compiles, and has properties.
             not (IEnumerable or CancellationToken) when properties.Length > 0 => properties
                 .Where(property => property.GetMethod is { IsPublic: true } && property.GetIndexParameters() is [])

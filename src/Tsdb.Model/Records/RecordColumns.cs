@@ -3,10 +3,14 @@ namespace Tsdb.Model.Records;
 /// <summary>Matches the columns and tags of a table with the properties of a record type, which are given by their index.</summary>
 internal sealed class RecordColumns
 {
+    /// <summary>Separates a column's name from a form in which earlier versions of the type stored it.</summary>
+    public const string FormSeparator = "::";
+
     private readonly RecordTable _table;
     private readonly RecordProperty[] _properties;
     private readonly string[] _names; // the columns, followed by the tags
     private readonly int[] _positions; // of each property among the names, or -1
+    private readonly int[][] _otherForms; // of each property, the positions of its columns that are named like "room::field"
     private readonly string[] _unused;
     private readonly bool _hasUnusedColumn;
     private readonly bool _isSql;
@@ -18,7 +22,9 @@ internal sealed class RecordColumns
         _properties = properties;
         _names = [.. table.Columns, .. table.Tags.Select(tag => tag.Name)];
         _positions = [.. properties.Select(PositionOf)];
-        _unused = [.. _names.Where((name, position) => name != RecordProperty.TimeColumn && !_positions.Contains(position))];
+        _otherForms = [.. properties.Select(OtherFormsOf)];
+        int[] used = [.. _positions, .. _otherForms.SelectMany(positions => positions)];
+        _unused = [.. _names.Where((name, position) => name != RecordProperty.TimeColumn && !used.Contains(position))];
         _hasUnusedColumn = _unused.Any(table.Columns.Contains);
     }
 
@@ -59,14 +65,36 @@ internal sealed class RecordColumns
         return Array.IndexOf(_names, candidates.FirstOrDefault(_names.Contains));
     }
 
+    private int[] OtherFormsOf(RecordProperty property) => _isSql ? [] :
+    [
+        .. Enumerable.Range(0, _table.Columns.Count).Where(position => _names[position].StartsWith(property.Column + FormSeparator, StringComparison.Ordinal)),
+    ];
+
     private string? SimilarName(int index) => _unused.FirstOrDefault(name =>
         name.Equals(_properties[index].Column, StringComparison.OrdinalIgnoreCase) || name.Equals(_properties[index].Name, StringComparison.OrdinalIgnoreCase));
 
-    private object? CellOf(object?[] row, int index) => _positions[index] switch
+    private object? CellOf(object?[] row, int index)
+    {
+        object? own = CellAt(row, _positions[index]);
+        if (own is null || (own is "" && _properties[index].IsTag))
+        {
+            foreach (int position in _otherForms[index])
+            {
+                if (CellAt(row, position) is not (null or "") and var other)
+                {
+                    return other;
+                }
+            }
+        }
+
+        return own;
+    }
+
+    private object? CellAt(object?[] row, int position) => position switch
     {
         < 0 => null,
-        var position when _isSql => row[position],
-        var position when position < _table.Columns.Count => TsdbTable.CellOf(row[position], _table.Columns, position),
-        var position => _table.Tags[position - _table.Columns.Count].Value,
+        _ when _isSql => row[position],
+        _ when position < _table.Columns.Count => TsdbTable.CellOf(row[position], _table.Columns, position),
+        _ => _table.Tags[position - _table.Columns.Count].Value,
     };
 }

@@ -1,5 +1,7 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
@@ -10,6 +12,10 @@ internal static class RecordEncoder<[DynamicallyAccessedMembers(ApiArguments.Rec
 {
     private static readonly ConcurrentDictionary<Type, Subclass> Subclasses = new();
 
+    // Other structs are not boxed for the test.
+    private static readonly bool MayBeDictionary = typeof(T) == typeof(object) || typeof(T) == typeof(JsonElement) || typeof(T) == typeof(DictionaryRow)
+        || typeof(T).IsAssignableTo(typeof(IEnumerable));
+
     private static RecordWriter<T>? _declared; // not from a static constructor, which would wrap the error of an invalid type
 
     private static RecordWriter<T> Declared => _declared ??= new RecordWriter<T>(typeof(T));
@@ -17,19 +23,36 @@ internal static class RecordEncoder<[DynamicallyAccessedMembers(ApiArguments.Rec
     /// <summary>Returns the line of a record; the caller disposes it.</summary>
     /// <param name="record">The record.</param>
     /// <param name="clock">The time of a record that has none.</param>
-    /// <param name="notices">Receives a hint if the properties of a subclass are omitted.</param>
-    /// <param name="measurement">The measurement; null for that of the type.</param>
+    /// <param name="notices">Receives the hints of the type, and one if the properties of a subclass are omitted.</param>
+    /// <param name="options">The measurement, and the tags of a dictionary; null for those of the type.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped, or a line cannot hold the record.</exception>
-    public static RecordLine Encode(T record, WriteClock clock, Notices notices, string? measurement = null)
+    public static RecordLine Encode(T record, WriteClock clock, Notices notices, TsdbWriteOptions? options = null)
     {
         if (!typeof(T).IsValueType)
         {
             ArgumentNullException.ThrowIfNull(record);
         }
 
+        if (MayBeDictionary && RowOf(record!, options) is { } row)
+        {
+            RecordLine line = row.Encode(clock);
+            foreach (string hint in row.Hints())
+            {
+                notices.Report(hint);
+            }
+
+            return line;
+        }
+
+        if (options?.Tags.Count > 0)
+        {
+            throw new ArgumentException($"The option Tags applies only to dictionaries. Give the properties of {typeof(T).Name} [TsdbTag], or a TsdbMapping.");
+        }
+
+        string? measurement = options?.Measurement;
         if (typeof(T).IsValueType || record!.GetType() == typeof(T))
         {
-            return Declared.Encode(record, clock, measurement);
+            return Declared.Encode(record, clock, notices, measurement);
         }
 
         Subclass subclass = Subclasses.GetOrAdd(record.GetType(), Map);
@@ -40,7 +63,7 @@ internal static class RecordEncoder<[DynamicallyAccessedMembers(ApiArguments.Rec
 
         try
         {
-            return subclass.Writer.Encode(record, clock, measurement);
+            return subclass.Writer.Encode(record, clock, notices, measurement);
         }
         catch (Exception error) when (error is not OutOfMemoryException) // a value that a line cannot hold, or a getter that throws
         {
@@ -56,6 +79,9 @@ internal static class RecordEncoder<[DynamicallyAccessedMembers(ApiArguments.Rec
             throw;
         }
     }
+
+    private static DictionaryRow? RowOf(object record, TsdbWriteOptions? options) =>
+        record as DictionaryRow ?? (DictionaryRow.IsDictionary(record) ? new DictionaryRow(record, options ?? new TsdbWriteOptions()) : null);
 
     private static Subclass Map(Type type)
     {
@@ -73,7 +99,7 @@ internal static class RecordEncoder<[DynamicallyAccessedMembers(ApiArguments.Rec
     {
         try
         {
-            RecordLine line = Declared.Encode(record, clock, measurement);
+            RecordLine line = Declared.Encode(record, clock, notices, measurement);
             string topic = $"{QueryHint.Prefix}A {record!.GetType().Name} was stored as a {typeof(T).Name}, without the properties that it adds.";
             notices.Report($"{topic} {fault}", topic);
             return line;

@@ -15,7 +15,9 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     private readonly object?[] _defaults; // of the constructor's parameters
     private readonly List<(int Index, int Position, bool IsOptional)> _parameters = [];
     private readonly List<(int Index, MethodInvoker Setter, bool IsOptional)> _setters = [];
-    private readonly List<ReadOnlyProperty> _readOnly = [];
+    private readonly List<RestoredProperty> _readOnly = [];
+    private readonly List<(int Position, RestoredProperty Property)> _constructed = []; // the constructor may convert its argument
+    private readonly List<RestoredProperty> _validated = []; // with a setter that has code, and may do so too
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public RecordFactory(bool isSql)
@@ -39,14 +41,19 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
             if (parameters.FirstOrDefault(parameter => Matches(parameter, info)) is { } match)
             {
                 _parameters.Add((index, match.Position, isOptional && match.HasDefaultValue));
+                _constructed.Add((match.Position, new RestoredProperty(property, index, backing, UndeclaredMembers.Setter(info))));
             }
             else if (UndeclaredMembers.Setter(info) is { } setter)
             {
                 _setters.Add((index, MethodInvoker.Create(setter), isOptional));
+                if (!setter.IsDefined(typeof(CompilerGeneratedAttribute)))
+                {
+                    _validated.Add(new RestoredProperty(property, index, backing: null, setter));
+                }
             }
             else if (backing is not null || hasOtherState)
             {
-                _readOnly.Add(new ReadOnlyProperty(property, index, backing));
+                _readOnly.Add(new RestoredProperty(property, index, backing, setter: null));
             }
         }
     }
@@ -70,10 +77,11 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
 
         object?[] arguments = [.. _defaults];
-        List<ReadOnlyProperty> unreported = [.. _readOnly];
+        List<RestoredProperty> unreported = [.. _readOnly, .. _validated];
         return row =>
         {
             object record = Create(columns, row, arguments);
+            RestoreArguments(record, columns, row, arguments, messages);
             ReportDifferences(record, columns, row, unreported, messages);
             return (T)record;
         };
@@ -106,16 +114,26 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     private static bool IsZero(object? value) => value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType()));
 
     // A getter that depends on the clock or on an injected service cannot be told from one whose state was lost, so a difference is only a hint.
-    private static void ReportDifferences(object record, RecordColumns columns, object?[] row, List<ReadOnlyProperty> unreported, RecordMessages messages)
+    private static void ReportDifferences(object record, RecordColumns columns, object?[] row, List<RestoredProperty> unreported, RecordMessages messages)
     {
         for (int i = unreported.Count - 1; i >= 0; i--)
         {
             if (unreported[i].DiffersFromStored(record, columns, row))
             {
-                messages.Advise(
-                    $"{QueryHint.Prefix}The property {unreported[i]} cannot be set to its stored value. Give it a setter, which may be private, " +
-                    $"a constructor parameter, or [TsdbIgnore].{UndeclaredMembers.Advice(typeof(T))}");
+                messages.Advise(unreported[i].DescribeDifference());
                 unreported.RemoveAt(i);
+            }
+        }
+    }
+
+    // The stored value is what the getter returned, so a constructor that converts kilowatts to watts has converted it a second time.
+    private void RestoreArguments(object record, RecordColumns columns, object?[] row, object?[] arguments, RecordMessages messages)
+    {
+        foreach ((int position, RestoredProperty property) in _constructed)
+        {
+            if (!property.Holds(record, arguments[position]) && !property.TryRestore(record, columns, row))
+            {
+                messages.Advise(property.DescribeDifference());
             }
         }
     }
@@ -147,7 +165,7 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
             }
         }
 
-        foreach (ReadOnlyProperty property in _readOnly)
+        foreach (RestoredProperty property in _readOnly)
         {
             property.SetBackingField(record, columns, row);
         }

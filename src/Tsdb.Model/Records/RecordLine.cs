@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Text;
 using System.Text.Unicode;
 using Tsdb.Model.Schema;
 
@@ -8,6 +9,11 @@ namespace Tsdb.Model.Records;
 /// <summary>The line protocol of one record. Disposal returns it to its thread. A method returns false for a value that a line cannot hold.</summary>
 internal sealed class RecordLine : IDisposable
 {
+    public const string MeasurementRule = "A measurement must not be empty, start with #, contain a control character, or end with a backslash.";
+    public const string TagRule = "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash";
+    public const string FieldRule = "a number must be finite, and a string cannot contain an unpaired surrogate";
+
+    private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
     private const int MaxKeptBytes = 64 << 10;
     private const int MaxIntegerBytes = 20;
 
@@ -19,6 +25,7 @@ internal sealed class RecordLine : IDisposable
     private byte[] _bytes = new byte[256];
     private int _length;
     private int _seriesKeyLength;
+    private int _timeOffset;
 
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, _length);
 
@@ -35,11 +42,23 @@ internal sealed class RecordLine : IDisposable
         return line;
     }
 
+    /// <summary>Returns what precedes the value of a tag or field.</summary>
+    /// <exception cref="ArgumentException">A line cannot hold the name. The message names the <paramref name="subject"/>.</exception>
+    public static byte[] KeyOf(string name, string subject) => LineSyntax.IsKey(name)
+        ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(name)}=")
+        : throw new ArgumentException($"The name of {subject} must not be empty, contain a control character, or end with a backslash.");
+
     public void Dispose() => _idle = _bytes.Length <= MaxKeptBytes ? this : null;
 
     /// <summary>Turns the comma before the first field into a space.</summary>
-    public void StartFieldsAt(int offset)
+    /// <exception cref="ArgumentException">There is no field. The message names the <paramref name="subject"/>.</exception>
+    public void StartFieldsAt(int offset, string subject)
     {
+        if (offset == _length)
+        {
+            throw Invalid($"The {subject} has no field with a value, so nothing would be stored.");
+        }
+
         _bytes[offset] = (byte)' ';
         _seriesKeyLength = offset;
     }
@@ -124,11 +143,27 @@ internal sealed class RecordLine : IDisposable
         return true;
     }
 
-    public void End(long timestampNs)
+    /// <exception cref="ArgumentException">The line is too long. The message names the <paramref name="subject"/>.</exception>
+    public void End(long timestampNs, string subject)
     {
-        TimestampNs = timestampNs;
+        _timeOffset = _length;
+        MoveTo(timestampNs);
+
+        // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
+        if (_length > MaxMultilineBytes && Text[..^1].Contains((byte)'\n'))
+        {
+            throw Invalid($"The {subject} has a string with a line break, and is longer than the limit of {MaxMultilineBytes} bytes.");
+        }
+    }
+
+    /// <summary>Replaces the time of a complete line.</summary>
+    public void MoveTo(long timestampNs)
+    {
+        (TimestampNs, _length) = (timestampNs, _timeOffset);
         Integer(" "u8, timestampNs, "\n"u8);
     }
+
+    private static ArgumentException Invalid(string message, string parameter = "record") => new(message, parameter);
 
     private void Integer(ReadOnlySpan<byte> before, long number, ReadOnlySpan<byte> after)
     {

@@ -15,8 +15,8 @@ internal sealed class RecordProperty
     {
         Info = info;
         Values = values;
-        TsdbTagAttribute? tag = info.GetCustomAttribute<TsdbTagAttribute>();
-        TsdbFieldAttribute? field = info.GetCustomAttribute<TsdbFieldAttribute>();
+        TsdbTagAttribute? tag = RecordAttributes.Find<TsdbTagAttribute>(info);
+        TsdbFieldAttribute? field = RecordAttributes.Find<TsdbFieldAttribute>(info);
         if (tag is not null && field is not null)
         {
             throw new ArgumentException($"The property {this} is both a tag and a field.");

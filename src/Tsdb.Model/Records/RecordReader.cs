@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>Creates records or scalars from the rows of InfluxQL or SQL results. Immutable.</summary>
+/// <summary>Creates records, dictionaries or scalars from the rows of InfluxQL or SQL results. Immutable.</summary>
 internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
     private static RecordReader<T>? _influxQL;
@@ -11,8 +11,12 @@ internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.Reco
 
     private readonly Func<RecordTable, RecordMessages, Func<object?[], T>> _bind;
 
-    private RecordReader(bool isSql) =>
-        _bind = ValueMapping.Of(typeof(T), "result") is { } scalar ? (table, _) => BindScalar(table, scalar, isSql) : new RecordFactory<T>(isSql).Bind;
+    private RecordReader(bool isSql) => _bind = ValueMapping.Of(typeof(T), "result") switch
+    {
+        { } scalar => (table, _) => BindScalar(table, scalar, isSql),
+        null when DictionaryCells.CanBeReadAs(typeof(T)) => (table, _) => BindDictionary(table, isSql),
+        null => new RecordFactory<T>(isSql).Bind,
+    };
 
     /// <summary>Returns the records of an InfluxQL result, which is enumerated as they are.</summary>
     /// <param name="parts">The result.</param>
@@ -28,6 +32,12 @@ internal sealed class RecordReader<[DynamicallyAccessedMembers(ApiArguments.Reco
     public static IAsyncEnumerable<T> ReadSqlAsync(
         IAsyncEnumerable<RecordPart> parts, Action<string>? onWarning, Notices notices, CancellationToken cancellationToken) =>
         (_sql ??= new RecordReader<T>(isSql: true)).EnumerateAsync(parts, onWarning, notices, cancellationToken);
+
+    private static Func<object?[], T> BindDictionary(RecordTable table, bool isSql)
+    {
+        var cells = new DictionaryCells(table, isSql);
+        return row => (T)(object)cells.Of(row);
+    }
 
     private static Func<object?[], T> BindScalar(RecordTable table, ValueMapping scalar, bool isSql)
     {

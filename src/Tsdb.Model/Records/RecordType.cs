@@ -13,7 +13,7 @@ internal static class RecordType
     /// <exception cref="ArgumentException">The type has no valid name.</exception>
     public static string MeasurementOf(Type type)
     {
-        string? named = type.GetCustomAttribute<TsdbMeasurementAttribute>()?.Name;
+        string? named = RecordAttributes.Find<TsdbMeasurementAttribute>(type)?.Name;
         string measurement = named ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(type.Name);
         return LineSyntax.IsMeasurement(measurement) && (named is not null || !type.IsGenericType)
             ? measurement
@@ -64,13 +64,14 @@ internal static class RecordType
         }
 
         List<PropertyInfo> infos = [.. UndeclaredMembers.Properties(declared)];
-        foreach (PropertyInfo info in UndeclaredMembers.BaseInterfaceProperties(declared).Concat(UndeclaredMembers.Properties(actual)))
+        IEnumerable<PropertyInfo> ofBaseInterfaces = declared.IsInterface ? UndeclaredMembers.InterfaceProperties(declared) : [];
+        foreach (PropertyInfo info in ofBaseInterfaces.Concat(UndeclaredMembers.Properties(actual)))
         {
             if (infos.Find(known => UndeclaredMembers.AreSame(known, info)) is not { } inherited)
             {
                 infos.Add(info);
             }
-            else if (!IsIgnored(inherited) && MappingAttributes(info).Except(MappingAttributes(inherited)).Any())
+            else if (!IsIgnored(inherited) && RecordAttributes.OfColumn(info).Except(RecordAttributes.OfColumn(inherited)).Any())
             {
                 throw new ArgumentException(
                     $"The property {RecordProperty.NameOf(info)} is written as {RecordProperty.NameOf(inherited)}, so that needs the same attributes.");
@@ -95,7 +96,7 @@ internal static class RecordType
             return new RecordProperty(info, values);
         }
 
-        return IsJsonIgnored(info) && !MappingAttributes(info).Any()
+        return IsJsonIgnored(info) && RecordAttributes.OfColumn(info) is []
             ? null
             : throw new ArgumentException($"The {subject} has a type that cannot be stored, so it needs [TsdbConverter] or [TsdbIgnore].");
     }
@@ -111,10 +112,7 @@ internal static class RecordType
         return dates is [var only] ? only : dates.FirstOrDefault(date => date.Name.Equals("Timestamp", StringComparison.OrdinalIgnoreCase));
     }
 
-    private static IEnumerable<Attribute> MappingAttributes(PropertyInfo info) =>
-        new[] { typeof(TsdbTagAttribute), typeof(TsdbFieldAttribute), typeof(TsdbConverterAttribute) }.SelectMany(info.GetCustomAttributes);
-
-    private static bool IsIgnored(MemberInfo member) => Attribute.IsDefined(member, typeof(TsdbIgnoreAttribute));
+    private static bool IsIgnored(MemberInfo member) => RecordAttributes.Find<TsdbIgnoreAttribute>(member) is not null;
 
     private static bool IsJsonIgnored(MemberInfo member) => member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
 }

@@ -12,13 +12,14 @@ namespace Tsdb.Model.Records;
 /// </remarks>
 internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>
 {
-    private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
+    private static readonly string Name = typeof(T).Name;
 
     private readonly Column[] _tags;
     private readonly Column[] _fields;
     private readonly Func<T, DateTimeOffset?> _time;
     private readonly RecordProperty? _timeProperty;
     private readonly Type _measurementType;
+    private readonly string[] _hints;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
@@ -32,6 +33,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
         RecordProperty[] properties = RecordType.PropertiesOf(typeof(T), actual);
         _measurementType = typeof(T) == typeof(object) ? actual : typeof(T);
+        _hints = MappingHints.Of(actual, properties);
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
         _fields = [.. properties.Where(property => property.IsField).Select(ColumnOf)];
         _timeProperty = properties.SingleOrDefault(property => property.IsTime);
@@ -47,10 +49,16 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     /// <summary>Returns the line of a record; the caller disposes it.</summary>
     /// <param name="record">The record.</param>
     /// <param name="clock">The time of a record that has none.</param>
+    /// <param name="notices">Receives the hints of the type.</param>
     /// <param name="measurement">The measurement; null for that of the type.</param>
     /// <exception cref="ArgumentException">A line cannot hold the record.</exception>
-    public RecordLine Encode(T record, WriteClock clock, string? measurement)
+    public RecordLine Encode(T record, WriteClock clock, Notices notices, string? measurement)
     {
+        foreach (string hint in _hints)
+        {
+            notices.Report(hint);
+        }
+
         var line = RecordLine.Rent();
         if (measurement is null)
         {
@@ -58,24 +66,15 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         }
         else if (!line.Measurement(measurement))
         {
-            throw new ArgumentException(
-                "A measurement must not be empty, start with #, contain a control character, or end with a backslash.", nameof(measurement));
+            throw new ArgumentException(RecordLine.MeasurementRule, nameof(measurement));
         }
 
-        Append(line, _tags, record, "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash");
+        Append(line, _tags, record, RecordLine.TagRule);
         int fieldsAt = line.Text.Length;
-        Append(line, _fields, record, "a number must be finite, and a string cannot contain an unpaired surrogate");
-        if (line.Text.Length == fieldsAt)
-        {
-            throw new ArgumentException($"The {typeof(T).Name} has no field with a value, so nothing would be stored.", nameof(record));
-        }
-
-        line.StartFieldsAt(fieldsAt);
-        line.End(_time(record) is { } time ? TimestampOf(time) : clock.NextNs());
-
-        // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
-        return line.Text.Length <= MaxMultilineBytes || !line.Text[..^1].Contains((byte)'\n') ? line : throw new ArgumentException(
-            $"The {typeof(T).Name} has a string with a line break, and is longer than the limit of {MaxMultilineBytes} bytes.", nameof(record));
+        Append(line, _fields, record, RecordLine.FieldRule);
+        line.StartFieldsAt(fieldsAt, Name);
+        line.End(_time(record) is { } time ? TimestampOf(time) : clock.NextNs(), Name);
+        return line;
     }
 
     private static void Append(RecordLine line, Column[] columns, T record, string rule)
@@ -91,9 +90,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
     private static Column ColumnOf(RecordProperty property)
     {
-        byte[] key = LineSyntax.IsKey(property.Column)
-            ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(property.Column)}=")
-            : throw new ArgumentException($"The name of {property} must not be empty, contain a control character, or end with a backslash.");
+        byte[] key = RecordLine.KeyOf(property.Column, $"{property}");
         return new Column(property, TypedAppender(property, key) ?? ((line, record) => AppendBoxed(line, key, property, property.GetValue(record!))));
     }
 

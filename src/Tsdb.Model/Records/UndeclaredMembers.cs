@@ -28,8 +28,8 @@ internal static class UndeclaredMembers
             .Where(property => property.GetMethod is not null && property.GetIndexParameters() is []),
     ];
 
-    /// <summary>Returns the properties that an interface inherits; none for another type.</summary>
-    public static IEnumerable<PropertyInfo> BaseInterfaceProperties(Type type) => type.IsInterface ? type.GetInterfaces().SelectMany(Properties) : [];
+    /// <summary>Returns the properties of the interfaces that a type inherits or implements.</summary>
+    public static IEnumerable<PropertyInfo> InterfaceProperties(Type type) => type.GetInterfaces().SelectMany(Properties);
 
     /// <summary>Returns true if one property is, overrides or implements the other.</summary>
     public static bool AreSame(PropertyInfo inherited, PropertyInfo property) => inherited.Name == property.Name

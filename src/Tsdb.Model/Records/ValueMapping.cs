@@ -31,7 +31,8 @@ internal sealed class ValueMapping
     public static ValueMapping? Of(Type type, string subject, PropertyInfo? property = null)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
-        if ((property?.GetCustomAttribute<TsdbConverterAttribute>() ?? type.GetCustomAttribute<TsdbConverterAttribute>()) is not { } attribute)
+        TsdbConverterAttribute? ofProperty = property is null ? null : RecordAttributes.Find<TsdbConverterAttribute>(property);
+        if ((ofProperty ?? type.GetCustomAttribute<TsdbConverterAttribute>()) is not { } attribute)
         {
             return ValueCodec.Of(type) is { } own ? new ValueMapping(type, null, own, subject) : null;
         }

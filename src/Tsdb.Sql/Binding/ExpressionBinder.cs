@@ -78,7 +78,8 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     {
         Session.CountText(value.TextLength);
         parameter.RequireUnicode(value.Type == FieldType.Text ? value.AsString() : "");
-        return Constant.Of(value);
+        bool isTime = value.Type == FieldType.Text && Session.Parameters?.Invoke(BoundScalar.TimeMarkerName(parameter.Text)) is not null;
+        return Constant.Of(value) with { IsTimeText = isTime };
     }
 
     // DataFusion's timestamps have a unit, which a cast to a number counts. Our types have none, so only the operand itself tells it.

@@ -68,6 +68,9 @@ internal sealed record Constant(FieldValue Value, SqlType Type) : Expr(Type)
     /// <summary>Set for an interval, whose value lacks the months.</summary>
     public SqlInterval? Interval { get; init; }
 
+    /// <summary>True for the text of a parameter that the program passed as a time.</summary>
+    public bool IsTimeText { get; init; }
+
     public static Constant Of(SqlInterval interval) => new(FieldValue.From(interval.FixedNs), SqlType.Duration) { Interval = interval };
 
     public static Constant Of(bool value) => Of(FieldValue.From(value));

@@ -1,54 +1,27 @@
 using System.ComponentModel;
 using System.IO.Pipelines;
-using Tsdb.Client;
 using Tsdb.Embedded;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Testing.Files;
-using Tsdb.Testing.Logging;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
 
 /// <summary>Advice fails no call, and reaches standard error if there is no logger.</summary>
 [TestFixture("embedded")]
 [TestFixture("client")]
-[NonParallelizable]
-public sealed class AdviceTests(string implementation)
+public sealed class AdviceTests(string implementation) : LoggedDatabaseFixture(implementation)
 {
-    private static readonly DateTimeOffset Time = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-    private CapturedStandardError _errors = null!;
-    private ITsdb _db = null!;
-
-    private static string Database => $"advice{TestContext.CurrentContext.Test.ID}";
-
-    [SetUp]
-    public async Task StartAsync()
-    {
-        _errors = new CapturedStandardError();
-        _db = implementation == "client"
-            ? new TsdbClient(SharedServer.Address)
-            : await TimeSeriesDatabase.OpenAsync("data", new() { FileSystem = new InMemoryFileSystem(), Storage = new() { LabelsDatabasesWhenNew = true } });
-    }
-
-    [TearDown]
-    public async Task StopAsync()
-    {
-        await _db.DisposeAsync();
-        _errors.Dispose();
-    }
-
     [Test]
     public async Task Read_BesideAnUndeclaredPolicy_ReturnsTheRecordsInEachLanguage()
     {
         const string Query = "SELECT * FROM level";
         var level = new Level(Time, 7.5);
-        await _db.WriteRecordsAsync([level], new() { Database = Database });
+        await Db.WriteRecordsAsync([level], new() { Database = Database });
         await WriteToPolicyAsync("raw", "level liters=7.25 1");
 
         Assert.That(await ReadAsync<Level>(Query), Is.EqualTo([level]));
-        Assert.That(await _db.QuerySqlAsync<Level>(Query, database: Database).ToListAsync(), Is.EqualTo([level]));
-        Assert.That(await _db.ReadLatestRecordAsync<Level>(new() { Database = Database }), Is.EqualTo(level));
-        foreach (TsdbTableResult table in new[] { await _db.QueryInfluxQLAsync(Query, null, Database), await _db.QuerySqlAsync(Query, null, Database) })
+        Assert.That(await Db.QuerySqlAsync<Level>(Query, database: Database).ToListAsync(), Is.EqualTo([level]));
+        Assert.That(await Db.ReadLatestRecordAsync<Level>(new() { Database = Database }), Is.EqualTo(level));
+        foreach (TsdbTableResult table in new[] { await Db.QueryInfluxQLAsync(Query, null, Database), await Db.QuerySqlAsync(Query, null, Database) })
         {
             Assert.That(table.Warnings, Is.Empty);
             Assert.That(table.Hints.Single(), Does.StartWith("hint: points that were written to the undeclared retention policy raw"));
@@ -60,17 +33,17 @@ public sealed class AdviceTests(string implementation)
     [Test]
     public async Task Read_OptionalFieldThatNoRowHas_IsNull()
     {
-        _db.WriteRecord(new Level(Time, 1), Database);
+        Db.WriteRecord(new Level(Time, 1), Database);
 
         Assert.That(await ReadAsync<Status>("SELECT * FROM level"), Is.EqualTo([new Status(Time, Error: null)]));
-        Assert.That(await _db.QuerySqlAsync<Status>("SELECT * FROM level", database: Database).ToListAsync(), Is.EqualTo([new Status(Time, Error: null)]));
+        Assert.That(await Db.QuerySqlAsync<Status>("SELECT * FROM level", database: Database).ToListAsync(), Is.EqualTo([new Status(Time, Error: null)]));
         Assert.That(Hints(), Is.Not.Empty.And.All.Contains("no column \"error\" for Status.Error"));
     }
 
     [Test]
     public async Task Read_ComputedPropertyOfAClassWithAnEvent_NeedsNoHint()
     {
-        _db.WriteRecord(new Battery { Charge = 40 }, Database);
+        Db.WriteRecord(new Battery { Charge = 40 }, Database);
 
         Assert.That((await ReadAsync<Battery>("SELECT * FROM battery")).Single().Charge, Is.EqualTo(40));
         Assert.That(Hints(), Is.Empty);
@@ -79,8 +52,8 @@ public sealed class AdviceTests(string implementation)
     [Test]
     public async Task Read_ComputedPropertiesThatDifferOrThrow_KeepTheSettableOnes()
     {
-        _db.WriteRecord(new Meter { Time = Time, Raw = 1 }.Add(2), Database);
-        _db.WriteRecord(new Meter { Time = Time.AddSeconds(1), Raw = 2 }.Add(3), Database);
+        Db.WriteRecord(new Meter { Time = Time, Raw = 1 }.Add(2), Database);
+        Db.WriteRecord(new Meter { Time = Time.AddSeconds(1), Raw = 2 }.Add(3), Database);
 
         Assert.That((await ReadAsync<Meter>("SELECT * FROM meter")).Select(meter => meter.Raw), Is.EqualTo([1, 2]));
         Assert.That(Hints(), Has.Exactly(2).Items.And.One.Contains("Meter.Total cannot be set").And.One.Contains("Meter.Largest cannot be set"));
@@ -92,8 +65,8 @@ public sealed class AdviceTests(string implementation)
     [Test]
     public async Task Write_SubclassThatCannotBeStoredWhole_IsStoredAsItsDeclaredType()
     {
-        _db.WriteRecord<Level>(new CheckedLevel(Time, 1, ["calibrated"]), Database);
-        await _db.WriteRecordsAsync<Level>([new CheckedLevel(Time.AddSeconds(1), 2, [])], new() { Database = Database });
+        Db.WriteRecord<Level>(new CheckedLevel(Time, 1, ["calibrated"]), Database);
+        await Db.WriteRecordsAsync<Level>([new CheckedLevel(Time.AddSeconds(1), 2, [])], new() { Database = Database });
 
         Assert.That(await ReadAsync<Level>("SELECT * FROM level"), Is.EqualTo([new Level(Time, 1), new Level(Time.AddSeconds(1), 2)]));
         Assert.That(Hints(), Has.One.Items.And.One.Contains("A CheckedLevel was stored as a Level"));
@@ -105,20 +78,16 @@ public sealed class AdviceTests(string implementation)
         await Assert.ThatAsync(
             async () =>
             {
-                _db.WriteRecord(new Reserved("x", 1), Database);
-                await _db.SyncAsync();
+                Db.WriteRecord(new Reserved("x", 1), Database);
+                await Db.SyncAsync();
             },
             Throws.InstanceOf<Model.Errors.TsdbException>());
-        Assert.That(_errors.Text, Does.StartWith("tsdb: ").And.Contain("__rp__"));
+        Assert.That(StandardError, Does.StartWith("tsdb: ").And.Contain("__rp__"));
     }
-
-    private string[] Hints() => [.. _errors.Text.Split('\n').Where(line => line.StartsWith("tsdb: hint: ", StringComparison.Ordinal))];
-
-    private Task<List<T>> ReadAsync<T>(string query) => _db.QueryRecordsAsync<T>(query, database: Database).ToListAsync().AsTask();
 
     private async Task WriteToPolicyAsync(string policy, string line)
     {
-        if (_db is TimeSeriesDatabase embedded)
+        if (Db is TimeSeriesDatabase embedded)
         {
             var request = new LineProtocolRequest { ReceivedNs = 0, DatabaseLabel = Database, RetentionPolicy = policy };
             await embedded.WriteLineProtocolAsync(PipeReader.Create(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(line))), request);

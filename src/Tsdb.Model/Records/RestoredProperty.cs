@@ -1,13 +1,15 @@
 using System.Collections;
 using System.Reflection;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>A property without a setter or a constructor parameter. Reading a record never fails because of it. Immutable.</summary>
+/// <summary>A property whose getter may not return its stored value after construction. Reading never fails because of it. Immutable.</summary>
 /// <param name="property">The property.</param>
 /// <param name="index">Its index for <see cref="RecordColumns"/>.</param>
 /// <param name="backing">The field that has its name; null if there is none.</param>
-internal sealed class ReadOnlyProperty(RecordProperty property, int index, FieldInfo? backing)
+/// <param name="setter">Its setter; null if there is none.</param>
+internal sealed class RestoredProperty(RecordProperty property, int index, FieldInfo? backing, MethodInfo? setter)
 {
     /// <summary>Stores the value of a row in the backing field, if the getter then returns it.</summary>
     public void SetBackingField(object record, RecordColumns columns, object?[] row)
@@ -37,7 +39,26 @@ internal sealed class ReadOnlyProperty(RecordProperty property, int index, Field
     public bool DiffersFromStored(object record, RecordColumns columns, object?[] row) =>
         columns.HasValue(row, index) && !(TryRead(columns, row, out object? value) && Holds(record, value));
 
-    public override string ToString() => $"{property}";
+    /// <summary>Replaces what the constructor has made of a stored value. Returns false if the getter still returns another.</summary>
+    public bool TryRestore(object record, RecordColumns columns, object?[] row)
+    {
+        if (!columns.HasValue(row, index))
+        {
+            return true;
+        }
+
+        SetBackingField(record, columns, row);
+        if (backing is null && setter is not null && TryRead(columns, row, out object? value))
+        {
+            MethodInvoker.Create(setter).Invoke(record, value);
+        }
+
+        return !DiffersFromStored(record, columns, row);
+    }
+
+    public string DescribeDifference() => $"{QueryHint.Prefix}The property {property} cannot be set to its stored value. " +
+        (setter is null ? "Give it a setter, which may be private, a constructor parameter, or [TsdbIgnore]." : "Its setter changes the value.") +
+        UndeclaredMembers.Advice(property.Info.ReflectedType!);
 
     private bool TryRead(RecordColumns columns, object?[] row, out object? value)
     {
@@ -52,7 +73,7 @@ internal sealed class ReadOnlyProperty(RecordProperty property, int index, Field
         }
     }
 
-    private bool Holds(object record, object? value)
+    public bool Holds(object record, object? value)
     {
         try
         {
@@ -66,6 +87,7 @@ internal sealed class ReadOnlyProperty(RecordProperty property, int index, Field
 
     private bool AreEqual(object? actual, object? stored) => (actual, stored) switch
     {
+        _ when Equals(actual, stored) => true,
         (null or "", null or "") when property.IsTag => true,
         (DateTime time, DateTime storedTime) when property.IsTime => time == storedTime || time.ToUniversalTime() == storedTime,
         (not null, not null) when property.Values.HasConverter => property.Values.ToTag(actual) == property.Values.ToTag(stored),

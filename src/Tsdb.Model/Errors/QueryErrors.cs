@@ -1,0 +1,25 @@
+namespace Tsdb.Model.Errors;
+
+/// <summary>Classifies the errors of SQL and InfluxQL by their text, which is all that InfluxDB's protocols and older servers send.</summary>
+internal static class QueryErrors
+{
+    private const string AfterPosition = " parse error: ";
+
+    public static TsdbErrorCode CodeOf(string message)
+    {
+        ReadOnlySpan<char> rest = message.AsSpan().TrimStart("0123456789:"); // the line and column
+        ReadOnlySpan<char> reason = rest.StartsWith(AfterPosition) ? rest[AfterPosition.Length..] : message;
+        return reason switch
+        {
+            _ when reason.StartsWith("database not found: ") => TsdbErrorCode.DatabaseNotFound,
+            _ when reason.StartsWith("retention policy not found: ") => TsdbErrorCode.RetentionPolicyNotFound,
+            _ when IsUnknown(reason, "table \"") => TsdbErrorCode.TableNotFound,
+            _ when IsUnknown(reason, "column \"") => TsdbErrorCode.ColumnNotFound,
+            _ => TsdbErrorCode.Other,
+        };
+    }
+
+    // A colon introduces the loss of the catalog. The table may then exist, and a caller must not take it for an empty one.
+    private static bool IsUnknown(ReadOnlySpan<char> reason, string start) =>
+        reason.StartsWith(start) && (reason.EndsWith("\" not found") || reason.Contains("\" not found; did you mean ", StringComparison.Ordinal));
+}

@@ -1,0 +1,10 @@
+namespace Tsdb.Model.Schema;
+
+/// <summary>The warnings of InfluxQL on a name with several meanings. Typed reads recognize them, so their text must not change.</summary>
+internal static class ColumnWarnings
+{
+    public static string FieldAndTag(string name) => $"{name} is both a field and a tag, and means the field: select the tag with \"{name}\"::tag";
+
+    /// <summary>Returns the start of the warning that values of another type are omitted.</summary>
+    public static string ReadAs(string name) => $"the field {name} is read as ";
+}

@@ -1,0 +1,127 @@
+using System.Text.Json;
+using Row = System.Collections.Generic.Dictionary<string, object?>;
+
+namespace Tsdb.EndToEnd.Tests.Clients.Api;
+
+/// <summary>Rows without attributes: dictionaries, JSON objects, and types that are mapped in code.</summary>
+[TestFixture("embedded")]
+[TestFixture("client")]
+public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixture(implementation)
+{
+    private static TsdbWriteOptions Options => new() { Database = Database, Measurement = "probe", Tags = ["site", "id"] };
+
+    [Test]
+    public async Task Dictionaries_WrittenSinglyAndInBatches_ReadBackInEachLanguage()
+    {
+        Row[] rows =
+        [
+            new() { ["time"] = Time, ["site"] = "a b", ["level"] = 1.5, ["count"] = 3L, ["open"] = true, ["note"] = "x\"y" },
+            new() { ["time"] = Time.AddSeconds(1), ["site"] = "c", ["level"] = 2.5, ["count"] = null, ["open"] = null, ["note"] = null },
+        ];
+
+        Db.WriteRow(rows[0], Options);
+        await Db.WriteRecordsAsync(rows[1..], Options);
+
+        Assert.That(await ReadAsync<Row>("SELECT * FROM probe"), Is.EqualTo(rows));
+        Assert.That(await ReadAsync<IReadOnlyDictionary<string, object?>>("SELECT * FROM probe GROUP BY site"), Is.EqualTo(rows));
+        Assert.That(await Db.QuerySqlAsync<Row>("SELECT * FROM probe ORDER BY time", new { }, Database).ToListAsync(), Is.EqualTo(rows));
+        var filter = new TsdbFilter { Database = Database, Measurement = "probe", Tags = { ["site"] = "a b" } };
+        Assert.That(await Db.ReadLatestRecordAsync<Row>(filter), Is.EqualTo(rows[0]));
+        Assert.That(Hints(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Dictionary_OfNumbersWithoutATime_GetsTheCurrentTime()
+    {
+        await Db.WriteRecordsAsync([new Dictionary<string, double> { ["level"] = 7 }], Options);
+
+        Row row = (await ReadAsync<Row>("SELECT * FROM probe")).Single();
+
+        Assert.That(row["level"], Is.EqualTo(7d));
+        Assert.That(row["time"], Is.EqualTo(DateTimeOffset.UtcNow).Within(TimeSpan.FromMinutes(5)));
+    }
+
+    [Test]
+    public async Task Json_ObjectOrDeserializedDictionary_IsStoredWithItsValues()
+    {
+        const string Json = """{"time":"2026-01-01T01:00:00+01:00","id":12345678901234567890,"level":21,"serial":9007199254740993,"on":true,"gone":null}""";
+
+        await Db.WriteRecordsAsync([JsonElement.Parse(Json)], Options);
+        Db.WriteRow(JsonSerializer.Deserialize<Row>(Json)!, new() { Database = Database, Measurement = "copy", Tags = ["id"] });
+
+        Row expected = new() { ["time"] = Time, ["id"] = "12345678901234567890", ["level"] = 21d, ["serial"] = 9007199254740993, ["on"] = true };
+        List<Row> rows = await ReadAsync<Row>("SELECT * FROM probe, copy");
+        Assert.That(rows, Is.EqualTo([expected, expected]));
+        Assert.That(rows.Select(row => row["level"]), Is.All.TypeOf<double>());
+    }
+
+    [TestCase("""{"a":{"b":1}}""", "\"a\" is a JSON object or array")]
+    [TestCase("""{"a":1,"a":2}""", "has that key twice")]
+    [TestCase("""{"site":"x","a":null}""", "no field with a value")]
+    [TestCase("""{"time":1767225600,"a":1}""", "\"time\" must be a DateTimeOffset")]
+    [TestCase("""{"time":"2026-01-01T00:00:00","a":1}""", "with an offset")]
+    [TestCase("""{"a":1e999}""", "must be finite")]
+    [TestCase("""{"a":123456789012345678901234567890}""", "64 bits")]
+    [TestCase("""{"site":"a\nb","a":1}""", "line break")]
+    [TestCase("""{"":1}""", "must not be empty")]
+    [TestCase("[1]", "or a JSON object")]
+    public void Json_ThatARowCannotHold_IsRejected(string json, string reason) =>
+        Assert.That(() => Db.WriteRow(JsonElement.Parse(json), Options), Throws.ArgumentException.With.Message.Contains(reason));
+
+    [Test]
+    public async Task Write_OptionsThatDoNotFitTheRow_AreRejected()
+    {
+        Assert.That(() => Db.WriteRecord(JsonElement.Parse("""{"a":1}""")), Throws.ArgumentException.With.Message.Contains("has no measurement"));
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([new Used(1)], Options), Throws.ArgumentException.With.Message.Contains("only to dictionaries"));
+    }
+
+    [Test]
+    public void Write_KeysThatResembleTheTimeOrATag_HaveHints()
+    {
+        Db.WriteRow(new Row { ["Timestamp"] = Time, ["Site"] = "a" }, Options);
+
+        Assert.That(Hints(), Has.Exactly(2).Items.And.One.Contains("it is not \"time\"").And.One.Contains("it is not \"site\""));
+    }
+
+    [Test]
+    public async Task Mapping_InCode_ReplacesAttributes()
+    {
+        TsdbMapping.Register<Order>(MapOrder);
+        TsdbMapping.Register<Order>(MapOrder);
+        Order[] orders = [new("north", Time, Time.AddDays(1), new Cents(150)), new("north", Time, Time.AddDays(2), new Cents(75))];
+
+        Array.ForEach(orders, order => Db.WriteRecord(order with { Lines = ["ignored"] }, Database));
+
+        Assert.That(await Db.ReadRecordsAsync<Order>(new() { Database = Database, Tags = { ["Shop"] = "north" } }).ToListAsync(), Is.EqualTo(orders));
+        Assert.That(await ReadAsync<long>("SELECT sum(cents) FROM sales WHERE store::tag = 'north'"), Is.EqualTo([225]));
+
+        static void MapOrder(TsdbMappingBuilder<Order> map) => map.Measurement("sales").Duplicates(TsdbDuplicates.Keep)
+            .Tag(order => order.Shop, "store").Time(order => order.PlacedAt).Ignore(order => order.Lines)
+            .Field(order => order.Total, "cents").Convert(order => order.Total, typeof(CentsConverter));
+    }
+
+    [Test]
+    public void Mapping_ThatCannotApply_IsRejected()
+    {
+        Db.WriteRecord(new Used(1), Database);
+
+        Assert.That(() => TsdbMapping.Register<Used>(map => map.Measurement("m")), Throws.InvalidOperationException.With.Message.Contains("already used"));
+        Assert.That(() => TsdbMapping.Register<Used>(map => map.Tag(used => used.Value + 1)), Throws.ArgumentException);
+    }
+
+    internal sealed record Used(int Value);
+
+    internal sealed record Cents(long Value);
+
+    internal sealed record Order(string Shop, DateTimeOffset PlacedAt, DateTimeOffset DueAt, Cents Total)
+    {
+        public List<string>? Lines { get; init; }
+    }
+
+    internal sealed class CentsConverter : TsdbConverter<Cents, long>
+    {
+        public override long Write(Cents value) => value.Value;
+
+        public override Cents Read(long stored) => new(stored);
+    }
+}
