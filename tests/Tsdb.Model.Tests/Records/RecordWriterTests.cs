@@ -99,7 +99,7 @@ public sealed class RecordWriterTests
 
     private static string Line<T>(T record, Notices? notices = null)
     {
-        using RecordLine line = RecordEncoder<T>.Encode(record, Clock, notices ?? Unexpected, "m");
+        using RecordLine line = RecordEncoder<T>.Encode(record, Clock, notices ?? Unexpected, new() { Measurement = "m" });
         return System.Text.Encoding.UTF8.GetString(line.Text);
     }
 
