@@ -104,13 +104,17 @@ internal sealed record RecordSelection
 
     private static bool IsEnum(RecordProperty property) => property.Type.IsEnum && !property.Values.HasConverter;
 
+    // What an earlier version of the type stored, as a tag or a field, if it had an integer in place of the enum.
+    private static object NumberOf(RecordProperty tag, string text) =>
+        Convert.ChangeType(tag.ValueOf(text)!, Enum.GetUnderlyingType(tag.Type), CultureInfo.InvariantCulture);
+
     private static string[] FieldFormsOf(RecordProperty property) => IsEnum(property) ? ["string", "integer"] : ["field"];
 
     // InfluxQL can neither test that a field is absent, nor match a number with a pattern.
     private static object? AsField(RecordProperty tag, string form, object value) => value switch
     {
         "" => null,
-        string text when form == "integer" => Convert.ChangeType(tag.ValueOf(text), Enum.GetUnderlyingType(tag.Type), CultureInfo.InvariantCulture),
+        string text when form == "integer" => NumberOf(tag, text),
         string text => tag.Values.ToField(tag.ValueOf(text)!).ToObject(),
         string[] texts => texts.Contains("") ? null : texts.Select(text => AsField(tag, form, text)).ToArray(),
         _ => tag.IsString ? value : null,
@@ -127,7 +131,7 @@ internal sealed record RecordSelection
 
     // The wildcard has no column for a tag that was empty in every record.
     private IEnumerable<string> PlainColumns() => _properties.Where(tag => tag.IsTag && tag.Type == typeof(string) && !tag.IsNullable)
-        .Select(tag => $"{LineSyntax.Quote(tag.Column)}::tag").Prepend("*");
+        .Select(tag => $"{LineSyntax.Quote(tag.Column)}::tag AS {LineSyntax.Quote($"{tag.Column}{RecordColumns.FormSeparator}tag")}").Prepend("*");
 
     private TagCondition ConditionOf(string name, RecordProperty? tag, object? value)
     {
@@ -137,9 +141,14 @@ internal sealed record RecordSelection
             return new TagCondition(column, "=~", Bind(value));
         }
 
-        return tag?.Type.IsInstanceOfType(value) != true && ParameterValues.ItemsOf(value) is { } items
-            ? new TagCondition(column, "IN", Bind(items.Select(item => StoredValues.Tag(item, subject, tag)).ToArray()))
-            : new TagCondition(column, "=", Bind(StoredValues.Tag(value, subject, tag)));
+        IEnumerable<object?>? items = tag?.Type.IsInstanceOfType(value) == true ? null : ParameterValues.ItemsOf(value);
+        string[] texts = [.. (items ?? [value]).Select(item => StoredValues.Tag(item, subject, tag))];
+        if (tag is not null && IsEnum(tag))
+        {
+            texts = [.. texts.Union(texts.Where(text => text is not "").Select(text => StoredValues.Tag(NumberOf(tag, text), subject)))];
+        }
+
+        return items is null && texts is [var only] ? new TagCondition(column, "=", Bind(only)) : new TagCondition(column, "IN", Bind(texts));
     }
 
     // Without a cast, the database warns if the name is also a field. With ::tag, it would take older rows for ones that lack the tag.

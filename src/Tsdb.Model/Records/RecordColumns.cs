@@ -61,7 +61,7 @@ internal sealed class RecordColumns
         // SQL converts an alias without quotes to lower case, and its times may have any name.
         string[] candidates = _isSql
             ? [property.OwnColumn, property.Name, property.Name.ToLowerInvariant(), property.Column]
-            : [property.Column, property.Name];
+            : [property.Column, property.Name, $"{property.Column}{FormSeparator}tag"];
         return Array.IndexOf(_names, candidates.FirstOrDefault(_names.Contains));
     }
 

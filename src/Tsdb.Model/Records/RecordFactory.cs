@@ -77,11 +77,11 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
 
         object?[] arguments = [.. _defaults];
-        List<RestoredProperty> unreported = [.. _readOnly, .. _validated];
+        List<RestoredProperty> unreported = [.. _readOnly];
         return row =>
         {
             object record = Create(columns, row, arguments);
-            RestoreArguments(record, columns, row, arguments, messages);
+            Restore(record, columns, row, arguments, messages);
             ReportDifferences(record, columns, row, unreported, messages);
             return (T)record;
         };
@@ -127,11 +127,20 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
     }
 
     // The stored value is what the getter returned, so a constructor that converts kilowatts to watts has converted it a second time.
-    private void RestoreArguments(object record, RecordColumns columns, object?[] row, object?[] arguments, RecordMessages messages)
+    private void Restore(object record, RecordColumns columns, object?[] row, object?[] arguments, RecordMessages messages)
     {
         foreach ((int position, RestoredProperty property) in _constructed)
         {
             if (!property.Holds(record, arguments[position]) && !property.TryRestore(record, columns, row))
+            {
+                messages.Advise(property.DescribeDifference());
+            }
+        }
+
+        // A setter may have limited its value by a property that was set after it.
+        foreach (RestoredProperty property in _validated)
+        {
+            if (property.DiffersFromStored(record, columns, row) && !property.TryRestore(record, columns, row))
             {
                 messages.Advise(property.DescribeDifference());
             }

@@ -48,9 +48,11 @@ internal static class RecordType
 
     private static RecordProperty[] Find([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type declared, Type actual)
     {
-        if (ValueCodec.Of(actual) is not null || actual.IsAssignableTo(typeof(IEnumerable)))
+        if (ValueCodec.Of(actual) is not null || actual.IsAssignableTo(typeof(IEnumerable)) || actual == typeof(JsonElement))
         {
-            throw new ArgumentException($"{actual.Name} is a single value or a collection, but a record is a class or struct with a property per column.");
+            throw new ArgumentException(
+                $"{actual.Name} is a single value or a collection, but a record is a class or struct with a property per column. " +
+                "For columns that are known only at run time, use Dictionary<string, object?>.");
         }
 
         if (actual != declared && !UndeclaredMembers.AreKept(actual))

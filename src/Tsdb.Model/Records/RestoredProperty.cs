@@ -39,7 +39,7 @@ internal sealed class RestoredProperty(RecordProperty property, int index, Field
     public bool DiffersFromStored(object record, RecordColumns columns, object?[] row) =>
         columns.HasValue(row, index) && !(TryRead(columns, row, out object? value) && Holds(record, value));
 
-    /// <summary>Replaces what the constructor has made of a stored value. Returns false if the getter still returns another.</summary>
+    /// <summary>Replaces what the constructor or setter has made of a stored value. Returns false if the getter still returns another.</summary>
     public bool TryRestore(object record, RecordColumns columns, object?[] row)
     {
         if (!columns.HasValue(row, index))

@@ -74,6 +74,28 @@ public sealed class ChangedRecordTests(string implementation) : LoggedDatabaseFi
         Assert.That((await heating.ToListAsync()).Select(row => row.Celsius), Is.EqualTo([18, 26, 30]));
     }
 
+    [Test]
+    public async Task Filter_IntegerTagBecameAnEnum_ReadsAndDeletesBothForms()
+    {
+        Db.WriteRecord(new NumberedPump(Time, 1, 10), Database);
+        Db.WriteRecord(new NumberedPump(Time, 2, 20), Database);
+        Db.WriteRecord(new Pump(Time.AddSeconds(1), Mode.Heat, 11), Database);
+        var filter = new TsdbFilter { Database = Database, Tags = { ["Mode"] = Mode.Heat } };
+
+        Assert.That((await Db.ReadRecordsAsync<Pump>(filter).ToListAsync()).Select(pump => pump.Watts), Is.EqualTo([10, 11]));
+
+        await Db.DeleteRecordsAsync<Pump>(filter);
+        Assert.That(await ReadAllAsync<Pump>(), Is.EqualTo([new Pump(Time, Mode.Cool, 20)]));
+    }
+
+    [Test]
+    public async Task Read_PropertyThatNoRowHasYet_HasItsDefault()
+    {
+        Db.WriteRecord(new Door(Time, "hall", 3), Database);
+
+        Assert.That(await ReadAllAsync<CountedDoor>(), Is.EqualTo([new CountedDoor(Time, "hall", 3, Site: "")]));
+    }
+
     private Task<List<Second>> MatchingAsync(string tag, object? value) =>
         Db.ReadRecordsAsync<Second>(new() { Database = Database, Tags = { [tag] = value } }).ToListAsync().AsTask();
 
@@ -88,4 +110,17 @@ public sealed class ChangedRecordTests(string implementation) : LoggedDatabaseFi
 
     [TsdbMeasurement("climate")]
     internal sealed record Fourth(DateTimeOffset Time, [property: TsdbTag] Mode Mode, int Celsius);
+
+    [TsdbMeasurement("pump")]
+    internal sealed record NumberedPump(DateTimeOffset Time, [property: TsdbTag] int Mode, int Watts);
+
+    internal sealed record Pump(DateTimeOffset Time, [property: TsdbTag] Mode Mode, int Watts);
+
+    internal sealed record Door(DateTimeOffset Time, [property: TsdbTag] string Room, int Seconds);
+
+    [TsdbMeasurement("door")]
+    internal sealed record CountedDoor(DateTimeOffset Time, [property: TsdbTag] string Room, int Seconds, [property: TsdbTag] string Site)
+    {
+        public int Persons { get; set; }
+    }
 }

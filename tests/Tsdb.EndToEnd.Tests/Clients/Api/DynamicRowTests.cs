@@ -76,6 +76,10 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
     }
 
     [Test]
+    public void Read_AsJson_NamesTheTypeThatWorks() =>
+        Assert.That(() => Db.QuerySqlAsync<JsonElement>("SELECT 1"), Throws.ArgumentException.With.Message.Contains("use Dictionary<string, object?>"));
+
+    [Test]
     public void Write_KeysThatResembleTheTimeOrATag_HaveHints()
     {
         Db.WriteRow(new Row { ["Timestamp"] = Time, ["Site"] = "a" }, Options);

@@ -137,6 +137,15 @@ public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFix
         Assert.That(Hints(), Has.One.Items.And.One.Contains("Lamp.Power cannot be set to its stored value. Its setter changes"));
     }
 
+    [Test]
+    public async Task Read_SetterThatDependsOnALaterProperty_ReturnsTheStoredValue()
+    {
+        Db.WriteRecord(new Dimmer { Limit = 100, Level = 50 }, Database);
+
+        Assert.That((await ReadAllAsync<Dimmer>()).Single().Level, Is.EqualTo(50));
+        Assert.That(Hints(), Is.Empty);
+    }
+
     private static async Task<TsdbErrorCode?> CodeOfAsync(Func<Task> call)
     {
         try
@@ -181,6 +190,13 @@ public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFix
         public double Volume { get; set; } = volume * 1000;
 
         public double Length => _length;
+    }
+
+    internal sealed class Dimmer
+    {
+        public int Level { get; set => field = Math.Min(value, Limit); }
+
+        public int Limit { get; set; }
     }
 
     internal sealed class Lamp
