@@ -76,7 +76,7 @@ internal sealed class TestMember : IAsyncDisposable
             throw;
         }
 
-        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory);
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { MaintainOnClose = false }); // as the server does
         member.Start(database);
         return new TestMember(node, member, database);
     }

@@ -211,6 +211,7 @@ internal sealed class SimulatedServer
     private Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem disk) => TimeSeriesDatabase.OpenAsync(DataPath, new TimeSeriesDatabaseOptions
     {
         FileSystem = disk,
+        MaintainOnClose = false,
         TimeProvider = Time,
         RandomSeed = _cluster.Seed,
         LoggerFactory = Log,
