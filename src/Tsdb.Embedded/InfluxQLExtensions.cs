@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.Model.Schema;
-using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 
@@ -63,10 +62,10 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        using IEnumerator<ResultPart> parts = engine.Stream(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken).GetEnumerator();
-        while (await Task.Run(parts.MoveNext, cancellationToken).ConfigureAwait(false))
+        InfluxScript script = engine.Parse(query, parameters.ValueOf);
+        await foreach (InfluxStatementResult part in InfluxParts.StreamAsync(engine, script, parameters, cancellationToken).ConfigureAwait(false))
         {
-            yield return parts.Current.Result.Error is { } error ? throw new StatementException(error) : parts.Current.Result;
+            yield return part;
         }
     }
 

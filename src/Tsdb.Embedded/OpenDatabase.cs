@@ -21,6 +21,11 @@ namespace Tsdb.Embedded;
 /// <summary>The components of an open database. Owns the storage engine and the telemetry.</summary>
 internal sealed class OpenDatabase : IAsyncDisposable
 {
+    // Most programs use one protocol, and each writer delays the start.
+    private readonly Lazy<RemoteWriter> _remoteWrite;
+    private readonly Lazy<OtlpWriter> _otlp;
+    private readonly Lazy<ImportWriter> _import;
+
     private OpenDatabase(StorageEngine storage, ITenantData data, QueryEngine queries, TimeSeriesDatabaseOptions options, DatabaseTelemetry telemetry)
     {
         (Storage, Data, Queries, Options, Telemetry) = (storage, data, queries, options, telemetry);
@@ -30,27 +35,32 @@ internal sealed class OpenDatabase : IAsyncDisposable
         options.Relabeling?.Merges.Observe(telemetry.Meter);
         RemoteWriteOptions limits = RemoteWriteOptions(options.LineProtocol) with { Ha = options.Ha };
         LineProtocol = new LineProtocolWriter(LinesTo(data), options.LineProtocol, metrics);
-        RemoteWrite = new RemoteWriter(data.Appender, data.Metadata, limits, metrics)
+        limits.Validate();
+        _remoteWrite = new(() => new RemoteWriter(data.Appender, data.Metadata, limits, metrics)
         {
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
             Claims = ClaimsOf(data),
-        };
-        Otlp = new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics)
+        });
+        _otlp = new(() => new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics)
         {
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
-        };
-        Import = new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics)
+        });
+        _import = new(() => new ImportWriter(data.Appender, data.Metadata, options.LineProtocol, metrics)
         {
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
             Points = WritePointsAsync,
             Databases = Databases,
-        };
+        });
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
         Rejections = new RejectedLines(options);
+        if (metrics.HasListener)
+        {
+            _ = (RemoteWrite, Otlp); // their gauges exist from the start
+        }
     }
 
     /// <summary>Creates a view scoped to one tenant. The view owns nothing and is not disposed.</summary>
@@ -65,9 +75,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Databases = CreateResolver();
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
-        RemoteWrite = new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) };
-        Otlp = new OtlpWriter(root.Otlp, target);
-        Import = new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases };
+        _remoteWrite = new(() => new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) });
+        _otlp = new(() => new OtlpWriter(root.Otlp, target));
+        _import = new(() => new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases });
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
     }
@@ -96,11 +106,11 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public SqlEngine Sql => field ??= new(new TableStore(this), Options.Query, Options.InfluxQL.MaxBuckets, Options.TimeProvider);
 
-    public RemoteWriter RemoteWrite { get; }
+    public RemoteWriter RemoteWrite => _remoteWrite.Value;
 
-    public OtlpWriter Otlp { get; }
+    public OtlpWriter Otlp => _otlp.Value;
 
-    public ImportWriter Import { get; }
+    public ImportWriter Import => _import.Value;
 
     public SampleWriter Samples { get; }
 
@@ -176,12 +186,12 @@ internal sealed class OpenDatabase : IAsyncDisposable
         await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Writes the lines of records, with nanosecond timestamps, to a database, which it creates if necessary. Does not wait for fsync.</summary>
+    /// <summary>Writes the rows of records to a database, which it creates if necessary. Does not wait for fsync.</summary>
     /// <exception cref="TsdbRecordException">The database cannot have its own series; nothing was written.</exception>
-    public WriteReport WriteLinesTo(string database, ReadOnlySpan<byte> text)
+    public WriteReport WriteRowsTo(string database, ReadOnlySpan<byte> rows)
     {
         ResolvedDatabase resolved = Databases.Resolve(database, DatabaseRoute.Records);
-        WriteReport report = WriteLines(text, Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved });
+        WriteReport report = Complete(LineProtocol.WriteRows(rows, Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved }));
         if (report.WrittenLines > 0)
         {
             Databases.RegisterAsync(resolved.Name).AsTask().GetAwaiter().GetResult();
@@ -190,11 +200,10 @@ internal sealed class OpenDatabase : IAsyncDisposable
         return report;
     }
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision) => WriteLines(text, Options.Request(precision));
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision) => Complete(LineProtocol.Write(text, Options.Request(precision)));
 
-    private WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolRequest request)
+    private WriteReport Complete(WriteReport report)
     {
-        WriteReport report = LineProtocol.Write(text, request);
         Data.Schema.SaveAsync(CancellationToken.None).AsTask().GetAwaiter().GetResult(); // samples must not outlive their types in a crash
         return Rejections.Log(report);
     }

@@ -7,13 +7,13 @@ using Tsdb.Model.Records;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Implements the records of <see cref="ITsdb"/> with line protocol and streamed InfluxQL, as a server does for a client.</summary>
+/// <summary>Implements the records of <see cref="ITsdb"/> with the validation of line protocol and with InfluxQL, as a server does for a client.</summary>
 internal static class RecordApi
 {
     public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database) =>
         state.RecordsOf(open.Tenant.Id).Write(record, ApiArguments.Database(database), open, static (target, name, line) =>
         {
-            WriteReport report = target.WriteLinesTo(name, line.Text);
+            WriteReport report = target.WriteRowsTo(name, line.Row);
             if (!report.IsComplete)
             {
                 string subject = typeof(T) == typeof(DictionaryRow) ? "row" : typeof(T).Name;
@@ -27,16 +27,26 @@ internal static class RecordApi
     {
         ArgumentNullException.ThrowIfNull(query);
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
-        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, query, parameters, CancellationToken.None); // canceled through its enumerator
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, engine => engine.Parse(query, parameters.ValueOf), parameters);
+        return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
+    }
+
+    public static IAsyncEnumerable<T> SelectAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        TimeSeriesDatabase database, PlainSelection selection, string? name, Action<string>? onWarning, CancellationToken cancellationToken)
+    {
+        var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), WantsHints = true };
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, _ => InfluxScript.Of(selection), parameters);
         return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
     }
 
     // Not Select: the operators of System.Linq resume on the caller's context, which may be a UI thread that waits for them.
     private static async IAsyncEnumerable<RecordPart> StreamAsync(
-        TimeSeriesDatabase database, string query, InfluxQueryParameters parameters, [EnumeratorCancellation] CancellationToken stop)
+        TimeSeriesDatabase database, Func<InfluxEngine, InfluxScript> script, InfluxQueryParameters parameters,
+        [EnumeratorCancellation] CancellationToken stop = default)
     {
         SharedNames.Advise(database, parameters.Database);
-        await foreach (InfluxStatementResult part in database.StreamInfluxQLAsync(query, parameters, stop).ConfigureAwait(false))
+        InfluxEngine engine = database.Open.InfluxQL;
+        await foreach (InfluxStatementResult part in InfluxParts.StreamAsync(engine, script(engine), parameters, stop).ConfigureAwait(false))
         {
             yield return new RecordPart(part.Series.Select(TableOf), part.Warnings) { Hints = part.Hints };
         }

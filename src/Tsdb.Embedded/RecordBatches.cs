@@ -16,13 +16,13 @@ internal static class RecordBatches
         TimeSeriesDatabase database, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
     {
         string name = ApiArguments.Database(options.Database);
-        var batcher = new RecordBatcher<T>(options, database.State.Clock, database.State.Notices, BatchBytes, StoreAsync);
+        var batcher = new RecordBatcher<T>(options, database.State.Clock, database.State.Notices, BatchBytes, StoreAsync) { SendsRows = true };
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 
-        async Task StoreAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+        async Task StoreAsync(ReadOnlyMemory<byte> rows, int count, CancellationToken stop)
         {
-            WriteReport report = await WriteWithRetriesAsync(database.Open, name, lines, stop).ConfigureAwait(false);
+            WriteReport report = await WriteWithRetriesAsync(database.Open, name, rows, stop).ConfigureAwait(false);
             if (!report.IsComplete)
             {
                 throw new TsdbRecordException($"Records in a batch of {count} were rejected, and no later batch was written: {report.Message}");
@@ -30,8 +30,8 @@ internal static class RecordBatches
         }
     }
 
-    // The storage rejects writes that outrun the disk. The lines have their timestamps, so a retry stores no duplicate.
-    private static async Task<WriteReport> WriteWithRetriesAsync(OpenDatabase open, string name, ReadOnlyMemory<byte> lines, CancellationToken stop)
+    // The storage rejects writes that outrun the disk. The rows have their timestamps, so a retry stores no duplicate.
+    private static async Task<WriteReport> WriteWithRetriesAsync(OpenDatabase open, string name, ReadOnlyMemory<byte> rows, CancellationToken stop)
     {
         TimeProvider time = open.Options.TimeProvider;
         long started = time.GetTimestamp();
@@ -39,7 +39,7 @@ internal static class RecordBatches
         {
             try
             {
-                return await Task.Run(() => open.WriteLinesTo(name, lines.Span), stop).ConfigureAwait(false);
+                return await Task.Run(() => open.WriteRowsTo(name, rows.Span), stop).ConfigureAwait(false);
             }
             catch (UnavailableException busy) when (!busy.NeedsRestart && time.GetElapsedTime(started) + busy.RetryAfter < RetryTimeout)
             {

@@ -12,6 +12,7 @@ using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Metadata;
+using Tsdb.Model.Operations;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
@@ -31,7 +32,7 @@ namespace Tsdb.Embedded;
 /// Databases in one process share no state. Only one database can have a data directory open at a time. An acknowledged write is visible to the next query, and
 /// an awaited write acknowledged under <see cref="Durability.Always"/> survives power loss.
 /// </remarks>
-public sealed class TimeSeriesDatabase : ITsdb, IDisposable
+public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
 {
     /// <summary>The name of the database's meter and activity source; the storage engine's own meter is "Tsdb.Storage".</summary>
     public const string TelemetryName = "Tsdb";
@@ -384,6 +385,10 @@ public sealed class TimeSeriesDatabase : ITsdb, IDisposable
 
     Task<TsdbTableResult> ITsdb.QueryInfluxQLAsync(string query, IReadOnlyDictionary<string, object>? parameters, string? database, CancellationToken stop) =>
         CommonApi.QueryInfluxQLAsync(this, query, parameters, database, stop);
+
+    IAsyncEnumerable<T> IPlainSelector.SelectAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
+        PlainSelection selection, string? database, Action<string>? onWarning, CancellationToken stop) =>
+        RecordApi.SelectAsync<T>(this, selection, database, onWarning, stop);
 
     /// <summary>Closes the database: does due maintenance and syncs the WAL, or cancels opening, and releases the data directory. Idempotent.</summary>
     public ValueTask DisposeAsync() => _tenant is null ? _state.DisposeAsync() : ValueTask.CompletedTask;

@@ -1,4 +1,6 @@
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Model.Operations;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.InfluxQL;
 
@@ -25,6 +27,47 @@ internal sealed class InfluxScript(IReadOnlyList<Statement> statements)
 
     /// <summary>True if a statement reads samples or the index, and so may take long.</summary>
     public bool ReadsSeries => statements.Any(statement => statement is SelectStatement or ShowStatement { Subject: >= ShowSubject.Measurements });
+
+    /// <summary>Returns the statement that the text of a selection would be parsed to.</summary>
+    public static InfluxScript Of(PlainSelection selection)
+    {
+        Expression? condition = null;
+        foreach ((string tag, string value) in selection.Tags)
+        {
+            Require(tag, BinaryOperator.Equal, FieldValue.From(value));
+        }
+
+        if (selection.MinTimeNs is { } startNs)
+        {
+            Require("time", BinaryOperator.GreaterOrEqual, FieldValue.From(startNs));
+        }
+
+        if (selection.MaxTimeNs is { } endNs)
+        {
+            Require("time", BinaryOperator.LessOrEqual, FieldValue.From(endNs));
+        }
+
+        var select = new SelectStatement(
+            Fields: [new(new Wildcard(VariableRole.Any), null), .. selection.TagAliases.Select(AliasOf)],
+            Target: null,
+            Sources: [new MeasurementSource(null, null, selection.Measurement)],
+            condition,
+            Dimensions: [],
+            Fill: default,
+            Order: selection.IsLatest ? new Ordering(Column: null, IsDescending: true) : null,
+            Rows: new Page(Limit: selection.IsLatest ? 1 : 0, Offset: 0),
+            Series: default,
+            Zone: null);
+        return new InfluxScript([select]);
+
+        void Require(string name, BinaryOperator comparison, FieldValue value)
+        {
+            var next = new Binary(comparison, new Variable(name), new Literal(value));
+            condition = condition is null ? next : new Binary(BinaryOperator.And, condition, next);
+        }
+    }
+
+    private static SelectField AliasOf(KeyValuePair<string, string> tag) => new(new Variable(tag.Key, VariableRole.Tag), tag.Value);
 
     private static InfluxAccess AccessOf(Statement statement) => statement switch
     {

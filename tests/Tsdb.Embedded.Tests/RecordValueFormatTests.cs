@@ -41,7 +41,9 @@ public sealed class RecordValueFormatTests
         using var line = RecordLine.Rent();
         Assert.That(line.Measurement(value.GetType().Name));
         Assert.That(line.Tag([.. ",tag="u8], mapping.ToTag(value)));
-        Assert.That(line.Field([.. " field="u8], mapping.ToField(value)));
-        return System.Text.Encoding.UTF8.GetString(line.Text);
+        line.StartFields();
+        Assert.That(line.Field([.. ",field="u8], mapping.ToField(value)));
+        line.End(0, "value");
+        return System.Text.Encoding.UTF8.GetString(line.Text[..^" 0\n".Length]);
     }
 }

@@ -75,14 +75,23 @@ internal sealed class LineFields
         }
 
         at = FieldValueParser.Parse(text, at, ref token);
-        _values[index] = token.ToSampleValue(out bool isWide);
-        if (isWide)
-        {
-            HasWideInteger = true;
-            RoundedCount += token.IsRounded ? 1 : 0;
-        }
-
+        SetNumber(index, token);
         return at;
+    }
+
+    /// <summary>Sets a value that needs no parsing, at most one past the last.</summary>
+    public void SetValue(int index, FieldKind kind, ulong bits)
+    {
+        ref FieldToken token = ref TokenAt(index);
+        (token.Kind, token.Bits) = (kind, bits);
+        if (kind == FieldKind.String)
+        {
+            _opaque[_opaqueCount++] = index;
+        }
+        else
+        {
+            SetNumber(index, token);
+        }
     }
 
     /// <summary>Appends an unresolved exact copy of each wide integer.</summary>
@@ -96,6 +105,17 @@ internal sealed class LineFields
                 TokenAt(Count) = token with { Kind = token.Kind == FieldKind.Integer ? FieldKind.ExactInteger : FieldKind.ExactUnsigned, IsResolved = false };
                 _opaque[_opaqueCount++] = Count++;
             }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void SetNumber(int index, in FieldToken token)
+    {
+        _values[index] = token.ToSampleValue(out bool isWide);
+        if (isWide)
+        {
+            HasWideInteger = true;
+            RoundedCount += token.IsRounded ? 1 : 0;
         }
     }
 

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -134,13 +135,19 @@ public sealed class LineProtocolWriter
     /// <param name="text">Complete lines; the last needs no line feed. The body limit does not apply, since the text is already in memory.</param>
     /// <param name="request">The request parameters; the durability is ignored.</param>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public WriteReport Write(ReadOnlySpan<byte> text, LineProtocolRequest request)
+    public WriteReport Write(ReadOnlySpan<byte> text, LineProtocolRequest request) => Write(text, request, static (session, lines) => session.Finish(lines));
+
+    /// <summary>Writes <see cref="RecordRow"/>s with the result of their lines. The request must have the precision of nanoseconds.</summary>
+    internal WriteReport WriteRows(ReadOnlySpan<byte> rows, LineProtocolRequest request) =>
+        Write(rows, request, static (session, body) => session.FinishRows(body));
+
+    private WriteReport Write(ReadOnlySpan<byte> body, LineProtocolRequest request, Action<LineSession, ReadOnlySpan<byte>> finish)
     {
         ArgumentNullException.ThrowIfNull(request);
         LineSession session = Rent(request, out HeldRows? held);
         try
         {
-            session.Finish(text);
+            finish(session, body);
             held?.Release(session.Batch, _options.SamplesPerAppend);
             session.Context.Comments?.FlushAsync(CancellationToken.None).GetAwaiter().GetResult();
             return ReportOf(session);

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Unicode;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Records;
 
 namespace Tsdb.Ingest.LineProtocol;
 
@@ -113,6 +114,21 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
         GroupId = group.Id;
         at = LineScanner.SkipSpaces(text, prefixEnd);
         return group.Id != 0 && TryReadExpected(text, at, group, out int last) ? ReadTail(text, isFinal, last) : ReadFields(text, isFinal, at, group);
+    }
+
+    /// <summary>Reads a row as <see cref="Read"/> reads its line, if the series of all its fields are cached. Positions are relative to the row.</summary>
+    public bool TryRead(RecordRow row)
+    {
+        bool isKnown = cache.TryFindNext(row.Bytes[RecordRow.HeaderBytes..], Scope, ref _cursor, out _, out SeriesGroup group)
+            || cache.TryFind(row.SeriesKey, Scope, ref _cursor, out group);
+        if (!isKnown || !RowFields.TryRead(row, group, Fields))
+        {
+            return false;
+        }
+
+        Prefix = new TextRange(RecordRow.HeaderBytes, row.SeriesKey.Length);
+        (GroupId, IsResolved, HasTimestamp, Timestamp) = (group.Id, true, true, row.TimestampNs);
+        return true;
     }
 
     /// <summary>Releases the cache cursor, so that an idle reader does not keep an evicted generation alive.</summary>

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Records;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 
@@ -114,6 +115,28 @@ internal sealed class LineSession
 
         Context.DeclareListed();
         Append();
+    }
+
+    /// <summary>Consumes a whole body of <see cref="RecordRow"/>s. Only a row that is new or invalid is printed and parsed.</summary>
+    public void FinishRows(ReadOnlySpan<byte> rows)
+    {
+        RowPrinter? printer = null;
+        while (!rows.IsEmpty)
+        {
+            var row = new RecordRow(rows);
+            rows = rows[row.Bytes.Length..];
+            _tally.BytesRead += row.Bytes.Length;
+            if (row.Bytes.Length <= _options.MaxLineBytes / RecordRow.MaxLineGrowth && _reader.TryRead(row) && TakePoint(row.Bytes, out _) == LineFault.None)
+            {
+                _line++;
+            }
+            else
+            {
+                ReadLines((printer ??= new RowPrinter()).Print(row), isFinal: true);
+            }
+        }
+
+        Finish([]);
     }
 
     /// <summary>Ends a request, successful or not, and releases references that the next request does not need.</summary>

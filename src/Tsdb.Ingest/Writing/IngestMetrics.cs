@@ -45,6 +45,8 @@ public sealed class IngestMetrics
         _samplesDeduplicated = meter.CreateCounter<long>("ingest_samples_deduplicated", "{sample}", "Samples discarded as duplicates from an HA replica.");
     }
 
+    internal bool HasListener => _samplesWritten.Enabled;
+
     /// <summary>Registers a gauge for the memory of a series cache.</summary>
     internal void ObserveCache(string protocol, Func<long> sizeBytes) => _meter.CreateObservableGauge(
         "ingest_series_cache_bytes",

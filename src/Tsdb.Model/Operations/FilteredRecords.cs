@@ -10,7 +10,7 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
 {
     private readonly ITsdb _db;
     private readonly string? _database;
-    private readonly string _ending;
+    private readonly bool _isLatest;
     private readonly Action<string>? _onWarning;
     private readonly CancellationToken _stop;
     private readonly RecordSelection _selection;
@@ -18,12 +18,12 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
 
     /// <param name="db">The database.</param>
     /// <param name="filter">The filter; null for all records.</param>
-    /// <param name="ending">The clauses after the condition.</param>
+    /// <param name="isLatest">True for only the newest record.</param>
     /// <param name="onWarning">The caller's handler of warnings and hints.</param>
     /// <param name="stop">Cancels the queries.</param>
-    public FilteredRecords(ITsdb db, TsdbFilter? filter, string ending, Action<string>? onWarning, CancellationToken stop)
+    public FilteredRecords(ITsdb db, TsdbFilter? filter, bool isLatest, Action<string>? onWarning, CancellationToken stop)
     {
-        (_db, _database, _ending, _onWarning, _stop) = (db, filter?.Database, ending, onWarning, stop);
+        (_db, _database, _isLatest, _onWarning, _stop) = (db, filter?.Database, isLatest, onWarning, stop);
         _selection = new RecordSelection(typeof(T), filter ?? new TsdbFilter());
         _plain = Query(_selection);
     }
@@ -92,7 +92,10 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
 
     private IAsyncEnumerable<T> Query(RecordSelection selection)
     {
-        return _db.QueryRecordsAsync<T>(selection.Select + _ending, selection.Parameters, _database, _onWarning is null ? null : Deliver, _stop);
+        Action<string>? onWarning = _onWarning is null ? null : Deliver;
+        return _db is IPlainSelector selector && selection.AsPlain(_isLatest) is { } plain
+            ? selector.SelectAsync<T>(plain, _database, onWarning, _stop)
+            : _db.QueryRecordsAsync<T>(selection.Select + (_isLatest ? " ORDER BY time DESC LIMIT 1" : ""), selection.Parameters, _database, onWarning, _stop);
 
         void Deliver(string warning) =>
             _onWarning!(selection.Covering(warning) is null ? warning : throw new TsdbRecordException(warning) { Warning = warning });

@@ -154,12 +154,12 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
     IAsyncEnumerable<T> ReadRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
-        new FilteredRecords<T>(this, filter, ending: "", onWarning, cancellationToken).ReadAsync(cancellationToken);
+        new FilteredRecords<T>(this, filter, isLatest: false, onWarning, cancellationToken).ReadAsync(cancellationToken);
 
     /// <summary>Returns the newest record of <see cref="ReadRecordsAsync"/>. If there is none, it returns null, or the default value of a struct.</summary>
     Task<T?> ReadLatestRecordAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
-        new FilteredRecords<T>(this, filter, ending: " ORDER BY time DESC LIMIT 1", onWarning, cancellationToken).LastAsync(cancellationToken);
+        new FilteredRecords<T>(this, filter, isLatest: true, onWarning, cancellationToken).LastAsync(cancellationToken);
 
     /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>

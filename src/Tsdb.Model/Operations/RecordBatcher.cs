@@ -27,6 +27,9 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private CancellationToken _abandoned;
     private int _openCount;
 
+    /// <summary>True if the sink takes <see cref="RecordRow"/>s, and not line protocol.</summary>
+    public bool SendsRows { get; init; }
+
     /// <summary>Completes when all records are stored. If it fails or is canceled, the records that it has taken are stored first.</summary>
     public async Task WriteAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
     {
@@ -114,7 +117,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
 
         _line.ResetWrittenCount();
-        _line.Write(line.Text);
+        _line.Write(SendsRows ? line.Row : line.Text);
     }
 
     private RecordLine LineOf(T record, long index)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
@@ -14,10 +15,14 @@ namespace Tsdb.Model.Operations;
 /// </remarks>
 internal sealed record RecordSelection
 {
+    private static readonly ConditionalWeakTable<Type, RecordProperty[]> KnownProperties = [];
+
     private readonly string _measurement;
     private readonly RecordProperty[] _properties; // none for dictionaries
     private readonly List<TagCondition> _tags = [];
     private readonly List<string> _times = [];
+    private readonly long? _minTimeNs;
+    private readonly long? _maxTimeNs;
 
     /// <exception cref="ArgumentException">The type cannot be mapped, or the filter does not fit it.</exception>
     public RecordSelection([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type, TsdbFilter filter)
@@ -32,7 +37,7 @@ internal sealed record RecordSelection
             throw new ArgumentException($"\"{_measurement}\" is not a valid measurement.", nameof(filter));
         }
 
-        _properties = isDictionary ? [] : RecordType.PropertiesOf(type);
+        _properties = isDictionary ? [] : PropertiesOf(type);
         RecordProperty[] tags = [.. _properties.Where(property => property.IsTag)];
         foreach ((string name, object? value) in filter.Tags)
         {
@@ -47,12 +52,14 @@ internal sealed record RecordSelection
         long endNs = Timestamps.AddSaturating(range.MaxTimeNs, TimeSpan.NanosecondsPerTick - 1);
         if (range.MinTimeNs > Timestamps.EarliestNs)
         {
-            _times.Add($"time >= {Bind(Math.Min(range.MinTimeNs, Timestamps.LatestNs))}");
+            _minTimeNs = Math.Min(range.MinTimeNs, Timestamps.LatestNs);
+            _times.Add($"time >= {Bind(_minTimeNs)}");
         }
 
         if (endNs < Timestamps.LatestNs)
         {
-            _times.Add($"time <= {Bind(Math.Max(endNs, Timestamps.EarliestNs))}");
+            _maxTimeNs = Math.Max(endNs, Timestamps.EarliestNs);
+            _times.Add($"time <= {Bind(_maxTimeNs)}");
         }
     }
 
@@ -74,6 +81,11 @@ internal sealed record RecordSelection
         .Select(tag => tag.Column);
 
     public string ShowFields => $"SHOW FIELD KEYS FROM {LineSyntax.Quote(_measurement)}";
+
+    /// <summary>Returns <see cref="Select"/> without text; null unless each tag has one form and is compared with one value.</summary>
+    public PlainSelection? AsPlain(bool isLatest) => Changed is [] && _tags.TrueForAll(condition => condition.Operator == "=")
+        ? new PlainSelection(_measurement, TagAliases(), [.. _tags.Select(ValueOf)], _minTimeNs, _maxTimeNs, isLatest)
+        : null;
 
     /// <summary>Returns the selection that also reads the values which a warning reports as omitted; null if there is none.</summary>
     public RecordSelection? Covering(string? warning)
@@ -101,6 +113,9 @@ internal sealed record RecordSelection
 
         return this with { Changed = [.. Changed, changed.Column], Parameters = parameters };
     }
+
+    private static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type) =>
+        KnownProperties.TryGetValue(type, out RecordProperty[]? known) ? known : KnownProperties.GetOrAdd(type, RecordType.PropertiesOf(type));
 
     private static bool IsEnum(RecordProperty property) => property.Type.IsEnum && !property.Values.HasConverter;
 
@@ -130,8 +145,16 @@ internal sealed record RecordSelection
     }
 
     // The wildcard has no column for a tag that was empty in every record.
-    private IEnumerable<string> PlainColumns() => _properties.Where(tag => tag.IsTag && tag.Type == typeof(string) && !tag.IsNullable)
-        .Select(tag => $"{LineSyntax.Quote(tag.Column)}::tag AS {LineSyntax.Quote($"{tag.Column}{RecordColumns.FormSeparator}tag")}").Prepend("*");
+    private KeyValuePair<string, string>[] TagAliases() =>
+    [
+        .. from tag in _properties
+           where tag.IsTag && tag.Type == typeof(string) && !tag.IsNullable
+           select KeyValuePair.Create(tag.Column, $"{tag.Column}{RecordColumns.FormSeparator}tag"),
+    ];
+
+    private IEnumerable<string> PlainColumns() => TagAliases().Select(tag => $"{LineSyntax.Quote(tag.Key)}::tag AS {LineSyntax.Quote(tag.Value)}").Prepend("*");
+
+    private KeyValuePair<string, string> ValueOf(TagCondition condition) => new(condition.Column, (string)Parameters[condition.Parameter[1..]]);
 
     private TagCondition ConditionOf(string name, RecordProperty? tag, object? value)
     {

@@ -34,7 +34,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
             Require(line.Tag(RecordLine.KeyOf(name, "a key"), StoredValues.Tag(TagOf(value, name), Quoted(name))), name, RecordLine.TagRule);
         }
 
-        int fieldsAt = line.Text.Length;
+        line.StartFields();
         foreach ((string name, object? value) in cells.Where(cell => !Options.Tags.Contains(cell.Key)))
         {
             if (ValueOf(value, name) is { } present)
@@ -43,7 +43,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
             }
         }
 
-        line.StartFieldsAt(fieldsAt, Subject);
+        line.EndFields(Subject);
         line.End(TimeOf(ValueOf(time, RecordProperty.TimeColumn)) is { } own ? Timestamps.FromDateTimeOffset(own) : clock.NextNs(), Subject);
         return line;
     }

@@ -11,26 +11,30 @@ internal static class NumberCodecs
     private const int MaxChars = 32;
     private const double MaxExactInteger = 1L << 53;
 
-    public static Dictionary<Type, ValueCodec> Create() => new()
+    // Each instantiation is compiled at run time, and a program uses few of them.
+    private static readonly Dictionary<Type, Lazy<ValueCodec>> Codecs = new()
     {
-        [typeof(sbyte)] = Integer<sbyte>(),
-        [typeof(byte)] = Integer<byte>(),
-        [typeof(short)] = Integer<short>(),
-        [typeof(ushort)] = Integer<ushort>(),
-        [typeof(int)] = Integer<int>(),
-        [typeof(uint)] = Integer<uint>(),
-        [typeof(long)] = Integer<long>(),
-        [typeof(ulong)] = Integer<ulong>(isUnsignedField: true),
-        [typeof(nint)] = Integer<nint>(),
-        [typeof(nuint)] = Integer<nuint>(isUnsignedField: true),
-        [typeof(Int128)] = Integer<Int128>(),
-        [typeof(UInt128)] = Integer<UInt128>(isUnsignedField: true),
-        [typeof(BigInteger)] = Integer<BigInteger>(),
-        [typeof(Half)] = Float<Half>(WithSameDigits),
-        [typeof(float)] = Float<float>(Widen),
-        [typeof(double)] = Float<double>(number => number),
-        [typeof(decimal)] = new(value => DecimalField((decimal)value), value => DecimalText((decimal)value), cell => DecimalOf(cell)),
+        [typeof(sbyte)] = new(() => Integer<sbyte>()),
+        [typeof(byte)] = new(() => Integer<byte>()),
+        [typeof(short)] = new(() => Integer<short>()),
+        [typeof(ushort)] = new(() => Integer<ushort>()),
+        [typeof(int)] = new(() => Integer<int>()),
+        [typeof(uint)] = new(() => Integer<uint>()),
+        [typeof(long)] = new(() => Integer<long>()),
+        [typeof(ulong)] = new(() => Integer<ulong>(isUnsignedField: true)),
+        [typeof(nint)] = new(() => Integer<nint>()),
+        [typeof(nuint)] = new(() => Integer<nuint>(isUnsignedField: true)),
+        [typeof(Int128)] = new(() => Integer<Int128>()),
+        [typeof(UInt128)] = new(() => Integer<UInt128>(isUnsignedField: true)),
+        [typeof(BigInteger)] = new(() => Integer<BigInteger>()),
+        [typeof(Half)] = new(() => Float<Half>(WithSameDigits)),
+        [typeof(float)] = new(() => Float<float>(Widen)),
+        [typeof(double)] = new(() => Float<double>(number => number)),
+        [typeof(decimal)] = new(() => new(value => DecimalField((decimal)value), value => DecimalText((decimal)value), cell => DecimalOf(cell))),
     };
+
+    /// <summary>Returns null for a type that is no number.</summary>
+    public static ValueCodec? Of(Type type) => Codecs.GetValueOrDefault(type)?.Value;
 
     /// <summary>Returns the double with the digits of a float: 21.1 for 21.1f, where a cast results in 21.100000381469727.</summary>
     public static double Widen(float value)

@@ -1,12 +1,12 @@
 using System.Buffers;
-using System.Buffers.Text;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>The line protocol of one record. Disposal returns it to its thread. A method returns false for a value that a line cannot hold.</summary>
+/// <summary>Builds the row of one record. Disposal returns it to its thread. A method returns false for a value that a line cannot hold.</summary>
 internal sealed class RecordLine : IDisposable
 {
     public const string MeasurementRule = "A measurement must not be empty, start with #, contain a control character, or end with a backslash.";
@@ -15,22 +15,25 @@ internal sealed class RecordLine : IDisposable
 
     private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
     private const int MaxKeptBytes = 64 << 10;
-    private const int MaxIntegerBytes = 20;
 
     private static readonly SearchValues<char> TagSpecials = SearchValues.Create(",= \\\r\n");
 
     [ThreadStatic]
     private static RecordLine? _idle;
 
+    private readonly RowPrinter _printer = new();
     private byte[] _bytes = new byte[256];
     private int _length;
     private int _seriesKeyLength;
-    private int _timeOffset;
 
-    public ReadOnlySpan<byte> Text => _bytes.AsSpan(0, _length);
+    /// <summary>The complete record as a <see cref="RecordRow"/>.</summary>
+    public ReadOnlySpan<byte> Row => _bytes.AsSpan(0, _length);
+
+    /// <summary>The complete record as line protocol, printed at each call.</summary>
+    public ReadOnlySpan<byte> Text => _printer.Print(new RecordRow(Row));
 
     /// <summary>The measurement and the sorted tags.</summary>
-    public ReadOnlySpan<byte> SeriesKey => _bytes.AsSpan(0, _seriesKeyLength);
+    public ReadOnlySpan<byte> SeriesKey => _bytes.AsSpan(RecordRow.HeaderBytes, _seriesKeyLength);
 
     public long TimestampNs { get; private set; }
 
@@ -38,11 +41,11 @@ internal sealed class RecordLine : IDisposable
     public static RecordLine Rent()
     {
         RecordLine line = _idle ?? new RecordLine();
-        (_idle, line._length) = (null, 0); // a property's getter may write a record too
+        (_idle, line._length) = (null, RecordRow.HeaderBytes); // a property's getter may write a record too
         return line;
     }
 
-    /// <summary>Returns what precedes the value of a tag or field.</summary>
+    /// <summary>Returns the key of a tag or field, between a comma and an equals sign.</summary>
     /// <exception cref="ArgumentException">A line cannot hold the name. The message names the <paramref name="subject"/>.</exception>
     public static byte[] KeyOf(string name, string subject) => LineSyntax.IsKey(name)
         ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(name)}=")
@@ -50,17 +53,20 @@ internal sealed class RecordLine : IDisposable
 
     public void Dispose() => _idle = _bytes.Length <= MaxKeptBytes ? this : null;
 
-    /// <summary>Turns the comma before the first field into a space.</summary>
-    /// <exception cref="ArgumentException">There is no field. The message names the <paramref name="subject"/>.</exception>
-    public void StartFieldsAt(int offset, string subject)
+    /// <summary>Ends the measurement and the tags.</summary>
+    public void StartFields()
     {
-        if (offset == _length)
+        _seriesKeyLength = _length - RecordRow.HeaderBytes;
+        Append(" "u8);
+    }
+
+    /// <exception cref="ArgumentException">There is no field. The message names the <paramref name="subject"/>.</exception>
+    public void EndFields(string subject)
+    {
+        if (_length == RecordRow.HeaderBytes + _seriesKeyLength + 1)
         {
             throw Invalid($"The {subject} has no field with a value, so nothing would be stored.");
         }
-
-        _bytes[offset] = (byte)' ';
-        _seriesKeyLength = offset;
     }
 
     public void Append(ReadOnlySpan<byte> text)
@@ -88,69 +94,35 @@ internal sealed class RecordLine : IDisposable
 
     public bool Field(byte[] key, string? value)
     {
-        if (value is null || value.AsSpan().ContainsAny('"', '\\'))
+        if (value is null)
         {
-            return value is null || Encode(key, LineSyntax.Quote(value));
+            return true;
         }
 
-        Append(key);
-        return Encode("\""u8, value) && Encode("\""u8, "");
+        int cellAt = _length;
+        Add(key, FieldType.Text, bits: 0);
+        int textAt = _length;
+        bool isValid = Encode([], value.AsSpan().ContainsAny('"', '\\') ? LineSyntax.Quote(value)[1..^1] : value);
+        MemoryMarshal.Write(_bytes.AsSpan(cellAt), new RecordRow.Cell((ulong)(_length - textAt), key.Length - 1, (int)FieldType.Text));
+        return isValid;
     }
 
-    public bool Field(byte[] key, double? value)
-    {
-        if (value is not { } number || !double.IsFinite(number))
-        {
-            return value is null;
-        }
+    public bool Field(byte[] key, double? value) =>
+        value is not { } number || (double.IsFinite(number) && Add(key, FieldType.Float64, BitConverter.DoubleToUInt64Bits(number)));
 
-        Append(key);
-        _length += NumberText.Format(number, Reserve(NumberText.MaxBytes));
-        return true;
-    }
+    public bool Field(byte[] key, long? value) => value is not { } number || Add(key, FieldType.Signed64, (ulong)number);
 
-    public bool Field(byte[] key, long? value)
-    {
-        if (value is { } number)
-        {
-            Integer(key, number, "i"u8);
-        }
+    public bool Field(byte[] key, ulong? value) => value is not { } number || Add(key, FieldType.Unsigned64, number);
 
-        return true;
-    }
-
-    public bool Field(byte[] key, ulong? value)
-    {
-        if (value is { } number)
-        {
-            Append(key);
-            Utf8Formatter.TryFormat(number, Reserve(MaxIntegerBytes), out int length);
-            _length += length;
-            Append("u"u8);
-        }
-
-        return true;
-    }
-
-    public bool Field(byte[] key, bool? value)
-    {
-        if (value is { } flag)
-        {
-            Append(key);
-            Append(flag ? "t"u8 : "f"u8);
-        }
-
-        return true;
-    }
+    public bool Field(byte[] key, bool? value) => value is not { } flag || Add(key, FieldType.Bool, flag ? 1UL : 0);
 
     /// <exception cref="ArgumentException">The line is too long. The message names the <paramref name="subject"/>.</exception>
     public void End(long timestampNs, string subject)
     {
-        _timeOffset = _length;
         MoveTo(timestampNs);
 
         // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
-        if (_length > MaxMultilineBytes && Text[..^1].Contains((byte)'\n'))
+        if (_length > MaxMultilineBytes / RecordRow.MaxLineGrowth && Text is { Length: > MaxMultilineBytes } text && text[..^1].Contains((byte)'\n'))
         {
             throw Invalid($"The {subject} has a string with a line break, and is longer than the limit of {MaxMultilineBytes} bytes.");
         }
@@ -159,18 +131,19 @@ internal sealed class RecordLine : IDisposable
     /// <summary>Replaces the time of a complete line.</summary>
     public void MoveTo(long timestampNs)
     {
-        (TimestampNs, _length) = (timestampNs, _timeOffset);
-        Integer(" "u8, timestampNs, "\n"u8);
+        TimestampNs = timestampNs;
+        MemoryMarshal.Write(_bytes, new RecordRow.Header(_length, _seriesKeyLength, timestampNs));
     }
 
     private static ArgumentException Invalid(string message, string parameter = "record") => new(message, parameter);
 
-    private void Integer(ReadOnlySpan<byte> before, long number, ReadOnlySpan<byte> after)
+    private bool Add(byte[] key, FieldType type, ulong bits)
     {
-        Append(before);
-        Utf8Formatter.TryFormat(number, Reserve(MaxIntegerBytes), out int length);
-        _length += length;
-        Append(after);
+        ReadOnlySpan<byte> withoutComma = key.AsSpan(1);
+        MemoryMarshal.Write(Reserve(RecordRow.CellBytes), new RecordRow.Cell(bits, withoutComma.Length, (int)type));
+        _length += RecordRow.CellBytes;
+        Append(withoutComma);
+        return true;
     }
 
     private bool Encode(ReadOnlySpan<byte> before, string text)

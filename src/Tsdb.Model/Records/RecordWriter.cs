@@ -70,9 +70,9 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         }
 
         Append(line, _tags, record, RecordLine.TagRule);
-        int fieldsAt = line.Text.Length;
+        line.StartFields();
         Append(line, _fields, record, RecordLine.FieldRule);
-        line.StartFieldsAt(fieldsAt, Name);
+        line.EndFields(Name);
         line.End(_time(record) is { } time ? TimestampOf(time) : clock.NextNs(), Name);
         return line;
     }

@@ -64,7 +64,7 @@ internal sealed class SingleRecords(WriteClock clock, Notices notices)
     private bool IsFirstOverwrite(Type type, RecordLine line, ulong series)
     {
         var content = new HashCode();
-        content.AddBytes(line.Text);
+        content.AddBytes(line.Row);
         (ulong Series, long TimeNs, int Content) next = (series, line.TimestampNs, content.ToHashCode());
         lock (_gate)
         {

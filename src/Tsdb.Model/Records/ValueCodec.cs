@@ -16,7 +16,7 @@ internal sealed record ValueCodec(Func<object, FieldValue> ToField, Func<object,
     private const string DateFormat = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK";
     private const string TimeFormat = "HH:mm:ss.FFFFFFF";
 
-    private static readonly Dictionary<Type, ValueCodec> Codecs = new(NumberCodecs.Create())
+    private static readonly Dictionary<Type, ValueCodec> Codecs = new()
     {
         [typeof(string)] = Text<string>(text => text, text => text),
         [typeof(char)] = Text<char>(char.ToString, text => text is [var single] ? single : null),
@@ -40,7 +40,7 @@ internal sealed record ValueCodec(Func<object, FieldValue> ToField, Func<object,
     };
 
     /// <summary>Returns null for a type that needs a converter.</summary>
-    public static ValueCodec? Of(Type type) => type.IsEnum ? OfEnum(type) : Codecs.GetValueOrDefault(type);
+    public static ValueCodec? Of(Type type) => type.IsEnum ? OfEnum(type) : Codecs.GetValueOrDefault(type) ?? NumberCodecs.Of(type);
 
     private static ValueCodec Text<T>(Func<T, string> format, Func<string, object?> parse, Func<object, object?>? fromOther = null) =>
         new(value => FieldValue.From(format((T)value)), value => format((T)value), cell => cell is string text ? parse(text) : fromOther?.Invoke(cell));
@@ -48,7 +48,7 @@ internal sealed record ValueCodec(Func<object, FieldValue> ToField, Func<object,
     private static ValueCodec OfEnum(Type type) => Text<Enum>(
         EnumText,
         text => Enum.TryParse(type, text, out object? value) || Enum.TryParse(type, text, ignoreCase: true, out value) ? value : null,
-        cell => Codecs[Enum.GetUnderlyingType(type)].FromCell(cell) is { } number ? Enum.ToObject(type, number) : null);
+        cell => Of(Enum.GetUnderlyingType(type))!.FromCell(cell) is { } number ? Enum.ToObject(type, number) : null);
 
     // A value without a name is its number, whose sign would depend on the culture.
     private static string EnumText(Enum value)
