@@ -123,7 +123,7 @@ package() {
 if [ -z "$programs" ]; then
     step "NuGet packages"
     for library in AspNetCore Aspire.Hosting Client Rules; do # each also packs the libraries that it references
-        dotnet pack "$root/src/Tsdb.$library" -c Release -o "$output" -v quiet -p:WebPage=required
+        dotnet pack "$root/src/Tsdb.$library" -c Release -o "$output" -v quiet -p:WebPage=required -p:Precompile=all
     done
     dotnet pack "$root/tools/Tsdb.Tool" -c Release -o "$output" -v quiet
 fi
