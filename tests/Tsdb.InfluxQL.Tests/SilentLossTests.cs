@@ -17,6 +17,16 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public async Task Select_WideIntegerWithoutItsExactCopy_HasAHint([Values] bool hasCopy)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            "m v=9007199254740995i 1", options => options with { LineProtocol = options.LineProtocol with { StoreStrings = hasCopy } });
+
+        Assert.That(await test.RunAsync("SELECT v FROM m"), Does.Contain(hasCopy ? "9007199254740995" : "9007199254740996"));
+        Assert.That(await test.HintsAsync("SELECT v FROM m"), hasCopy ? Is.Empty : Has.One.Contains("in v may be rounded"));
+    }
+
+    [Test]
     public async Task Show_WithoutADatabase_CoversAllOfThem()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a v=1 1");

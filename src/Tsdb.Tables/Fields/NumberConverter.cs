@@ -14,6 +14,7 @@ namespace Tsdb.Tables.Fields;
 internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNotes notes)
 {
     private StoredField? _notedNaN;
+    private StoredField? _notedRounding;
 
     /// <summary>Converts a column in place.</summary>
     /// <param name="field">The field.</param>
@@ -102,6 +103,7 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNote
             return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
         }
 
+        NoteRounding(field, number);
         return wanted == FieldType.Bool ? FieldValue.From(number != 0) : FieldTypes.Cast(FieldValue.From(number), wanted);
     }
 
@@ -111,6 +113,16 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNote
         {
             _notedNaN = field;
             notes.NoteOmitted($"the NaN samples of {field.Entry.MetricName}, which PromQL reads");
+        }
+    }
+
+    private void NoteRounding(StoredField field, double number)
+    {
+        bool isWideInteger = Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType is FieldType.Signed64 or FieldType.Unsigned64;
+        if (isWideInteger && !ReferenceEquals(_notedRounding, field))
+        {
+            _notedRounding = field;
+            notes.Advise($"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, or StoreStrings was off");
         }
     }
 
