@@ -27,7 +27,7 @@ internal static class RecordApi
     {
         ArgumentNullException.ThrowIfNull(query);
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
-        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, engine => engine.Parse(query, parameters.ValueOf), parameters);
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, engine => engine.Parse(query, parameters.ValueOf), parameters, CancellationToken.None);
         return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
     }
 
@@ -35,14 +35,15 @@ internal static class RecordApi
         TimeSeriesDatabase database, PlainSelection selection, string? name, Action<string>? onWarning, CancellationToken cancellationToken)
     {
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), WantsHints = true };
-        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, _ => InfluxScript.Of(selection), parameters);
+        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, _ => InfluxScript.Of(selection), parameters, CancellationToken.None);
         return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
     }
 
     // Not Select: the operators of System.Linq resume on the caller's context, which may be a UI thread that waits for them.
+    // The token is that of the enumerator.
     private static async IAsyncEnumerable<RecordPart> StreamAsync(
         TimeSeriesDatabase database, Func<InfluxEngine, InfluxScript> script, InfluxQueryParameters parameters,
-        [EnumeratorCancellation] CancellationToken stop = default)
+        [EnumeratorCancellation] CancellationToken stop)
     {
         SharedNames.Advise(database, parameters.Database);
         InfluxEngine engine = database.Open.InfluxQL;

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Runtime.Loader;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.EndToEnd.Tests;
@@ -16,7 +18,9 @@ public sealed class PrecompiledPackageTests
         await db.WriteRecordsAsync(Enumerable.Range(0, 100).Select(index => new Step("a", DateTimeOffset.UnixEpoch.AddDays(index), index, "on")));
         Step? last = await db.ReadLatestRecordAsync<Step>(new() { Tags = { ["Room"] = "a" } });
         long sum = await db.QuerySqlAsync<long>("SELECT sum(value) FROM step").SingleAsync();
-        Console.WriteLine($"{last?.Value} {sum} {System.Runtime.JitInfo.GetCompiledMethodCount()}");
+        await db.CompactAsync();
+        if ((last?.Value, sum) != (99, 4950)) throw new InvalidDataException($"{last} {sum}");
+        Console.WriteLine(System.Runtime.JitInfo.GetCompiledMethodCount());
 
         record Step([property: TsdbTag] string Room, DateTimeOffset Time, int Value, string State);
         """;
@@ -47,20 +51,43 @@ public sealed class PrecompiledPackageTests
     public void DeleteDirectory() => _directory?.Dispose();
 
     [Test]
-    public async Task Build_WithPlainReference_RunsPrecompiledCode() => Assert.That(await RunAsync("build"), Is.LessThan(3000));
+    public async Task Build_WithPlainReference_RunsPrecompiledCode() =>
+        Assert.That(await RunAsync(await BuildAsync("plain", "build")), Is.LessThan(5000), "The IL alone needs over 9,000 methods.");
+
+    [Test]
+    public async Task Build_LoadedAsSeveralPlugins_RunsEach()
+    {
+        string path = await BuildAsync("plugin", "build") + ".dll";
+        foreach (bool isCollectible in (bool[])[false, false, true])
+        {
+            MethodInfo main = new PluginContext(path, isCollectible).LoadFromAssemblyPath(path).EntryPoint!;
+            Assert.That(() => main.Invoke(null, [Array.Empty<string>()]), Throws.Nothing);
+        }
+    }
 
     [TestCase("PublishReadyToRun")]
     [TestCase("PublishSingleFile")]
     [TestCase("PublishTrimmed")]
     [TestCase("PublishAot")]
-    public Task Publish_InAnyMode_Runs(string property) => RunAsync("publish", "-r", RuntimeInformation.RuntimeIdentifier, $"-p:{property}=true");
+    public async Task Publish_InAnyMode_Runs(string property) =>
+        await RunAsync(await BuildAsync(property, "publish", "-r", RuntimeInformation.RuntimeIdentifier, $"-p:{property}=true"));
 
     // Returns the number of methods that were compiled at run time.
-    private async Task<int> RunAsync(params string[] command)
+    private static async Task<int> RunAsync(string executable)
     {
-        using var project = new TemporaryDirectory();
-        await File.WriteAllTextAsync(project["Program.cs"], Program);
-        await File.WriteAllTextAsync(project["app.csproj"], $"""
+        using Process app = Process.Start(new ProcessStartInfo(executable) { RedirectStandardOutput = true })!;
+        string output = await app.StandardOutput.ReadToEndAsync();
+        await app.WaitForExitAsync();
+        Assert.That(app.ExitCode, Is.Zero);
+        return int.Parse(output, CultureInfo.InvariantCulture);
+    }
+
+    // Returns the path of the executable.
+    private async Task<string> BuildAsync(string name, params string[] command)
+    {
+        string project = Directory.CreateDirectory(_directory![name]).FullName;
+        await File.WriteAllTextAsync(Path.Combine(project, "Program.cs"), Program);
+        await File.WriteAllTextAsync(Path.Combine(project, "app.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
@@ -68,7 +95,7 @@ public sealed class PrecompiledPackageTests
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <NuGetAudit>false</NuGetAudit>
-                <RestoreAdditionalProjectSources>{_directory!["feed"]}</RestoreAdditionalProjectSources>
+                <RestoreAdditionalProjectSources>{_directory["feed"]}</RestoreAdditionalProjectSources>
                 <RestorePackagesPath>{_directory["cache"]}</RestorePackagesPath>
               </PropertyGroup>
               <ItemGroup>
@@ -76,13 +103,15 @@ public sealed class PrecompiledPackageTests
               </ItemGroup>
             </Project>
             """);
-        await DotnetCommand.RunAsync(project.Path, [.. command, "-c", "Release", "-o", project["out"]]);
+        await DotnetCommand.RunAsync(project, [.. command, "-c", "Release", "-o", "out"]);
+        return Path.Combine(project, "out", "app");
+    }
 
-        using Process app = Process.Start(new ProcessStartInfo(Path.Combine(project["out"], "app")) { RedirectStandardOutput = true })!;
-        string[] output = (await app.StandardOutput.ReadToEndAsync()).Split(' ');
-        await app.WaitForExitAsync();
-        Assert.That(app.ExitCode, Is.Zero);
-        Assert.That(output[..2], Is.EqualTo((string[])["99", "4950"]));
-        return int.Parse(output[2], CultureInfo.InvariantCulture);
+    private sealed class PluginContext(string path, bool isCollectible) : AssemblyLoadContext(isCollectible)
+    {
+        private readonly AssemblyDependencyResolver _resolver = new(path);
+
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            _resolver.ResolveAssemblyToPath(assemblyName) is { } file ? LoadFromAssemblyPath(file) : null;
     }
 }
