@@ -91,6 +91,14 @@ internal sealed class Pack
         return low;
     }
 
+    /// <summary>Returns true if a group has rows of a tag set. The group must not precede <see cref="FirstGroupOf"/>.</summary>
+    public bool HasRowsOf(int group, int tagSet)
+    {
+        GroupEntry entry = GroupAt(group);
+        _directory.Require(entry.LastTagSet >= tagSet, _groupsOffset, "the row groups do not cover their tag sets in order");
+        return entry.FirstTagSet <= tagSet;
+    }
+
     /// <summary>Decodes the first row of each tag set of a group, and then the row count.</summary>
     [SkipLocalsInit]
     public void ReadStarts(in GroupEntry group, Span<int> starts)

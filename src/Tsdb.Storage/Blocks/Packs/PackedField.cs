@@ -127,7 +127,7 @@ internal sealed class PackedField
     {
         int tagSet = Column.TagSetOf((int)(row - FirstRow));
         ChunkEntry[] chunks = [];
-        for (int group = Pack.FirstGroupOf(tagSet); group < Pack.GroupCount && Pack.GroupAt(group).FirstTagSet <= tagSet; group++)
+        for (int group = Pack.FirstGroupOf(tagSet); group < Pack.GroupCount && Pack.HasRowsOf(group, tagSet); group++)
         {
             if (FrameOf(group).ChunkOf(tagSet) is { } chunk)
             {
