@@ -59,7 +59,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Rejections = new RejectedLines(options);
         if (metrics.HasListener)
         {
-            _ = (RemoteWrite, Otlp); // their gauges exist from the start
+            _ = (RemoteWrite, Otlp, Import); // their gauges exist from the start
         }
     }
 

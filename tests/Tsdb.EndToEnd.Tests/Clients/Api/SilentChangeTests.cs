@@ -2,7 +2,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
 
-/// <summary>A record reads back as it was written, or the program is told why it does not.</summary>
+/// <summary>Records round-trip unchanged, or an error or hint reports the difference.</summary>
 [TestFixture("embedded")]
 [TestFixture("client")]
 public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFixture(implementation)
