@@ -104,6 +104,25 @@ public sealed class RollupTests
         Assert.That(result.Statistics.SamplesRead, Is.LessThan(5000), "one day of samples, plus a few per step");
     }
 
+    // Each day gets a rollup block of its own, or all share one. An instant query reaches into fewer blocks and days than a range query.
+    [Test]
+    public async Task Query_SamplesExpired_DependsNeitherOnBlocksNorOnItsRange(
+        [Values("m", "timestamp(m)", "quantile_over_time(1, m[20m])", "max_over_time(m[20m])")] string query, [Values] bool isRolledUpDaily)
+    {
+        await using TimeSeriesDatabase whole = await OpenWithExpiredQuartersAsync(isRolledUpDaily: false);
+        await using TimeSeriesDatabase db = await OpenWithExpiredQuartersAsync(isRolledUpDaily);
+        const long stepMs = 7 * 60_000;
+        long startMs = (FirstDay + DayCount) * DayNs / 1_000_000;
+        using QueryResult range = whole.QueryRange(query, startMs, startMs + (3 * 24 * 3_600_000), stepMs);
+
+        Assert.That(range.Series.Single().PointCount, Is.GreaterThan(200));
+        foreach (ResultPoint point in range.Series.Single())
+        {
+            using QueryResult instant = db.Query(query, startMs + (point.Step * stepMs));
+            Assert.That(instant.Series.Select(FirstValueOf), Is.EqualTo([point.Value]), $"{TimeSpan.FromMilliseconds(point.Step * stepMs)} after the start");
+        }
+    }
+
     [Test]
     public async Task Expiry_WritesHaveStopped_RollsUpFirst([Values(1, 72)] int retentionHours, [Values] bool isStoppedMeanwhile)
     {
@@ -148,7 +167,12 @@ public sealed class RollupTests
     private static double Count(TimeSeriesDatabase db)
     {
         using QueryResult result = db.Query("count_over_time(m[10d])", (FirstDay + DayCount + 1) * DayNs / 1_000_000);
-        ResultSeries.PointEnumerator points = result.Series.Single().GetEnumerator();
+        return FirstValueOf(result.Series.Single());
+    }
+
+    private static double FirstValueOf(ResultSeries series)
+    {
+        ResultSeries.PointEnumerator points = series.GetEnumerator();
         points.MoveNext();
         return points.Current.Value;
     }
@@ -175,6 +199,29 @@ public sealed class RollupTests
         await db.CompactAsync();
         _time.Advance(TimeSpan.FromDays(10)); // 22 days after the first, 18 after the last
         await db.CompactAsync();
+        return db;
+    }
+
+    // Three days with samples at 5, 20 and 35 minutes past each hour.
+    private async Task<TimeSeriesDatabase> OpenWithExpiredQuartersAsync(bool isRolledUpDaily)
+    {
+        SetClock();
+        TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem(), TimeSpan.FromDays(6), Hourly);
+        _time.Advance(TimeSpan.FromDays(5));
+        foreach (int[] hours in Enumerable.Range(0, 3 * 24).Chunk(isRolledUpDaily ? 24 : 3 * 24))
+        {
+            var batch = new SampleBatch();
+            foreach (int minute in hours.SelectMany(hour => (int[])[(hour * 60) + 5, (hour * 60) + 20, (hour * 60) + 35]))
+            {
+                batch.Add(Series[0], ((FirstDay + DayCount) * DayNs) + (minute * MinuteNs), minute);
+            }
+
+            await db.WriteAsync(batch);
+            await db.CompactAsync();
+        }
+
+        _time.Advance(TimeSpan.FromDays(5));
+        await db.CompactAsync(); // no later write has closed the last day
         return db;
     }
 

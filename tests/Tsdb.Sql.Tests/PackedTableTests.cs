@@ -1,9 +1,12 @@
+using Microsoft.Extensions.Time.Testing;
 using Tsdb.Embedded;
 using Tsdb.InfluxQL;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Storage.Packing;
 using Tsdb.Testing.Samples;
+using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Sql.Tests;
 
@@ -41,6 +44,47 @@ public sealed class PackedTableTests
                     Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, step {step}: {name}");
                 }
             }
+        }
+    }
+
+    [Test]
+    public async Task ExpiredSamplesWithRollups_PackedOrNot_GiveTheSameResults()
+    {
+        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 1, full: 20, "TSDB_PACKED_EXPIRIES")))
+        {
+            var random = new Random(seed);
+            var clock = new FakeTimeProvider(Timestamps.ToDateTimeOffset(StartNs).AddDays(4));
+            await using TestDatabase packed = await TestDatabase.OpenAsync(configure: plain => Expiring(TestDatabase.With(new() { MinTagSets = 2 }, plain)));
+            await using TestDatabase plain = await TestDatabase.OpenAsync(configure: Expiring);
+            for (int step = 0; step < 25; step++)
+            {
+                Func<TestDatabase, Task> change = step % 5 == 4 ? test => test.Database.CompactAsync(None) : Write(random, step);
+                await change(packed);
+                await change(plain);
+            }
+
+            clock.Advance(TimeSpan.FromHours(random.Next(36, 96)));
+            for (int step = 0; step < Steps; step++)
+            {
+                DateTimeOffset at = Timestamps.ToDateTimeOffset(StartNs + (step * StepNs)).AddMinutes(random.Next(10));
+                foreach (string query in (string[])["m_x", "sum_over_time(m_n[1h])", "quantile_over_time(1, m_x[25m])"])
+                {
+                    Assert.That(await PromAsync(packed, query, at), Is.EqualTo(await PromAsync(plain, query, at)), $"TSDB_SEED={seed}: {query} at {at:s}");
+                }
+            }
+
+            Assert.That(await PromAsync(packed, "count_over_time(m_x[1d])", Timestamps.ToDateTimeOffset(StartNs).AddHours(12)), Is.Not.Empty);
+
+            TimeSeriesDatabaseOptions Expiring(TimeSeriesDatabaseOptions options) => options with
+            {
+                TimeProvider = clock,
+                Storage = options.Storage with
+                {
+                    Retention = TimeSpan.FromDays(5),
+                    RollupRules = [new([new LabelMatcher(MatchType.Equal, "db", "d")], TimeSpan.FromHours(1), null)],
+                    WalSyncInterval = TimeSpan.FromMinutes(1), // a jump of the clock fires the timer once per interval
+                },
+            };
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         _retention = retention;
         _snapshot = snapshot;
         _selection = selection;
-        _choice = new RollupChoice(set, retention, snapshot, Bounded(selection.Range, snapshot), edgeNs: 1, selection.Tenant);
+        _choice = new RollupChoice(set, retention, snapshot, Bounded(WithNextInterval(selection, snapshot), snapshot), edgeNs: 1, selection.Tenant);
         _reader = new RollupReader(selection.ReachNs > 0 ? Edges : All);
         _rollups = new RollupBuffer(selection.Memory);
     }
@@ -87,6 +87,12 @@ internal sealed unsafe class RollupSamples : IDisposable
         _chunk = null;
         _chunkBytes = 0;
     }
+
+    // Whether a series continues after its last sample in the range is told by the next interval, which may be on the next day.
+    private static TimeRange WithNextInterval(SeriesSelection selection, SourceSnapshot snapshot) =>
+        selection.ReachNs == 0 || selection.Range.IsEmpty || snapshot.Rollups.Count == 0
+            ? selection.Range
+            : selection.Range with { MaxTimeNs = Timestamps.AddSaturating(selection.Range.MaxTimeNs, snapshot.Rollups.Max(block => block.Meta.RollupNs)) };
 
     // The choice is made day by day, and a range may be unbounded.
     private static TimeRange Bounded(TimeRange range, SourceSnapshot snapshot)

@@ -32,7 +32,7 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
         SourceSnapshot snapshot = SourceSnapshot.Take(shards, blocks, masks, retention.Clamp(selection.Range));
         try
         {
-            snapshot.TakeRollups(set, selection.Range with { MinTimeNs = Timestamps.AddSaturating(selection.Range.MinTimeNs, -2 * Days.LengthNs) });
+            snapshot.TakeRollups(set, selection.Range);
             var choice = new RollupChoice(set, retention, snapshot, selection.Range, wish.EdgeNs, selection.Tenant);
             if (choice.Resolutions.Count == 0 || !AnyIsRolledUp(snapshot, selection, cancellationToken))
             {

@@ -113,10 +113,12 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>Returns a range of a series in a tiered block.</summary>
     public TieredRow TieredRowOf(int source, uint series, TimeRange range) => new(_blocks[source - Series.Length], series, range, _masks?[source]?.Of(series));
 
-    /// <summary>Also acquires the rollup blocks of a range. Must be called before the snapshot is shared.</summary>
+    /// <summary>Also acquires the rollup blocks that a read of a range of samples may need. Must be called before the snapshot is shared.</summary>
+    /// <remarks>A rollup is stored under the start of its interval, which lasts up to a day, and readers also look at the intervals on either side.</remarks>
     public void TakeRollups(RollupSet rollups, TimeRange range)
     {
-        rollups.HoldVisible(range, _rollups);
+        rollups.HoldVisible(
+            new(Timestamps.AddSaturating(range.MinTimeNs, -2 * Days.LengthNs), Timestamps.AddSaturating(range.MaxTimeNs, Days.LengthNs)), _rollups);
         _rollupIndexes = [.. _rollups.Select(block => new RollupIndex(block))];
         _rollupMasks = [.. _rollups.Select(rollups.Deletions.Of)];
     }
