@@ -21,21 +21,28 @@ internal static class OperatorBinder
         ("in", [var value, .. var items]) =>
             binder.Mixed.Apply(
                 [binder.Bind(value), .. items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.Bind(item)])],
-                operands => AsTimes(operands, each => In(each[0], each.Skip(1))),
+                operands => AsTimes(operands, each => In(each[0], each.Skip(1)), isEquality: true),
                 MixedFields.OperatorKind.Equality),
         _ => binder.Mixed.Apply(
             Array.ConvertAll(node.Operands, binder.Bind),
             operands => KindOf(node.Name) == MixedFields.OperatorKind.Other
                 ? Apply(binder.Invoke(node.Name, operands))
-                : AsTimes(operands, each => Apply(binder.Invoke(node.Name, each))),
+                : AsTimes(operands, each => Apply(binder.Invoke(node.Name, each)), KindOf(node.Name) == MixedFields.OperatorKind.Equality),
             KindOf(node.Name)),
     };
 
-    // A date field is text, in which 10:00:10.5Z precedes 10:00:10Z, and an offset counts as a local time. Text that is no time is still compared as text.
-    private static Expr AsTimes(Expr[] operands, Func<Expr[], Expr> compare) =>
-        Array.Exists(operands, operand => operand is Constant { IsTimeText: true }) && Array.TrueForAll(operands, operand => operand.Type == SqlType.Text)
+    // A date field is text, and a time has many spellings. Text that is no time is still compared as text, and so is a tag for equality, which the index finds.
+    private static Expr AsTimes(Expr[] operands, Func<Expr[], Expr> compare, bool isEquality)
+    {
+        bool takesSpellings = !isEquality || operands.Any(operand => operand.Columns().Any(column => column.Role != ColumnRole.Tag));
+        return Array.TrueForAll(operands, operand => operand.Type == SqlType.Text)
+            && Array.Exists(operands, operand => operand is Constant text && (text.IsTimeText || (takesSpellings && HasTimeOfDay(text))))
             ? new Coalesce([compare(Array.ConvertAll(operands, operand => operand.To(SqlType.Timestamp, isTry: true))), compare(operands)])
             : compare(operands);
+    }
+
+    private static bool HasTimeOfDay(Constant text) => !text.Value.IsNull && text.Value.AsString().Contains(':', StringComparison.Ordinal)
+        && text.To(SqlType.Timestamp, isTry: true) is Constant { Value.IsNull: false };
 
     private static MixedFields.OperatorKind KindOf(string name) => name switch
     {

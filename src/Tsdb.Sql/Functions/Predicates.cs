@@ -4,6 +4,7 @@ using System.Text;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Rows;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
@@ -45,8 +46,8 @@ internal static class Predicates
         {
             SqlKind.Float64 => Kernels.OfVectors(SqlType.Boolean, new FloatOrderKernel(outcomes)),
             SqlKind.Text when compare.Right is Constant => (arguments, result, _) => Vectorized.TestStrings(
-                arguments[0], text => Holds(text.SequenceCompareTo(arguments[1].TextAt(0))) != 0, result.Extend(arguments[0].Count, FieldType.Bool)),
-            SqlKind.Text => Kernels.OfRows(SqlType.Boolean, row => Holds(row.Text(0).SequenceCompareTo(row.Text(1)))),
+                arguments[0], text => HoldsFor(text, arguments[1].TextAt(0)) != 0, result.Extend(arguments[0].Count, FieldType.Bool)),
+            SqlKind.Text => Kernels.OfRows(SqlType.Boolean, row => HoldsFor(row.Text(0), row.Text(1))),
             _ when left.Kind != right.Kind =>
                 Kernels.OfBits(SqlType.Boolean, (a, b) => Holds(Arithmetic.Widen(a, left).CompareTo(Arithmetic.Widen(b, right)))),
             SqlKind.UInt64 => Kernels.OfVectors(SqlType.Boolean, new CompareKernel<ulong>(outcomes)),
@@ -54,6 +55,10 @@ internal static class Predicates
         };
 
         long Holds(int order) => ((int)outcomes >> (Math.Sign(order) + 1)) & 1;
+
+        // Equality must agree with the hash tables of joins and groups.
+        long HoldsFor(ReadOnlySpan<byte> a, ReadOnlySpan<byte> b) =>
+            Holds(compare.Operator is Comparator.Equal or Comparator.NotEqual ? a.SequenceCompareTo(b) : TextOrder.CompareKeys(a, b));
     }
 
     public static Kernel Of(InList list)
@@ -98,7 +103,7 @@ internal static class Predicates
 
     private static int Order(SqlType type, in ColumnVector left, in ColumnVector right, int row) => type.Kind switch
     {
-        SqlKind.Text => left.TextAt(row).SequenceCompareTo(right.TextAt(row)),
+        SqlKind.Text => TextOrder.Compare(left.TextAt(row), right.TextAt(row)),
         SqlKind.Float64 => OrderOfFloat(left.Bits[row]).CompareTo(OrderOfFloat(right.Bits[row])),
         _ => Arithmetic.Widen(left.Bits[row], type).CompareTo(Arithmetic.Widen(right.Bits[row], type)),
     };

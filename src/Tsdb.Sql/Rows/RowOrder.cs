@@ -79,6 +79,11 @@ internal sealed class RowOrder
 
         if (column.Type == FieldType.Text)
         {
+            if (TimeKeysOf(column, scratch) is { } times)
+            {
+                SplitByText(times, isDescending, scratch.Reserve(ref keys, column.Count), spare);
+            }
+
             SplitByText(column, isDescending, scratch.Reserve(ref keys, column.Count), spare);
         }
         else if (column.Type != FieldType.None)
@@ -99,6 +104,31 @@ internal sealed class RowOrder
         }
 
         return key ^ long.MinValue;
+    }
+
+    // Returns the keys of TextOrder; null if they are the strings themselves.
+    private ColumnVector? TimeKeysOf(in ColumnVector column, BatchMemory memory)
+    {
+        int row = 0;
+        while (row < column.Count && (column.IsNull(row) || !TextOrder.MayBeTime(column.TextAt(row))))
+        {
+            row++;
+        }
+
+        if (row == column.Count)
+        {
+            return null;
+        }
+
+        var keys = new ColumnBuffer(memory);
+        Span<byte> buffer = stackalloc byte[TextOrder.MaxKeyBytes];
+        for (row = 0; row < column.Count; row++)
+        {
+            _checkpoint.Pass();
+            keys.Extend(1, column.TypeAt(row))[0] = column.IsNull(row) ? 0 : keys.Strings.Add(TextOrder.KeyOf(column.TextAt(row), buffer));
+        }
+
+        return keys.Values;
     }
 
     private void SplitAll(ReadOnlySpan<long> keys, Span<int> spare)

@@ -32,7 +32,7 @@ internal readonly record struct SortColumn(int Index, bool IsDescending = false,
         int order = type switch
         {
             FieldType.None => 0,
-            FieldType.Text => left.TextAt(leftRow).SequenceCompareTo(right.TextAt(rightRow)),
+            FieldType.Text => TextOrder.Compare(left.TextAt(leftRow), right.TextAt(rightRow)),
             _ => ValueOrder.KeyOf(left.Bits[leftRow], type).CompareTo(ValueOrder.KeyOf(right.Bits[rightRow], type)),
         };
         return IsDescending ? -order : order;

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Numerics;
+using Tsdb.Sql.Rows;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 
@@ -116,7 +117,7 @@ internal sealed class Summarizer(Summary summary, BatchMemory memory)
         {
             FieldType.Float64 => BitConverter.Int64BitsToDouble(bits).CompareTo(BitConverter.Int64BitsToDouble(best.Bits)),
             FieldType.Unsigned64 => ((ulong)bits).CompareTo((ulong)best.Bits),
-            FieldType.Text => _strings[bits].SequenceCompareTo(_strings[best.Bits]),
+            FieldType.Text => TextOrder.Compare(_strings[bits], _strings[best.Bits]),
             _ => bits.CompareTo(best.Bits),
         };
         int sign = _kind is SummaryKind.Max or SummaryKind.Last ? 1 : -1;
