@@ -53,7 +53,7 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
                 string message = group.Number == default
                     ? $"The virtual shards {group.Map.Owners.ShardsOf(default)} have no owner."
                     : $"Shard group {group.Name} is unavailable: {down.Message}";
-                (Omit ?? throw new UnavailableException(message, RetryAfter))($"The result is incomplete. {message}");
+                (Omit ?? throw new UnavailableException(message, RetryAfter))(Model.Reading.ReadingNotes.PartialPrefix + message);
                 return;
             }
         }

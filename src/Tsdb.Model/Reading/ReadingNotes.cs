@@ -13,6 +13,9 @@ public sealed class ReadingNotes
     /// <summary>The maximum number of messages kept per kind.</summary>
     public const int MostTexts = 10;
 
+    /// <summary>Starts the warning of a partial result, which lacks data that is unavailable at the moment.</summary>
+    internal const string PartialPrefix = "The result is incomplete. ";
+
     private readonly Lock _gate = new();
     private List<string>? _warnings; // guarded by _gate and allocated lazily, as are the other lists
     private List<string>? _infos;

@@ -3,6 +3,7 @@ using Tsdb.Monitoring.Discovery;
 using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
+using Tsdb.Rules.Evaluation;
 
 namespace Tsdb.Monitoring.Notifying;
 
@@ -38,6 +39,11 @@ internal sealed class Notifier : IAsyncDisposable
         _services = services;
         _telemetry = new NotifierTelemetry(services, () => [.. Collect(set => set.Senders), .. _webhooks]);
         _webhooks = [.. webhooks.Select(webhook => new WebhookSender(services, _telemetry, webhook))];
+        foreach (WebhookSender webhook in _webhooks.Where(webhook => webhook.PrintsNoValue))
+        {
+            _telemetry.Logger.UnknownField(webhook.Name);
+        }
+
         _extra = new AlertmanagerSet(services, _telemetry, AlertmanagerConfig.Default, Retire);
         _discovery = new DiscoveryManager(services, "notify");
         _discovery.Changed += FollowDiscovery;
@@ -87,6 +93,15 @@ internal sealed class Notifier : IAsyncDisposable
     /// <param name="tenant">The tenant's name; null for the default tenant.</param>
     /// <param name="isResponsible">See <see cref="QueuedAlert.IsResponsible"/>.</param>
     public IAlertSink SinkFor(string? tenant, Func<bool>? isResponsible = null) => new Sink(this, tenant ?? "", isResponsible);
+
+    /// <summary>Returns an alert as the receivers get it; null if relabeling drops it.</summary>
+    public QueuedAlert? Address(QueuedAlert alert)
+    {
+        lock (_gate)
+        {
+            return Label(alert);
+        }
+    }
 
     /// <summary>Returns the webhooks that get the alerts of a tenant, which is null for the default one.</summary>
     public WebhookSender[] WebhooksOf(string? tenant) => [.. _webhooks.Where(webhook => webhook.Options.Tenants.Contains(tenant ?? ""))];
@@ -164,7 +179,13 @@ internal sealed class Notifier : IAsyncDisposable
     private QueuedAlert? Label(QueuedAlert queued)
     {
         LabelSet labels = queued.Tenant is "" ? queued.Alert.Labels : LabelMaps.WithDefaults(LabelSet.Of((TenantLabel, queued.Tenant)), queued.Alert.Labels);
-        return queued.With(_relabeling.Apply(LabelMaps.WithDefaults(labels, _externalLabels)));
+        return queued.With(_relabeling.Apply(LabelMaps.WithDefaults(labels, _externalLabels))) is { } labeled
+            ? labeled with { GroupLabels = LabelSet.Of([.. labeled.Alert.Labels.Where(IsOfGroup).Select(label => (label.Name, label.Value))]) }
+            : null;
+
+        // With the external labels, one server does not close the group of another that uses the same receiver.
+        bool IsOfGroup(Label label) =>
+            label.Name == AlertSeries.NameLabel || (label.Name == TenantLabel && queued.Tenant is not "") || _externalLabels[label.Name].Length > 0;
     }
 
     private sealed class Sink(Notifier notifier, string tenant, Func<bool>? isResponsible) : IAlertSink

@@ -1,3 +1,4 @@
+using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Monitoring.Webhooks;
@@ -20,7 +21,7 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
     private readonly CancellationTokenSource _draining = new();
     private readonly CancellationTokenSource _stopping = new(Timeout.InfiniteTimeSpan, services.Time);
     private readonly Lock _gate = new();
-    private readonly WebhookQueue _queue = new(options.RepeatInterval); // guarded by _gate
+    private readonly WebhookQueue _queue = new(options.RepeatInterval, options.Config); // guarded by _gate
     private Task? _loop; // guarded by _gate; null while the queue is empty
     private int _batchCount = MaxBatchCount; // used by the loop
     private volatile string? _error;
@@ -42,6 +43,21 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
 
     /// <summary>Why the last request failed; null if it did not.</summary>
     public string? Error => _error;
+
+    /// <inheritdoc cref="WebhookEncoder.PrintsNoValue"/>
+    public bool PrintsNoValue => _encoder.PrintsNoValue;
+
+    /// <inheritdoc cref="WebhookQueue.IsOwed"/>
+    public bool IsOwed(LabelSet alert) => Locked(() => _queue.IsOwed(alert));
+
+    /// <inheritdoc cref="WebhookQueue.Assume"/>
+    public void Assume(IEnumerable<QueuedAlert> alerts, string? replacedTenant = null)
+    {
+        lock (_gate)
+        {
+            _queue.Assume(alerts, replacedTenant);
+        }
+    }
 
     /// <summary>Takes those of the alerts that belong to its tenants.</summary>
     public void Add(QueuedAlert[] alerts)
@@ -77,14 +93,6 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
         }
     }
 
-    private void Remove(Predicate<QueuedAlert> match, bool isDone)
-    {
-        lock (_gate)
-        {
-            _queue.Remove(match, isDone);
-        }
-    }
-
     // Ends the loop under the lock, so that the next alert starts another.
     private bool Continues()
     {
@@ -105,12 +113,12 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             TimeSpan[] pauses = [options.GroupWait, Retry.After(failures), failure?.RetryAfter ?? TimeSpan.Zero];
             await Task.Delay(pauses.Max(), services.Time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             bool isDraining = _draining.IsCancellationRequested;
-            if (NextBatch() is not [_, ..] batch)
+            if (!DiscardReplaced())
             {
                 continue;
             }
 
-            failure = await SendAsync(batch).ConfigureAwait(false);
+            failure = await SendGatheredAsync().ConfigureAwait(false);
             if (failure is null && failures > 0)
             {
                 telemetry.Logger.Recovered(Name);
@@ -131,21 +139,48 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
         }
     }
 
-    // What a replaced primary has queued would arrive after the newer messages of its successor, which restores those alerts.
-    private QueuedAlert[] NextBatch()
+    // What a replaced primary has queued would arrive after the newer messages of its successor, which restores those alerts. Returns true if any is left.
+    private bool DiscardReplaced()
     {
-        QueuedAlert[] batch = Locked(() => _queue.Peek(_batchCount));
-        Func<bool>?[] replaced = [.. batch.Select(alert => alert.IsResponsible).Distinct().Where(isResponsible => isResponsible?.Invoke() == false)];
-        Remove(alert => replaced.Contains(alert.IsResponsible), isDone: false);
-        return [.. batch.Where(alert => !replaced.Contains(alert.IsResponsible))];
+        Func<bool>?[] replaced = [.. Locked(_queue.Senders).Where(isResponsible => isResponsible?.Invoke() == false)];
+        return Locked(() =>
+        {
+            _queue.Discard(alert => replaced.Contains(alert.IsResponsible));
+            return _queue.Count > 0;
+        });
     }
 
-    // A rejected message is halved until it is small enough for the receiver, or has only the alert that is to blame.
-    private async Task<WebhookFailure?> SendAsync(QueuedAlert[] batch)
+    // Sends a message for each group that has gathered. Without groups it sends only one, since ntfy limits the rate.
+    private async Task<WebhookFailure?> SendGatheredAsync()
     {
-        WebhookMessage message = _encoder.Fit(new WebhookMessage(Name, options.ExternalUrl(), [.. batch.Select(queued => queued.Alert)]));
+        long last = Locked(() => _queue.Added);
+        WebhookFailure? failure;
+        do
+        {
+            // A receiver that has rejected a message gets only the changes.
+            WebhookBatch? batch = Locked(() => _queue.Peek(_batchCount, listsUnchanged: _batchCount == MaxBatchCount, services.Time.GetUtcNow()));
+            failure = batch is null ? null : await SendAsync(batch).ConfigureAwait(false);
+        }
+        while (options.Config.HasGroups && failure is null or { IsRejection: true } && DiscardReplaced() && Locked(() => _queue.HasAnyOfFirst(last)));
+
+        return failure;
+    }
+
+    // A rejected message is halved until it is small enough for the receiver, or has only the alert that is to blame. Then its texts are.
+    private async Task<WebhookFailure?> SendAsync(WebhookBatch batch)
+    {
+        WebhookMessage message = _encoder.Fit(batch.ToMessage(Name, options.ExternalUrl()));
         int count = message.Alerts.Length;
         WebhookFailure? failure = await PostAsync(message).ConfigureAwait(false);
+        while (failure is { IsRejection: true } && count == 1 && _encoder.Shorten(message) is { } shorter)
+        {
+            failure = await PostAsync(message = shorter).ConfigureAwait(false);
+            if (failure is null)
+            {
+                telemetry.Logger.Shortened(Name, message.MaxTextBytes);
+            }
+        }
+
         if (failure is { IsRejection: true } && count > 1)
         {
             _batchCount = count / 2;
@@ -158,7 +193,10 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             }
 
             _batchCount = Math.Min(2 * _batchCount, MaxBatchCount);
-            Remove(new HashSet<QueuedAlert>(batch[..count], ReferenceEqualityComparer.Instance).Contains, isDone: true);
+            lock (_gate)
+            {
+                _queue.Complete(batch, count, isAccepted: failure is null, services.Time.GetUtcNow());
+            }
         }
 
         return failure;

@@ -19,6 +19,12 @@ internal sealed class WebhookConfig
     /// <summary>The tenant whose alerts it gets; null for those of the operator.</summary>
     public string? Tenant { get; init; }
 
+    /// <summary>True to send each alert in a message of its own.</summary>
+    public bool IsPerAlert { get; init; }
+
+    /// <summary>False if a message may have the alerts of several rules, so that a phone rings once.</summary>
+    public bool HasGroups => IsPerAlert || Format == Json || TemplatePath is not null;
+
     /// <summary>Parses <c>[KEY=VALUE,]...URL</c>.</summary>
     /// <exception cref="FormatException">The text is invalid. The message quotes none of it.</exception>
     public static WebhookConfig Parse(string text)
@@ -26,7 +32,7 @@ internal sealed class WebhookConfig
         Dictionary<string, string> options = [];
         while (text.Split(',', 2) is [string option, string rest] && option.Split('=', 2) is [string key, string value] && key.All(char.IsAsciiLetter))
         {
-            if (key is not ("format" or "template" or "tenant") || value is "" || !options.TryAdd(key, value))
+            if (key is not ("format" or "template" or "tenant" or "group") || value is "" || !options.TryAdd(key, value))
             {
                 throw new FormatException("an option is unknown, empty or repeated");
             }
@@ -45,7 +51,15 @@ internal sealed class WebhookConfig
         {
             not (Json or Ntfy or Slack) => throw new FormatException("the formats are json, ntfy and slack"),
             Ntfy when url.AbsolutePath == "/" => throw new FormatException("the URL of ntfy must end in a topic"),
-            _ => new() { Url = url, Format = format, TemplatePath = options.GetValueOrDefault("template"), Tenant = options.GetValueOrDefault("tenant") },
+            _ when options.GetValueOrDefault("group") is not (null or "rule" or "alert") => throw new FormatException("the groups are rule and alert"),
+            _ => new()
+            {
+                Url = url,
+                Format = format,
+                TemplatePath = options.GetValueOrDefault("template"),
+                Tenant = options.GetValueOrDefault("tenant"),
+                IsPerAlert = options.GetValueOrDefault("group") == "alert",
+            },
         };
     }
 

@@ -15,9 +15,14 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
     private const int MaxSlackBytes = 3000; // the characters of a text object
     private const int MaxJsonBytes = 1_000_000; // below the default limit of nginx
     private const int MaxLinkLength = 1000;
+    private const int FirstCutBytes = 3600; // Telegram takes 4,096 characters, Discord 2,000 and PagerDuty 1,024
+    private const int LastCutBytes = 50;
 
     private readonly WebhookTemplate? _template =
-        config.TemplatePath is { } path ? WebhookTemplate.Load(path, isJson: config.Format == WebhookConfig.Json, services) : null;
+        config.TemplatePath is { } path ? WebhookTemplate.Load(path, config, services) : null;
+
+    /// <inheritdoc cref="WebhookTemplate.PrintsNoValue"/>
+    public bool PrintsNoValue => _template?.PrintsNoValue == true;
 
     private int MaxBytes => config.Format switch
     {
@@ -32,10 +37,25 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
         while (message.Alerts.Length > 1 && UTF8.GetByteCount(TextOf(message, onFailed: null)) is int bytes && bytes > MaxBytes)
         {
             int count = (int)((long)message.Alerts.Length * MaxBytes / bytes);
-            message = message with { Alerts = message.Alerts[..Math.Max(count, message.Alerts.Length / 2)] };
+            message = message.Take(Math.Max(count, message.Alerts.Length / 2));
         }
 
         return message;
+    }
+
+    /// <summary>Returns the message with its longest texts cut in half; null if that no longer changes it.</summary>
+    public WebhookMessage? Shorten(WebhookMessage message)
+    {
+        string text = TextOf(message, onFailed: null);
+        for (int bytes = Math.Min(message.MaxTextBytes / 2, FirstCutBytes); bytes >= LastCutBytes; bytes /= 2)
+        {
+            if (message with { MaxTextBytes = bytes } is var shorter && TextOf(shorter, onFailed: null) != text)
+            {
+                return shorter;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns the request, which the caller disposes. A text that is too long for a preset is cut.</summary>
@@ -65,6 +85,7 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
     private string TextOf(WebhookMessage message, Action<string>? onFailed)
     {
         string? text = null;
+        message = message with { Alerts = Array.ConvertAll(message.Alerts, message.Shorten) };
         try
         {
             text = _template?.Expand(message);
@@ -82,7 +103,7 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
     {
         HttpRequestMessage request = Post(text, new("text/plain", "utf-8"));
         request.Headers.Add("X-Title", EscapeHeader(WebhookText.TitleOf(message)));
-        request.Headers.Add("X-Tags", message.IsResolved ? "white_check_mark" : "warning");
+        request.Headers.Add("X-Tags", WebhookText.IsWarning(message) ? "warning" : "white_check_mark");
         request.Headers.Add("X-Click", EscapeHeader(LinkOf(message)));
         return request;
     }

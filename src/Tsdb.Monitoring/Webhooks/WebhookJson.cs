@@ -11,10 +11,10 @@ internal static class WebhookJson
     {
         ["version"] = "4",
         ["groupKey"] = message.GroupKey,
-        ["truncatedAlerts"] = 0,
+        ["truncatedAlerts"] = message.Unlisted,
         ["status"] = WebhookMessage.StatusOf(message.IsResolved),
         ["receiver"] = message.Receiver,
-        ["groupLabels"] = new JsonObject(),
+        ["groupLabels"] = Of(message.GroupLabels),
         ["commonLabels"] = Of(message.CommonLabels),
         ["commonAnnotations"] = Of(message.CommonAnnotations),
         ["externalURL"] = message.ExternalUrl,

@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Relabeling;
 using Tsdb.Rules;
+using Tsdb.Rules.Templates;
 
 namespace Tsdb.Monitoring.Webhooks;
 
@@ -11,21 +12,42 @@ namespace Tsdb.Monitoring.Webhooks;
 /// <param name="Alerts">At least one alert, each with different labels.</param>
 internal sealed record WebhookMessage(string Receiver, string ExternalUrl, AlertNotification[] Alerts)
 {
-    public bool IsResolved => Alerts.All(alert => alert.IsResolved);
+    /// <summary>The labels that make its alerts a group; empty if they are unrelated.</summary>
+    public LabelSet GroupLabels { get; init; } = LabelSet.Empty;
+
+    /// <summary>The number of further alerts in the group that have not ended for the receiver.</summary>
+    public int Unlisted { get; init; }
+
+    /// <summary>The size to which the texts of its alerts are cut, in UTF-8, after the receiver has rejected longer ones.</summary>
+    public int MaxTextBytes { get; init; } = int.MaxValue;
+
+    /// <summary>True if the whole group has ended.</summary>
+    public bool IsResolved => Unlisted == 0 && Alerts.All(alert => alert.IsResolved);
 
     public LabelSet CommonLabels => Intersect(Alerts.Select(alert => alert.Labels));
 
     public LabelSet CommonAnnotations => Intersect(Alerts.Select(AnnotationsOf));
 
-    /// <summary>Equal only for messages about the same alerts. A receiver that tracks groups must not close one because a part of it has resolved.</summary>
-    public string GroupKey => $"{Alerts.Aggregate(0UL, (key, alert) => key ^ XxHash64.HashToUInt64(alert.Labels.Canonical)):x16}";
+    /// <summary>The key that an Alertmanager with one route gives the group.</summary>
+    public string GroupKey => $"{{}}:{{{string.Join(", ", GroupLabels.Select(label => $"{label.Name}={GoText.Quote(label.Value)}"))}}}";
 
     /// <summary>Returns the message of the test button.</summary>
     public static WebhookMessage Test(string receiver, string externalUrl, DateTimeOffset now)
     {
         Dictionary<string, string> annotations = new() { ["summary"] = "This is a test. Alerts will arrive here." };
-        return new(receiver, externalUrl, [new(LabelSet.Of(("alertname", "TsdbTest")), annotations, now, now, IsResolved: false, externalUrl)]);
+        var labels = LabelSet.Of(("alertname", "TsdbTest"));
+        return new(receiver, externalUrl, [new(labels, annotations, now, now, IsResolved: false, externalUrl)]) { GroupLabels = labels };
     }
+
+    /// <summary>Returns the message with only its first alerts.</summary>
+    public WebhookMessage Take(int count) => this with { Alerts = Alerts[..count], Unlisted = Unlisted + Alerts.Length - count };
+
+    /// <summary>Returns an alert with its annotations and its link within <see cref="MaxTextBytes"/>.</summary>
+    public AlertNotification Shorten(AlertNotification alert) => MaxTextBytes == int.MaxValue ? alert : alert with
+    {
+        Annotations = alert.Annotations.ToDictionary(text => text.Key, text => WebhookText.Shorten(text.Value, MaxTextBytes)),
+        GeneratorUrl = alert.GeneratorUrl.Length > MaxTextBytes ? $"{ExternalUrl}/alerts" : alert.GeneratorUrl,
+    };
 
     public static LabelSet AnnotationsOf(AlertNotification alert) => LabelMaps.ToSet(alert.Annotations.Where(text => text.Key.Length > 0));
 

@@ -10,15 +10,21 @@ namespace Tsdb.Monitoring.Webhooks;
 /// <summary>The operator's template for messages. What its actions print is escaped, so only its own text has structure. Thread-safe.</summary>
 internal sealed class WebhookTemplate(Template template, bool isJson, TimeProvider time)
 {
+    /// <summary>True if it has printed a field that does not exist, as it was tried or since.</summary>
+    public bool PrintsNoValue { get; private set; }
+
     /// <summary>Reads a template, and tries it on a firing and a resolved alert.</summary>
     /// <exception cref="ConfigurationException">It cannot be read, parsed or expanded.</exception>
-    public static WebhookTemplate Load(string path, bool isJson, MonitoringServices services)
+    public static WebhookTemplate Load(string path, WebhookConfig config, MonitoringServices services)
     {
         try
         {
-            var loaded = new WebhookTemplate(Template.Parse(path, WholeFiles.ReadText(services.Files, Path.GetFullPath(path))), isJson, services.Time);
+            var template = Template.Parse(path, WholeFiles.ReadText(services.Files, Path.GetFullPath(path)), isMessage: true);
+            var loaded = new WebhookTemplate(template, config.Format == WebhookConfig.Json, services.Time);
             var test = WebhookMessage.Test("webhook", "http://localhost", services.Time.GetUtcNow());
-            loaded.Expand(test with { Alerts = [test.Alerts[0], test.Alerts[0] with { IsResolved = true }] });
+            AlertNotification[] both = [test.Alerts[0], test.Alerts[0] with { IsResolved = true }];
+            AlertNotification[][] trials = config.IsPerAlert ? [both[..1], both[1..]] : [both];
+            Array.ForEach(trials, alerts => loaded.Expand(test with { Alerts = alerts }));
             return loaded;
         }
         catch (Exception error) when (error is IOException or TemplateException or FormatException)
@@ -34,8 +40,9 @@ internal sealed class WebhookTemplate(Template template, bool isJson, TimeProvid
             message.CommonLabels, double.NaN, LabelSet.Empty, message.ExternalUrl, time.GetUtcNow().ToUnixTimeMilliseconds(),
             (_, _) => throw new NotSupportedException("a webhook cannot run queries; use an annotation"))
         {
-            Root = ValueOf(message),
-            Escape = isJson ? value => JsonValue.Create(value).ToJsonString()[1..^1] : WebhookText.OneLine,
+            Root = MessageValues.Of(message),
+            Methods = MessageValues.Call,
+            Escape = Escape,
         };
         string text = template.Expand(data, out bool hasFailed, CancellationToken.None).Trim();
         if (hasFailed || text is "")
@@ -53,26 +60,9 @@ internal sealed class WebhookTemplate(Template template, bool isJson, TimeProvid
         }
     }
 
-    private static SortedDictionary<string, object?> ValueOf(WebhookMessage message) => new(StringComparer.Ordinal)
+    private string Escape(string value)
     {
-        ["Status"] = WebhookMessage.StatusOf(message.IsResolved),
-        ["Receiver"] = message.Receiver,
-        ["CommonLabels"] = message.CommonLabels,
-        ["CommonAnnotations"] = message.CommonAnnotations,
-        ["ExternalURL"] = message.ExternalUrl,
-        ["Alerts"] = message.Alerts.Select(ValueOf).ToArray<object>(),
-    };
-
-    private static SortedDictionary<string, object?> ValueOf(AlertNotification alert) => new(StringComparer.Ordinal)
-    {
-        ["Status"] = WebhookMessage.StatusOf(alert.IsResolved),
-        ["Labels"] = alert.Labels,
-        ["Annotations"] = WebhookMessage.AnnotationsOf(alert),
-        ["StartsAt"] = ValueOf(alert.StartsAt),
-        ["EndsAt"] = alert.IsResolved ? ValueOf(alert.EndsAt) : null,
-        ["GeneratorURL"] = alert.GeneratorUrl,
-        ["Fingerprint"] = WebhookMessage.FingerprintOf(alert),
-    };
-
-    private static GoTime ValueOf(DateTimeOffset time) => new((time - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick);
+        PrintsNoValue |= value == TemplateValues.NoValue;
+        return isJson ? JsonValue.Create(value).ToJsonString()[1..^1] : WebhookText.OneLine(value);
+    }
 }

@@ -10,6 +10,9 @@ internal static class WebhookText
     private const int MaxDetailed = 10; // more alerts of one rule are listed only by the labels in which they differ
     private const int MaxTitleBytes = 150;
 
+    /// <summary>Returns true unless all alerts have recovered.</summary>
+    public static bool IsWarning(WebhookMessage message) => message.Alerts.Any(alert => !alert.IsResolved || ReasonOf(alert) is not null);
+
     public static string TitleOf(WebhookMessage message) =>
         Shorten(OneLine(string.Join(", ", Split(message).Select(HeadingOf))), MaxTitleBytes);
 
@@ -32,10 +35,21 @@ internal static class WebhookText
     }
 
     private static IEnumerable<WebhookMessage> Split(WebhookMessage message) => message.Alerts.OrderBy(alert => alert.IsResolved)
-        .GroupBy(alert => (alert.IsResolved, alert.Labels[NameLabel]), (_, same) => message with { Alerts = [.. same] });
+        .GroupBy(alert => (alert.IsResolved, alert.Labels[NameLabel], ReasonOf(alert)), (_, same) => message with { Alerts = [.. same] });
 
-    private static string HeadingOf(WebhookMessage part) =>
-        $"{(part.IsResolved ? "Resolved" : "Firing")}: {part.Alerts[0].Labels[NameLabel]}{(part.Alerts.Length > 1 ? $" ({part.Alerts.Length})" : "")}";
+    private static string? ReasonOf(AlertNotification alert) => alert.IsResolved ? alert.Annotations.GetValueOrDefault(EndReasons.Annotation) : null;
+
+    private static string HeadingOf(WebhookMessage part)
+    {
+        AlertNotification first = part.Alerts[0];
+        string name = $"{first.Labels[NameLabel]}{(part.Alerts.Length > 1 ? $" ({part.Alerts.Length})" : "")}";
+        return (first.IsResolved, ReasonOf(first)) switch
+        {
+            (false, _) => $"Firing: {name}",
+            (true, null) => $"Resolved: {name}",
+            (true, { } reason) => $"Ended: {name}, because {reason}",
+        };
+    }
 
     private static IEnumerable<string> LinesOf(WebhookMessage part)
     {

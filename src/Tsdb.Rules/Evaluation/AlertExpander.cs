@@ -26,21 +26,23 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
     private readonly Dictionary<LabelSet, TemplateSample> _samples = []; // by the labels of their alerts
     private readonly List<string> _shortfalls = [];
     private LabelOverrides? _constantLabels;
+    private bool _isPartial;
 
-    /// <summary>Returns the alerts, and what a limit has cost, if anything.</summary>
+    /// <summary>Returns the alerts, what a limit has cost, if anything, and whether data was unavailable.</summary>
     /// <param name="findsOnlyCandidates">True to return only the candidates among the tracked alerts.</param>
-    public (Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall) Evaluate(bool findsOnlyCandidates)
+    public (Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall, bool IsPartial) Evaluate(bool findsOnlyCandidates)
     {
         memory.Reset(tracked.Keys.Sum(AlertInstance.BytesOf) + (tracked.Count * _reservedBytes));
         FindAlerts(findsOnlyCandidates);
         memory.Reset(
             tracked.Values.Where(alert => !_samples.ContainsKey(alert.Instance.Labels)).Sum(alert => alert.Bytes) + _samples.Keys.Sum(AlertInstance.BytesOf));
-        return (Annotate(), _shortfalls.Count == 0 ? null : string.Join("; ", _shortfalls));
+        return (Annotate(), _shortfalls.Count == 0 ? null : string.Join("; ", _shortfalls), _isPartial);
     }
 
     private void FindAlerts(bool findsOnlyCandidates)
     {
         using QueryResult result = slot.Query(rule.Expression, run.SampleMs);
+        _isPartial = ResultVector.IsPartial(result);
         (var vector, int omitted) = (new ResultVector(result), 0);
         for (int index = 0; index < vector.Count; index++)
         {

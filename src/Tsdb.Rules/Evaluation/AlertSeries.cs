@@ -10,6 +10,7 @@ internal static class AlertSeries
     public const string Alerts = "ALERTS";
     public const string ForState = "ALERTS_FOR_STATE";
     public const string NameLabel = "alertname";
+    public const string StateLabel = "alertstate";
     public const string Open = "tsdb_alert_open";
     public const string OwnerLabel = "tsdb_owner";
 
@@ -20,7 +21,7 @@ internal static class AlertSeries
 
     /// <summary>Returns the series of <c>ALERTS</c> that belongs to one of <c>ALERTS_FOR_STATE</c>.</summary>
     public static LabelSet AlertsOf(LabelSet forState, AlertState state, LabelSetBuilder scratch) =>
-        new LabelOverrides((LabelNames.MetricName, Alerts), ("alertstate", state == AlertState.Firing ? "firing" : "pending")).Apply(forState, scratch);
+        new LabelOverrides((LabelNames.MetricName, Alerts), (StateLabel, state == AlertState.Firing ? "firing" : "pending")).Apply(forState, scratch);
 
     /// <summary>Returns the series that lasts from an alert's firing to the delivery of its resolution. Format: docs/formats.md#rule-state.</summary>
     /// <remarks>The hash proves that it is this rule's, and not a copy with the external labels of another server.</remarks>

@@ -54,9 +54,16 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
 
         try
         {
-            (Dictionary<LabelSet, AlertInstance> present, string? shortfall) =
+            (Dictionary<LabelSet, AlertInstance> present, string? shortfall, bool isPartial) =
                 await ExpandAsync(rule, run, findsOnlyCandidates: false, cancellationToken).ConfigureAwait(false);
-            Advance(present, rule, run, isShortOfMemory: shortfall is not null);
+            Advance(present, rule, run);
+
+            // An absent alert may be in a shard group that is down, or have moved to the rule that is being restored.
+            if (_alerts.Count > present.Count && !isPartial && run.IsRestoring?.Invoke(rule.Name) != true)
+            {
+                await EndAbsentAsync(present, rule, run, isShortOfMemory: shortfall is not null, cancellationToken).ConfigureAwait(false);
+            }
+
             if (run.Group.Limit > 0 && Active().Count() is int count && count > run.Group.Limit)
             {
                 _alerts.Clear();
@@ -160,7 +167,8 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run, Lazy<InputRecovery> recovery)
     {
         // Until its inputs are complete again, the absence of a restored alert says nothing.
-        bool isHeld = alert.Restored is var (atMs, outageMs) && run.TimeMs < Math.Max(run.ResumedMs, atMs) + recovery.Value.After(outageMs);
+        bool isHeld = IsWithin(alert, run, outageMs => recovery.Value.After(outageMs))
+            || (alert.Inputs != InputState.Complete && IsWithin(alert, run, outageMs => recovery.Value.ForSamplesAfter(outageMs)));
         if (alert.State != AlertState.Firing)
         {
             return alert.ResolvedAtMs is null ? isHeld : run.TimeMs - alert.ResolvedAtMs <= ResolvedRetentionMs;
@@ -170,22 +178,30 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
         if (!isHeld && !(run.TimeMs - alert.KeepFiringSinceMs < rule.KeepFiringFor.TotalMilliseconds))
         {
             (alert.ResolvedAtMs, alert.LastSentMs) = (run.TimeMs, null);
+            if (alert.Inputs == InputState.Missing)
+            {
+                alert.Instance = alert.Instance with { Annotations = EndReasons.With(alert.Instance.Annotations, EndReasons.NoData) };
+            }
         }
 
         return true;
     }
 
-    private async Task<(Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall)> ExpandAsync(
+    // Returns true if an alert is restored, and a time that depends on the length of the outage has not passed since.
+    private static bool IsWithin(TrackedAlert alert, EvaluationRun run, Func<long, long> lengthMs) =>
+        alert.Restored is var (atMs, outageMs) && run.TimeMs < Math.Max(run.ResumedMs, atMs) + lengthMs(outageMs);
+
+    private async Task<(Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall, bool IsPartial)> ExpandAsync(
         Rule rule, EvaluationRun run, bool findsOnlyCandidates, CancellationToken cancellationToken)
     {
-        (Dictionary<LabelSet, AlertInstance>, string?) result = await run.RunAsync(
+        (Dictionary<LabelSet, AlertInstance>, string?, bool) result = await run.RunAsync(
             rule.Expression, run.SampleMs, slot => new AlertExpander(rule, run, slot, _alerts, memory).Evaluate(findsOnlyCandidates), cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the expander takes it for a timeout
         return result;
     }
 
-    private void Advance(Dictionary<LabelSet, AlertInstance> present, Rule rule, EvaluationRun run, bool isShortOfMemory)
+    private void Advance(Dictionary<LabelSet, AlertInstance> present, Rule rule, EvaluationRun run)
     {
         foreach ((LabelSet labels, AlertInstance instance) in present)
         {
@@ -194,16 +210,25 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
                 _alerts[labels] = alert = new TrackedAlert(instance, run.TimeMs);
             }
 
-            (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate) = (instance, null, false);
+            (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate, alert.Inputs) = (instance, null, false, InputState.Complete);
             alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;
         }
+    }
 
-        if (_alerts.Count == present.Count || run.IsRestoring?.Invoke(rule.Name) == true)
+    private async Task EndAbsentAsync(
+        Dictionary<LabelSet, AlertInstance> present, Rule rule, EvaluationRun run, bool isShortOfMemory, CancellationToken cancellationToken)
+    {
+        var recovery = new Lazy<InputRecovery>(() => InputRecovery.Of(rule, run.AllGroups(), run.Environment.Lookback));
+        TrackedAlert[] doubtful =
+        [
+            .. _alerts.Values.Where(alert => alert.State == AlertState.Firing && !present.ContainsKey(alert.Instance.Labels)
+                && (alert.Inputs != InputState.Complete || IsWithin(alert, run, outageMs => recovery.Value.ForSamplesAfter(outageMs)))),
+        ];
+        if (doubtful.Length > 0)
         {
-            return; // an absent alert may have moved to the rule that is being restored
+            await InputPresence.CheckAsync(doubtful, rule, run, cancellationToken).ConfigureAwait(false);
         }
 
-        var recovery = new Lazy<InputRecovery>(() => InputRecovery.Of(rule, run.AllGroups(), run.Environment.Lookback));
         HashSet<TrackedAlert> open = FindOpen(run);
         foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
         {

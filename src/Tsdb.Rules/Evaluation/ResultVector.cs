@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Results;
 
@@ -13,6 +14,9 @@ internal readonly struct ResultVector
     public ResultVector(QueryResult result) => _result = result.Kind is QueryResultKind.Vector or QueryResultKind.Scalar
         ? result
         : throw new QueryExecutionException("rule result is not a vector or scalar");
+
+    /// <summary>Returns true if a result lacks unavailable data, so that the absence of a series says nothing.</summary>
+    public static bool IsPartial(QueryResult result) => result.Warnings.Any(text => text.StartsWith(ReadingNotes.PartialPrefix, StringComparison.Ordinal));
 
     public int Count => _result.Kind == QueryResultKind.Scalar ? 1 : _result.Series.Count;
 

@@ -19,6 +19,9 @@ internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
     /// <summary>When it was read from storage, and for how long it had not been evaluated then; null if it has begun in this rule.</summary>
     public (long AtMs, long OutageMs)? Restored { get; init; }
 
+    /// <summary>What its rule found when it last missed the restored alert.</summary>
+    public InputState Inputs { get; set; }
+
     /// <summary>True for a stored alert that the rule has not produced yet. It is neither listed, sent nor written.</summary>
     public bool IsCandidate { get; set; }
 

@@ -1,6 +1,7 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Query.Analysis;
+using Tsdb.Query.Syntax.Printing;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Rules.Files;
@@ -8,14 +9,32 @@ namespace Tsdb.Rules.Files;
 /// <summary>What the expression of a rule reads.</summary>
 /// <param name="Metrics">The matchers of its selectors for the metric name.</param>
 /// <param name="RangeMs">Its longest constant range.</param>
-internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long RangeMs)
+/// <param name="FilledRangeMs">The longest of those whose result depends on more than the last sample.</param>
+/// <param name="Probes">For each selector of anything but alerts, an expression for the series that it finds.</param>
+internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long RangeMs, long FilledRangeMs, IReadOnlyList<string> Probes)
 {
+    /// <summary>True if it reads the series of alerts, so that an alert can keep itself firing.</summary>
+    public bool ReadsAlerts => Metrics.Any(IsAlerts);
+
     public static RuleInputs Of(Expression expression)
     {
         Expression[] nodes = [.. TreeWalk.SelfAndDescendants(expression)];
-        IEnumerable<Duration?> ranges = nodes.Select(node => (node as MatrixSelector)?.Range ?? (node as Subquery)?.Range);
+        MatrixSelector[] ranges = [.. nodes.OfType<MatrixSelector>()];
+        IEnumerable<Expression> lastOnly = nodes.OfType<Call>().Where(call => call.Function is "last_over_time" or "present_over_time")
+            .SelectMany(call => call.Arguments).OfType<MatrixSelector>();
+        IEnumerable<string> probes =
+            from selector in nodes.OfType<VectorSelector>()
+            where !selector.Matchers.Any(IsAlerts)
+            let range = Array.Find(ranges, one => ReferenceEquals(one.Selector, selector))
+            select range is null ? ExpressionPrinter.Print(selector) : $"last_over_time({ExpressionPrinter.Print(range)})";
         return new RuleInputs(
             [.. nodes.OfType<VectorSelector>().SelectMany(selector => selector.Matchers).Where(matcher => matcher.Name == LabelNames.MetricName)],
-            (long)(1000 * ranges.OfType<DurationLiteral>().Select(range => range.Seconds).DefaultIfEmpty().Max()));
+            LongestOf(nodes), LongestOf(nodes.Except<Expression>(lastOnly, ReferenceEqualityComparer.Instance)), [.. probes.Distinct()]);
     }
+
+    private static bool IsAlerts(LabelMatcher matcher) => matcher is { Name: LabelNames.MetricName, Type: Model.Matching.MatchType.Equal, Value: "ALERTS" };
+
+    private static long LongestOf(IEnumerable<Expression> nodes) => (long)(1000 * nodes
+        .Select(node => (node as MatrixSelector)?.Range ?? (node as Subquery)?.Range).OfType<DurationLiteral>().Select(range => range.Seconds)
+        .DefaultIfEmpty().Max());
 }

@@ -32,9 +32,41 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
         Dictionary<LabelSet, StoredAlert> stored = await now.RunAsync(
             $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, now, slot), cancellationToken).ConfigureAwait(false);
         int count = await RestoreProducedAsync(stored, loggedMs, cancellationToken).ConfigureAwait(false);
-        return now.Environment.OldestUndelivered is null
-            ? count
-            : count + await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, cancellationToken).ConfigureAwait(false);
+        if (now.Environment.OldestUndelivered is not null)
+        {
+            count += await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, cancellationToken).ConfigureAwait(false);
+        }
+
+        return count + AdoptInherited(stored, loggedMs);
+    }
+
+    // These are known to be this server's. Every rule that can have produced one adopts it, and it resolves with the last of them.
+    private int AdoptInherited(Dictionary<LabelSet, StoredAlert> stored, long? loggedMs)
+    {
+        int count = 0;
+        foreach (AlertNotification inherited in now.Environment.Inherited?.Invoke(rule.Name).Where(one => AlertSeries.CanProduce(rule, one.Labels)) ?? [])
+        {
+            if (state.Output.IsHeldByOther(AlertSeries.ForStateOf(inherited.Labels, rule, now.Scratch)) && stored.ContainsKey(inherited.Labels))
+            {
+                continue; // its own rule has restored it from the series
+            }
+
+            long firedAtMs = Math.Min(inherited.StartsAt.ToUnixTimeMilliseconds(), now.TimeMs);
+            long lastMs = stored.TryGetValue(inherited.Labels, out StoredAlert known) ? known.SampleMs : loggedMs ?? firedAtMs;
+            var alert = new TrackedAlert(new AlertInstance(inherited.Labels, inherited.Annotations, double.NaN), firedAtMs - (long)rule.For.TotalMilliseconds)
+            {
+                Restored = (now.TimeMs, Math.Max(0, now.TimeMs - lastMs)),
+                FiredAtMs = firedAtMs,
+            };
+            count += state.AddCandidate(alert) is null ? 0 : 1;
+        }
+
+        if (count > 0)
+        {
+            state.AssumeWritten(rule, evaluator.At(now.TimeMs));
+        }
+
+        return count;
     }
 
     private async Task<int> RestoreProducedAsync(Dictionary<LabelSet, StoredAlert> stored, long? loggedMs, CancellationToken cancellationToken)

@@ -28,6 +28,8 @@ internal sealed class RuleScheduler : IAsyncDisposable
             BackgroundLoop.OnTick("rule_assignment", Poll, environment.Logger), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    public RuleEnvironment Environment => _environment;
+
     /// <summary>Replaces all groups. An alert continues with whichever rule produces it.</summary>
     /// <param name="groups">The groups, with <see cref="RuleGroup.WithDefaults"/> applied. Of several with one key the first is used.</param>
     /// <param name="externalLabels">The external labels, for templates. Adding them to notifications is up to the sink.</param>
@@ -71,15 +73,15 @@ internal sealed class RuleScheduler : IAsyncDisposable
     }
 
     /// <summary>Returns the state of the groups that are assigned to this process, in the order in which they were given.</summary>
-    public IReadOnlyList<GroupStatus> Snapshot()
+    public IReadOnlyList<GroupStatus> Snapshot() => [.. SnapshotAll().Where(status => _environment.Host.IsAssigned(status.Group))];
+
+    /// <summary>Returns the state of all groups at one moment. Those of other nodes have no alerts.</summary>
+    public GroupStatus[] SnapshotAll()
     {
-        GroupStatus[] all;
         lock (_gate)
         {
-            all = [.. _runners.Select(runner => runner.Snapshot())];
+            return [.. _runners.Select(runner => runner.Snapshot())];
         }
-
-        return [.. all.Where(status => _environment.Host.IsAssigned(status.Group))];
     }
 
     /// <summary>Stops evaluating, without resolving alerts or ending series, so that the next start continues them.</summary>

@@ -22,9 +22,12 @@ internal sealed record GoTime(long UnixNs)
 
     private static readonly Int128 YearOneNs = (Int128)DateTime.UnixEpoch.Ticks * -100;
 
-    private long Nanosecond => ((UnixNs % SecondNs) + SecondNs) % SecondNs;
+    /// <summary>The first instant of the year 1, which stands for no time.</summary>
+    public static GoTime Zero { get; } = new(long.MinValue);
 
-    private DateTime Calendar => DateTime.UnixEpoch.AddTicks(Units(SecondNs) * TimeSpan.TicksPerSecond);
+    private long Nanosecond => this == Zero ? 0 : ((UnixNs % SecondNs) + SecondNs) % SecondNs;
+
+    private DateTime Calendar => this == Zero ? DateTime.MinValue : DateTime.UnixEpoch.AddTicks(Units(SecondNs) * TimeSpan.TicksPerSecond);
 
     /// <summary>Converts seconds since 1970, of which Prometheus keeps the milliseconds.</summary>
     public static GoTime FromSeconds(double seconds) => Math.Abs(seconds * 1e9) < long.MaxValue
@@ -41,7 +44,8 @@ internal sealed record GoTime(long UnixNs)
         ("String", []) => ToString(),
         ("Format", [string layout]) => Format(layout),
         ("UTC" or "Local", []) => this,
-        ("IsZero" or "IsDST", []) => false,
+        ("IsZero", []) => this == Zero,
+        ("IsDST", []) => false,
         ("Unix", []) => new GoInteger(Units(SecondNs), "int64"),
         ("UnixMilli", []) => new GoInteger(Units(1_000_000), "int64"),
         ("UnixMicro", []) => new GoInteger(Units(1000), "int64"),
@@ -86,7 +90,9 @@ internal sealed record GoTime(long UnixNs)
         return null;
     }
 
-    private long Units(long unitNs) => (UnixNs / unitNs) - (UnixNs % unitNs < 0 ? 1 : 0);
+    private long Units(long unitNs) => this == Zero ? (long)(YearOneNs / unitNs) : FloorOf(unitNs);
+
+    private long FloorOf(long unitNs) => (UnixNs / unitNs) - (UnixNs % unitNs < 0 ? 1 : 0);
 
     // Days beyond the end of a month carry over into the next.
     private GoTime AddDate(Int128 months, long days)

@@ -16,15 +16,18 @@ internal sealed class Template
     public string Text { get; }
 
     /// <summary>Parses a template.</summary>
+    /// <param name="name">Its name, for errors.</param>
+    /// <param name="text">Its source text.</param>
+    /// <param name="isMessage">True to allow the functions that Alertmanager has for its messages.</param>
     /// <exception cref="TemplateException">The text is invalid.</exception>
-    public static Template Parse(string name, string text)
+    public static Template Parse(string name, string text, bool isMessage = false)
     {
         if (!text.Contains("{{", StringComparison.Ordinal))
         {
             return new Template(name, text, null);
         }
 
-        TemplateParser parser = text.Length <= TemplateLimits.MaxLength ? new(name, text)
+        TemplateParser parser = text.Length <= TemplateLimits.MaxLength ? new(name, text, isMessage)
             : throw new TemplateException(name, 1, 1, $"the template is longer than {TemplateLimits.MaxLength} characters");
         return new Template(name, text, new Parsed(parser.Parse(), parser.Definitions, new TemplatePatterns()));
     }

@@ -19,6 +19,9 @@ internal sealed record TemplateData(
     /// <summary>The value of <c>.</c> and <c>$</c>; null for this record.</summary>
     public object? Root { get; init; }
 
+    /// <summary>Calls a method of a value of <see cref="Root"/> by its name, with arguments. Returns null if there is no such method.</summary>
+    public Func<object?, string, object?[], object?>? Methods { get; init; }
+
     /// <summary>Applied to all that actions print.</summary>
     public Func<string, string> Escape { get; init; } = static text => text;
 }

@@ -197,7 +197,7 @@ internal sealed class TemplateExecutor(Dictionary<string, TemplateNode[]> defini
                     expansion.CountCharacters(members.Names[i].Length + TemplateValues.SizeOf(value));
                     object?[] values = i == members.Names.Length - 1 ? EvaluateAll(arguments, piped, dot) : [];
                     Place = (operand, operand);
-                    value = TemplateValues.Member(value, members.Names[i], values);
+                    value = expansion.Data.Methods?.Invoke(value, members.Names[i], values) ?? TemplateValues.Member(value, members.Names[i], values);
                 }
 
                 return value;

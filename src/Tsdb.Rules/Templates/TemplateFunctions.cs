@@ -5,7 +5,7 @@ using static Tsdb.Rules.Templates.TemplateOperators;
 
 namespace Tsdb.Rules.Templates;
 
-/// <summary>The functions of Go's templates and those that Prometheus adds.</summary>
+/// <summary>The functions of Go's templates and those that Prometheus and Alertmanager add.</summary>
 internal static class TemplateFunctions
 {
     private const int Any = int.MaxValue;
@@ -62,9 +62,17 @@ internal static class TemplateFunctions
         ["humanizeDuration"] = OfNumber(Humanizer.Duration),
         ["humanizePercentage"] = OfNumber(Humanizer.Percentage),
         ["humanizeTimestamp"] = OfNumber(Humanizer.Timestamp),
+
+        ["join"] = new(2, 2, (a, run) => Join(Text(a[0]), a[1], run)),
+        ["stringSlice"] = new(0, Any, (a, _) => Array.ConvertAll(a, object (item) => Text(item))),
+        ["trimSpace"] = OfText(text => text.Trim()),
+        ["date"] = new(2, 2, (a, _) => Time(a[1]).Call("Format", [Text(a[0])])),
+        ["since"] = new(1, 1, (a, run) => new GoTime(run.Data.TimestampMs * Timestamps.NsPerMillisecond).Call("Sub", [Time(a[0])])),
     }.ToFrozenDictionary();
 
-    public static bool IsDefined(string name) => All.ContainsKey(name);
+    /// <summary>Returns true for a function of Prometheus or, in a message, of Alertmanager.</summary>
+    public static bool IsDefined(string name, bool isMessage) =>
+        All.ContainsKey(name) && (isMessage || name is not ("join" or "stringSlice" or "trimSpace" or "date" or "since"));
 
     /// <summary>Returns the path and query of the page that shows the result of an expression as a table.</summary>
     public static string TableLink(string expression) => $"/graph?g0.expr={GoText.EscapeQuery(expression)}&g0.tab=1";
@@ -90,6 +98,16 @@ internal static class TemplateFunctions
         expansion.CountSteps(result is TemplateSample[] samples ? samples.Length : 0);
         return result;
     }
+
+    private static string Join(string separator, object? list, Expansion expansion)
+    {
+        string[] items = Array.ConvertAll(list as object[] ?? throw new ExpansionException($"{TemplateValues.TypeOf(list)} is not a list"), Text);
+        ExpansionException.ThrowIfTooLong(items.Sum(item => (long)item.Length + separator.Length));
+        expansion.CountSteps(items.Length);
+        return string.Join(separator, items);
+    }
+
+    private static GoTime Time(object? value) => value as GoTime ?? throw new ExpansionException($"{TemplateValues.TypeOf(value)} is not a time");
 
     private static Function Escaping(Func<string, string> escape) =>
         new(0, Any, (a, _) => escape(GoFormatter.PrintAll([.. a.Select(value => value ?? TemplateValues.NoValue)])));

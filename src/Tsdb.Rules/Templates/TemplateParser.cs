@@ -4,7 +4,7 @@ using Kinds = Tsdb.Rules.Templates.TemplateToken.Kinds;
 namespace Tsdb.Rules.Templates;
 
 /// <summary>Parses the grammar of Go's <c>text/template</c> by recursive descent, and checks the names of variables and functions. Single use.</summary>
-internal sealed class TemplateParser(string name, string text)
+internal sealed class TemplateParser(string name, string text, bool isMessage)
 {
     private readonly List<TemplateToken> _tokens = new TemplateLexer(name, text).Read();
     private List<string> _variables = ["$", .. TemplateExecutor.Predeclared.Select(variable => variable.Name)];
@@ -260,7 +260,7 @@ internal sealed class TemplateParser(string name, string text)
             (Kinds.Word, "true" or "false") => new Constant(offset, word == "true"),
             (Kinds.Word, "nil") => new Constant(offset, null),
             (Kinds.Word, not ("block" or "break" or "continue" or "define" or "else" or "end" or "if" or "range" or "template" or "with")) =>
-                TemplateFunctions.IsDefined(word) ? new Function(offset, word) : throw Error($"function {GoText.Excerpt(word)} not defined"),
+                TemplateFunctions.IsDefined(word, isMessage) ? new Function(offset, word) : throw Error($"function {GoText.Excerpt(word)} not defined"),
             _ => throw Unexpected("operand"),
         };
         _at++;

@@ -12,6 +12,9 @@ internal sealed class AlertingService(MonitoringServices services, ServerOptions
 {
     public Notifier Notifier { get; } = new(services, options.Monitoring.Alertmanagers, ReadWebhooks(options.Monitoring, externalUrl));
 
+    public IReadOnlyList<string> TenantsWithWebhooks { get; } =
+        [.. options.Monitoring.Webhooks.Select(WebhookConfig.Parse).SelectMany(config => TenantsOf(config, options.Monitoring)).Distinct()];
+
     /// <summary>Returns the label of a tenant's alerts; null for the default tenant.</summary>
     public static string? LabelOf(string tenant) => tenant == TenantId.DefaultName ? null : tenant;
 
@@ -33,11 +36,14 @@ internal sealed class AlertingService(MonitoringServices services, ServerOptions
 
     private static WebhookStatus StatusOf(WebhookSender webhook, string? error) => new(webhook.Name, webhook.Options.Config.Format, webhook.Queued, error);
 
+    private static string[] TenantsOf(WebhookConfig config, MonitoringOptions options) =>
+        config.Tenant is { } named ? [named] : [TenantId.DefaultName, options.Tenant];
+
     private static IEnumerable<WebhookOptions> ReadWebhooks(MonitoringOptions options, ExternalUrl externalUrl)
     {
         foreach ((int index, WebhookConfig config) in options.Webhooks.Select(WebhookConfig.Parse).Index())
         {
-            string[] tenants = config.Tenant is { } named ? [named] : [TenantId.DefaultName, options.Tenant];
+            string[] tenants = TenantsOf(config, options);
             yield return new WebhookOptions(
                 $"webhook-{index + 1}", config, [.. tenants.Select(tenant => LabelOf(tenant) ?? "")], options.WebhookGroupWait, options.WebhookRepeatInterval,
                 () => externalUrl.Text);

@@ -14,8 +14,7 @@ internal sealed class ExternalUrl(ServerOptions options, IServer server)
     public IEnumerable<Uri> Listening => server.Features.Get<IServerAddressesFeature>()!.Addresses
         .Select(address => Uri.TryCreate(address, UriKind.Absolute, out Uri? url) ? url : null).OfType<Uri>().Where(url => url.Host != "unix");
 
-    private Uri Value => options.Monitoring.ExternalUrl
-        ?? new UriBuilder(Listening.FirstOrDefault() ?? new Uri("http://localhost")) { Host = Environment.MachineName, Path = options.Http.PathPrefix }.Uri;
+    private Uri Value => options.Monitoring.ExternalUrl ?? Of(Listening.OrderBy(url => url.IsLoopback).FirstOrDefault() ?? new Uri("http://localhost"));
 
     /// <summary>Rewrites a target's loopback URL so that a browser on another machine can follow it.</summary>
     public string Globalize(string target)
@@ -25,7 +24,15 @@ internal sealed class ExternalUrl(ServerOptions options, IServer server)
             return target;
         }
 
-        string origin = Listening.Any(own => own.Port == url.Port) ? Value.GetLeftPart(UriPartial.Authority) : $"{url.Scheme}://{Value.Host}:{url.Port}";
+        string host = options.Monitoring.ExternalUrl?.Host ?? Environment.MachineName.ToLowerInvariant();
+        string origin = Listening.Any(own => own.Port == url.Port) ? Value.GetLeftPart(UriPartial.Authority) : $"{url.Scheme}://{host}:{url.Port}";
         return origin + url.PathAndQuery;
     }
+
+    // The name of the machine leads to the server only if that listens on all of its addresses.
+    private Uri Of(Uri listening) => new UriBuilder(listening)
+    {
+        Host = listening.Host is "0.0.0.0" or "[::]" ? Environment.MachineName : listening.Host,
+        Path = options.Http.PathPrefix,
+    }.Uri;
 }

@@ -2,13 +2,16 @@ using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded.Configuration;
+using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
+using Tsdb.Monitoring.Ledger;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Hosting;
 using Tsdb.Server.Ruler;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.StateFiles.Formats;
@@ -20,8 +23,8 @@ namespace Tsdb.Server.Monitoring;
 /// <summary>Runs the groups of the rule files and of the ruler API, with one scheduler per tenant. Safe for concurrent use.</summary>
 internal sealed partial class RuleService(
     MonitoringServices services, ServerOptions options, RuleStore store, TenantTable tenants, TenantDatabases databases, WorkAssignment assignment,
-    ScrapeService scraping, AlertingService alerting, ExternalUrl externalUrl, QueryGate gate, IClusterHost cluster, ILogger<RuleService> logger)
-    : IMonitoringPart
+    ScrapeService scraping, AlertingService alerting, ExternalUrl externalUrl, QueryGate gate, IClusterHost cluster, DatabaseHost host,
+    ILogger<RuleService> logger) : IMonitoringPart
 {
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
@@ -32,6 +35,7 @@ internal sealed partial class RuleService(
     private LoadedConfig? _config;
     private Task _refreshing = Task.CompletedTask;
     private bool _isDisposed;
+    private volatile bool _hasReadStore; // in the last attempt
 
     /// <inheritdoc/>
     public void Apply(LoadedConfig config)
@@ -61,7 +65,10 @@ internal sealed partial class RuleService(
             }
 
             var stored = store.Current;
-            foreach (string name in stored.Keys.Union(_tenants.Keys).Union(config.RuleGroups.Count > 0 ? [options.Monitoring.Tenant] : []))
+
+            // A tenant without rules may still owe its webhooks the end of an alert.
+            IEnumerable<string> others = alerting.TenantsWithWebhooks.Union(config.RuleGroups.Count > 0 ? [options.Monitoring.Tenant] : []);
+            foreach (string name in stored.Keys.Union(_tenants.Keys).Union(others))
             {
                 TenantRules rules = _tenants.GetOrAdd(name, Create);
                 (LoadedConfig, StoredGroup[], TimeSpan) inputs = (config, stored.GetValueOrDefault(name, []), MinIntervalOf(tenants.Find(name)));
@@ -100,13 +107,27 @@ internal sealed partial class RuleService(
 
         await _stop.CancelAsync();
         await _refreshing;
+        await Task.WhenAll(_tenants.Values.Select(rules => rules.Reviewing));
         await Task.WhenAll(_tenants.Values.Select(rules => rules.Scheduler.DisposeAsync().AsTask()));
         _stop.Dispose();
     }
 
-    private TenantRules Create(string tenant) => new(new RuleScheduler(new RuleEnvironment(new ServerRuleHost(tenant, databases, assignment, scraping, gate))
+    private TenantRules Create(string tenant)
     {
-        Sink = new FencedAlertSink(alerting.Notifier.SinkFor(LabelOf(tenant), () => cluster.IsCurrent && cluster.EvaluatedShards is not null), cluster),
+        var ledger = new AlertLedger(services, alerting.Notifier, new LedgerOptions(LabelOf(tenant), TenantId.OfName(tenant))
+        {
+            State = () => host.IsReady && cluster.EvaluatedShards is not null ? host.Database.Storage.Stored.State : null,
+            IsResponsible = () => cluster.IsCurrent && cluster.EvaluatedShards is not null,
+            KnowsAllRules = () => !options.Monitoring.HasRulesApi || _hasReadStore,
+        });
+        var scheduler = new RuleScheduler(EnvironmentOf(tenant, ledger));
+        return new TenantRules(scheduler, ledger.RunAsync(scheduler, _stop.Token));
+    }
+
+    private RuleEnvironment EnvironmentOf(string tenant, AlertLedger ledger) => new(new ServerRuleHost(tenant, databases, assignment, scraping, gate))
+    {
+        Sink = new FencedAlertSink(ledger, cluster),
+        Inherited = ledger.Inherited,
         OldestUndelivered = alerting.Notifier.WebhooksOf(LabelOf(tenant)) is [_, ..] webhooks ? () => webhooks.Min(webhook => webhook.OldestResolution) : null,
         Memory = _memory.Share(
             () => tenants.Find(tenant)?.QueryMemory?.MaxBytes, LabelOf(tenant) is null ? null : $"limit {TenantLimit.QueryBytes.Name}, {_memory.Setting}"),
@@ -118,7 +139,7 @@ internal sealed partial class RuleService(
         Lookback = options.Query.Engine.Lookback,
         Time = services.Time,
         Logger = services.Logging.CreateLogger(LabelOf(tenant) is null ? "Tsdb.Rules" : $"Tsdb.Rules.{tenant}"),
-    }));
+    };
 
     private void Replace(string tenant, TenantRules rules, (LoadedConfig Config, StoredGroup[] Stored, TimeSpan MinInterval) inputs)
     {
@@ -153,10 +174,11 @@ internal sealed partial class RuleService(
             {
                 await store.RefreshAsync(_stop.Token);
                 Update();
-                lastFailure = null;
+                (_hasReadStore, lastFailure) = (true, null);
             },
             failure =>
             {
+                _hasReadStore = false;
                 if (failure.Message != lastFailure)
                 {
                     LogNotRefreshed(logger, lastFailure = failure.Message);
@@ -171,9 +193,11 @@ internal sealed partial class RuleService(
     [LoggerMessage(2, LogLevel.Warning, "Cannot read the groups of the ruler API; the known ones keep running: {Reason}")]
     private static partial void LogNotRefreshed(ILogger logger, string reason);
 
-    private sealed class TenantRules(RuleScheduler scheduler)
+    private sealed class TenantRules(RuleScheduler scheduler, Task reviewing)
     {
         public RuleScheduler Scheduler => scheduler;
+
+        public Task Reviewing => reviewing;
 
         public (LoadedConfig, StoredGroup[], TimeSpan)? Inputs { get; set; }
 

@@ -45,4 +45,7 @@ internal enum StateKind : byte
 
     /// <summary>The only database that has written a measurement of the shared series.</summary>
     SoleWriter = 21,
+
+    /// <summary>An alert that was announced, until its end is delivered.</summary>
+    AnnouncedAlert = 22,
 }

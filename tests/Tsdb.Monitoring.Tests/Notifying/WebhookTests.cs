@@ -104,6 +104,82 @@ public sealed class WebhookTests : IDisposable
     }
 
     [Test]
+    public async Task Json_AlertsOfTwoRules_HasAGroupForEachThatResolvesWithItsLastAlert()
+    {
+        await using Notifier notifier = Start();
+        await DeliverAsync(notifier, Alert("a"), Alert("a") with { Labels = LabelSet.Of(("alertname", "Wet")) }, Alert("b"));
+        await DeliverAsync(notifier, Resolved("a"));
+        await DeliverAsync(notifier, Resolved("b"));
+
+        Assert.That(
+            _receiver.Bodies.Select(body => JsonNode.Parse(body)!).Select(body => $"{body["groupKey"]} {body["status"]} {body["alerts"]!.AsArray().Count}"),
+            Is.EqualTo([
+                """{}:{alertname="Warm"} firing 2""", """{}:{alertname="Wet"} firing 1""", """{}:{alertname="Warm"} firing 2""",
+                """{}:{alertname="Warm"} resolved 1"""]));
+    }
+
+    [Test]
+    public async Task Json_OneOfManyResolves_KeepsTheGroupOpenWithoutListingIt()
+    {
+        await using Notifier notifier = Start();
+        await DeliverAsync(notifier, [.. Enumerable.Range(0, 200).Select(i => Alert($"{i}"))]);
+        await DeliverAsync(notifier, Resolved("7"));
+
+        JsonNode body = JsonNode.Parse(_receiver.Bodies[^1])!;
+        Assert.That($"{body["status"]} {body["alerts"]!.AsArray().Count} {body["truncatedAlerts"]}", Is.EqualTo("firing 1 199"));
+    }
+
+    [Test]
+    public async Task Send_PerAlert_SendsAllAfterOnePause()
+    {
+        await using Notifier notifier = Start("group=alert,", """["{{ .Status }} {{ .GroupLabels.room }}"]""");
+        await notifier.SinkFor(null).SendAsync([Alert("a"), Alert("b"), Alert("c"), Resolved("b")], default);
+
+        await _host.UntilAsync(() => _receiver.Bodies.Count > 0, stepSeconds: 5);
+        await _host.UntilAsync(() => _receiver.Bodies.Count == 4, stepSeconds: 0);
+
+        Assert.That(string.Concat(_receiver.Bodies), Is.EqualTo("""["firing a"]["firing b"]["firing c"]["resolved b"]"""));
+    }
+
+    [Test]
+    public async Task Send_TextIsTooLongForTheReceiver_IsShortenedUnderItsFingerprint([Values] bool isLabel)
+    {
+        await using Notifier notifier = Start(template: """["{{ range .Alerts }}{{ .Fingerprint }} {{ .Annotations.summary }} {{ .Labels.room }}{{ end }}"]""");
+        _receiver.StatusFor = body => body.Length > 2000 ? 400 : 200;
+        string text = new('x', 30_000);
+        AlertNotification alert = isLabel ? Alert(text) : Alert("a") with { Annotations = new Dictionary<string, string> { ["summary"] = text } };
+
+        await DeliverAsync(notifier, alert);
+
+        Assert.That($"{JsonNode.Parse(_receiver.Bodies.Single())![0]}", Does.StartWith(WebhookMessage.FingerprintOf(alert)).And.Contain($"{text[..1700]}…"));
+        Assert.That(_host.Metric("prometheus_notifications_dropped"), Is.Zero);
+    }
+
+    [TestCase("{{ .GroupLabels.alertname }} {{ .GroupKey }}", """Warm {}:{alertname="Warm"}""")]
+    [TestCase("{{ .Alerts.Firing | len }} {{ range .Alerts.Resolved }}{{ .Labels.room }}{{ end }}", "1 b")]
+    [TestCase("{{ range (index .Alerts 0).Labels.SortedPairs }}{{ .Name }}={{ .Value }};{{ end }}", "alertname=Warm;room=a;")]
+    [TestCase("{{ .GroupLabels.SortedPairs.Values | join \" \" }} {{ join \",\" (index .Alerts 0).Labels.Names }}", "Warm alertname,room")]
+    [TestCase("{{ ((index .Alerts 0).Labels.Remove .GroupLabels.Names).Values | join \" \" }}", "a")]
+    [TestCase("{{ with index .Alerts 0 }}{{ .EndsAt }} {{ .EndsAt.IsZero }} {{ if .EndsAt }}ended{{ end }}{{ end }}", "0001-01-01 00:00:00 +0000 UTC true ")]
+    [TestCase("{{ (index .Alerts 0).EndsAt | date \"2006\" }} {{ trimSpace \" a \" }} {{ stringSlice \"b\" | len }}", "0001 a 1")]
+    public async Task Template_OfAlertmanager_HasItsFields(string text, string expected)
+    {
+        await using Notifier notifier = Start(template: $"[\"{text}\"]");
+        await DeliverAsync(notifier, Alert("a"), Resolved("b"));
+
+        Assert.That($"{JsonNode.Parse(_receiver.Bodies.Single())![0]}", Is.EqualTo(expected));
+        Assert.That(_host.Log, Is.Empty);
+    }
+
+    [Test]
+    public async Task Template_UnknownField_IsLoggedAtTheStart()
+    {
+        await using Notifier notifier = Start(template: """["{{ .Title }}"]""");
+
+        Assert.That(_host.Log, Does.Contain("The template of hook prints <no value>"));
+    }
+
+    [Test]
     public async Task Send_ReplacedWhileQueued_SendsNothingUntilTheRuleResends()
     {
         await using Notifier notifier = Start();
@@ -208,6 +284,7 @@ public sealed class WebhookTests : IDisposable
 
     [TestCase("a.example/hunter")]
     [TestCase("format=hunter,https://a.example/")]
+    [TestCase("group=hunter,https://a.example/")]
     [TestCase("hunter=a,https://a.example/")]
     [TestCase("tenant=a,tenant=b,https://a.example/hunter")]
     [TestCase("https://a.example/hunter,tenant=shop")]

@@ -45,7 +45,7 @@ public sealed class RuleSchedulerTests
     }
 
     [Test]
-    public async Task Restart_FiringAlertWithoutData_IsSentAtOnceAndHeldForTwoMinutes()
+    public async Task Restart_FiringAlertWithoutData_IsSentAtOnceAndEndsWithAReasonAfterTheLookback()
     {
         await using RuleHarness rules = await RuleHarness.StartAsync(High);
         for (int value = 1; value <= 4; value++)
@@ -59,10 +59,33 @@ public sealed class RuleSchedulerTests
         AlertNotification after = (await rules.SentAsync(1)).Single();
         Assert.That((after.Labels, after.StartsAt, after.IsResolved, after.Annotations["text"]), Is.EqualTo((before.Labels, before.StartsAt, false, "is 4")));
 
+        for (int minute = 1; minute < 2 + 5; minute++)
+        {
+            await rules.StepAsync(("other", 0));
+            Assert.That(rules.Alerts.Single().State, Is.EqualTo(AlertState.Firing), "two minutes for the scrapes, and then the lookback");
+        }
+
+        await rules.SentAsync();
         await rules.StepAsync();
-        Assert.That(rules.Alerts.Single().State, Is.EqualTo(AlertState.Firing));
-        await rules.StepAsync();
-        Assert.That((await rules.SentAsync()).Single().IsResolved, Is.True);
+        AlertNotification end = (await rules.SentAsync()).Single();
+        Assert.That((end.IsResolved, end.Annotations["end_reason"]), Is.EqualTo((true, EndReasons.NoData)));
+    }
+
+    [TestCase("m > 0")]
+    [TestCase("last_over_time(m[7d]) > 0")]
+    [TestCase("max by (id) (m offset 1ms or m) > 0")]
+    public async Task Restart_GoodSampleAfterAnOutage_ResolvesAtOnce(string expression)
+    {
+        await using RuleHarness rules = await RuleHarness.StartAsync($"{{alert: A, expr: '{expression}'}}");
+        await rules.StepAsync(("a", 1), ("b", 1));
+        await rules.RestartAsync(20);
+
+        await rules.StepAsync(("a", 0));
+        await rules.StepAsync(("a", 0));
+
+        AlertNotification end = (await rules.SentAsync()).Last(alert => alert.IsResolved);
+        Assert.That((end.Labels["id"], end.Annotations.Count), Is.EqualTo(("a", 0)));
+        Assert.That(rules.Alerts.Select(alert => alert.Labels["id"]), Is.EqualTo(["b"]));
     }
 
     [Test]

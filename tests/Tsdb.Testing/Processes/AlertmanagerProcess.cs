@@ -5,7 +5,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Testing.Processes;
 
-/// <summary>Runs a real Alertmanager on the loopback interface, without clustering and without receivers.</summary>
+/// <summary>Runs a real Alertmanager on the loopback interface, without clustering.</summary>
 public sealed class AlertmanagerProcess : IAsyncDisposable
 {
     /// <summary>Why a test is skipped if <see cref="TryStartAsync"/> returns null.</summary>
@@ -24,7 +24,8 @@ public sealed class AlertmanagerProcess : IAsyncDisposable
     public Uri Url => Peer.Client.BaseAddress!;
 
     /// <summary>Starts it and waits until it is ready; null if the program is not found.</summary>
-    public static async Task<AlertmanagerProcess?> TryStartAsync()
+    /// <param name="config">Its configuration; by default without receivers.</param>
+    public static async Task<AlertmanagerProcess?> TryStartAsync(string config = "route: {receiver: none}\nreceivers: [{name: none}]\n")
     {
         if (!PeerProcess.TryFind("prometheus-alertmanager", out string? program) && !PeerProcess.TryFind("alertmanager", out program))
         {
@@ -32,7 +33,7 @@ public sealed class AlertmanagerProcess : IAsyncDisposable
         }
 
         var directory = new TemporaryDirectory();
-        await File.WriteAllTextAsync(directory["config.yml"], "route: {receiver: none}\nreceivers: [{name: none}]\n");
+        await File.WriteAllTextAsync(directory["config.yml"], config);
         int port = PeerProcess.FreePort();
         return new AlertmanagerProcess(directory, await PeerProcess.StartInAsync(
             directory.Path, Relocate(program, directory), port, "/-/ready",

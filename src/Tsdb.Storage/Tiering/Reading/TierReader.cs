@@ -186,7 +186,7 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
                 notes.IsTierUnavailable = true;
             }
 
-            notes.Warn($"The result is incomplete. {outage.Message}");
+            notes.Warn(ReadingNotes.PartialPrefix + outage.Message);
             return Outcome.Omitted;
         }
     }

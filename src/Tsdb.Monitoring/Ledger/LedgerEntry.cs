@@ -1,0 +1,25 @@
+using Tsdb.Model.Labels;
+using Tsdb.Monitoring.Notifying;
+
+namespace Tsdb.Monitoring.Ledger;
+
+/// <summary>An alert that was announced, and whose end has not been delivered. Guarded by its ledger.</summary>
+/// <param name="labels">Its labels as its rule produces them.</param>
+/// <param name="sent">Its last notification, as the receivers get it.</param>
+internal sealed class LedgerEntry(LabelSet labels, QueuedAlert sent)
+{
+    public LabelSet Labels => labels;
+
+    public QueuedAlert Sent { get; set; } = sent;
+
+    public bool IsResolved => Sent.Alert.IsResolved;
+
+    /// <summary>True if its record has its start and its end.</summary>
+    public bool IsStored { get; set; }
+
+    /// <summary>True if it was read from its record, until the rules have had the time to adopt it.</summary>
+    public bool IsInherited { get; set; }
+
+    /// <summary>Since when no rule is known to have it firing; null while one has.</summary>
+    public DateTimeOffset? MissingSince { get; set; }
+}

@@ -1,0 +1,78 @@
+using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
+using Tsdb.Rules;
+using Tsdb.Rules.Evaluation;
+using Tsdb.Rules.Files;
+using Tsdb.Rules.Scheduling;
+
+namespace Tsdb.Monitoring.Ledger;
+
+/// <summary>Which alerts the rules of a tenant have firing at one moment, on this node and on others.</summary>
+internal sealed class RuleSurvey
+{
+    /// <summary>The time for a rule to appear: after a start, or when it is deleted and stored again.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    private readonly List<(Rule Rule, RuleStatus Status)> _local = [];
+    private readonly List<(Rule Rule, RuleGroup Group, bool IsRead)> _remote = [];
+
+    private RuleSurvey()
+    {
+    }
+
+    public HashSet<LabelSet> FiringHere { get; } = [];
+
+    public HashSet<LabelSet> FiringElsewhere { get; } = [];
+
+    /// <summary>True if each rule of this node has restored its alerts.</summary>
+    public bool IsRestored { get; private set; } = true;
+
+    /// <summary>Looks at the rules with some names. It runs queries only for those that another node evaluates.</summary>
+    public static async Task<RuleSurvey> TakeAsync(RuleScheduler scheduler, IReadOnlySet<string> names, CancellationToken cancellationToken)
+    {
+        var survey = new RuleSurvey();
+        foreach (GroupStatus group in scheduler.SnapshotAll())
+        {
+            bool isLocal = scheduler.Environment.Host.IsAssigned(group.Group);
+            foreach ((Rule rule, RuleStatus status) in group.Rules.Where(one => one.Rule.IsAlerting && names.Contains(one.Rule.Name)))
+            {
+                if (isLocal)
+                {
+                    survey._local.Add((rule, status));
+                    survey.FiringHere.UnionWith(status.Alerts.Where(alert => alert.State == AlertState.Firing).Select(alert => alert.Labels));
+                    survey.IsRestored &= status is { LastEvaluation: not null, Error: null };
+                }
+                else
+                {
+                    survey._remote.Add((rule, group.Group, await survey.TryReadAsync(rule, group.Group, scheduler, cancellationToken).ConfigureAwait(false)));
+                }
+            }
+        }
+
+        return survey;
+    }
+
+    /// <summary>Returns true if a rule of another node may have an alert, although that could not be seen.</summary>
+    public bool IsUnknown(LabelSet alert) => _remote.Exists(one => !one.IsRead && AlertSeries.CanProduce(one.Rule, alert));
+
+    /// <summary>Returns true if every rule that can produce an alert has had its chance since the alert went missing.</summary>
+    public bool IsGone(LabelSet alert, DateTimeOffset missingSince, DateTimeOffset now) => now - missingSince >= Grace
+        && _local.TrueForAll(one => !AlertSeries.CanProduce(one.Rule, alert) || (one.Status.Error is null && one.Status.LastEvaluation > missingSince))
+        && _remote.TrueForAll(one => !AlertSeries.CanProduce(one.Rule, alert) || now - missingSince >= Grace + (3 * one.Group.Interval.GetValueOrDefault()));
+
+    /// <summary>Returns true if a rule of another node can produce an alert.</summary>
+    public bool MayBeElsewhere(LabelSet alert) => _remote.Exists(one => AlertSeries.CanProduce(one.Rule, alert));
+
+    private async Task<bool> TryReadAsync(Rule rule, RuleGroup group, RuleScheduler scheduler, CancellationToken cancellationToken)
+    {
+        try
+        {
+            FiringElsewhere.UnionWith(await FiringAlerts.ReadAsync(rule, group, scheduler.Environment, cancellationToken).ConfigureAwait(false));
+            return true;
+        }
+        catch (Exception error) when (error is UnavailableException or TimeoutException or Query.Errors.QueryTimeoutException)
+        {
+            return false;
+        }
+    }
+}
