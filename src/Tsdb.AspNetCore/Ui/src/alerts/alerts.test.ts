@@ -3,11 +3,35 @@ import { day, minute, second } from "../text/duration";
 import { episodesOf } from "./episodes";
 import { type Condition, measureOf, ruleOf, withoutComments } from "./rules";
 import { selectionOf } from "./selection";
+import { describe, readAlert } from "./stored";
 
 const subject = (query: string, cadence = 15 * minute) => ({ title: query, query, cadence });
 const above: Condition = { kind: "above", threshold: -10, duration: 0, survivesSilence: true };
 const silent: Condition = { ...above, kind: "silent", duration: 45 * minute };
 const firing = 'max without (alertname, alertstate) (ALERTS{alertname="A", alertstate="firing"})';
+
+/** As the server lists it. */
+function listed(title: string, condition: Condition, change = {}) {
+  const { expr, annotations } = ruleOf("A", { ...subject("t"), title }, condition);
+  const duration = condition.kind === "silent" ? 0 : condition.duration / second;
+  const times = { lastEvaluation: "", evaluationTime: 0 };
+  const rule = { name: "A", query: expr.replace('", alertstate', '",alertstate'), annotations, duration, health: "ok" as const, ...times, ...change };
+  return readAlert({ name: "A", file: "charts", interval: 10, rules: [rule], ...times }, rule);
+}
+
+test.each<[Condition, string]>([
+  [above, "Fires when {{t}} is above -10."],
+  [{ kind: "below", threshold: 0.5, duration: 10 * minute, survivesSilence: false }, "Fires when {{t}} is below 0.5 for 10 min."],
+  [{ ...silent, threshold: NaN }, "Fires when {{t}} has been silent for 45 min."],
+])("a stored rule is read back: %j", (condition, words) => {
+  const alert = listed("{{t}}", condition);
+  expect([alert?.condition, alert && describe(alert)]).toEqual([condition, words]);
+  expect(alert && ruleOf("A", { ...alert, cadence: 15 * minute }, condition)).toEqual(ruleOf("A", { ...subject("t"), title: "{{t}}" }, condition));
+});
+
+test.each([{ labels: { team: "a" } }, { query: "t > 5" }, { keepFiringFor: 60 }, { annotations: { summary: "Mine" } }])("%j is not edited", (change) => {
+  expect(listed("t", above, change)).toBeUndefined();
+});
 
 test("only a sample resolves an alert", () => {
   expect(ruleOf("A", subject("t"), above).expr).toBe(`last_over_time(t[7d]) > -10 or (NaN * ${firing} unless last_over_time(t[7d]) <= -10)`);

@@ -49,6 +49,8 @@ export interface Rule {
   evaluationTime: number;
   state?: Alert["state"] | "inactive";
   duration?: number;
+  keepFiringFor?: number;
+  annotations?: LabelMap;
   alerts?: Alert[];
 }
 

@@ -35,4 +35,8 @@ export async function createAlert(rule: NewAlert) {
   await post("10s").catch((error) => (error instanceof ApiError && error.message.includes("(limit rule_interval)") ? post() : Promise.reject(error)));
 }
 
+/** Replaces the only rule of a group. It keeps its name, and so its firing alerts. */
+export const replaceAlert = ({ name, interval }: RuleGroup, rule: NewAlert) =>
+  send("POST", `${root}/${chartNamespace}`, new Blob([JSON.stringify({ name, interval: `${Math.round(interval * 1000)}ms`, rules: [rule] })]));
+
 export const deleteGroup = ({ file, name }: RuleGroup) => send("DELETE", `${root}/${encodeURIComponent(file)}/${encodeURIComponent(name)}`);

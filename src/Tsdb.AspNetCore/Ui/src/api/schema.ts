@@ -10,9 +10,14 @@ const rowsOf = async (statement: string, database: string, signal?: AbortSignal)
 const from = (measurements: string[]) => (measurements.length ? ` FROM ${measurements.map(identifier).join(", ")}` : "");
 const containing = (text: string) => `/(?i)${regexOf(text)}/`;
 
-/** Returns the measurements whose name contains `search`. */
-export const listMeasurements = async (database: string, search: string, limit: number, signal?: AbortSignal) =>
-  (await rowsOf(`SHOW MEASUREMENTS WITH MEASUREMENT =~ ${containing(search)} LIMIT ${limit}`, database, signal)).map(([name]) => name);
+/** The series in which rules keep their state. Without a database label, they appear in every database. */
+const ruleState = ["ALERTS", "ALERTS_FOR_STATE", "tsdb_alert_open", "tsdb_rule_group_evaluated"];
+
+/** Returns the user's measurements whose name contains `search`. */
+export async function listMeasurements(database: string, search: string, limit: number, signal?: AbortSignal) {
+  const rows = await rowsOf(`SHOW MEASUREMENTS WITH MEASUREMENT =~ ${containing(search)} LIMIT ${limit + ruleState.length}`, database, signal);
+  return rows.flatMap(([name]) => (ruleState.includes(name) ? [] : [name])).slice(0, limit);
+}
 
 export const listFields = async (database: string, measurements: string[], signal?: AbortSignal) => [
   ...new Map((await rowsOf(`SHOW FIELD KEYS${from(measurements)}`, database, signal)).map(([name, type]) => [name, { name, type }])).values(),

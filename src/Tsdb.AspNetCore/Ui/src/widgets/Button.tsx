@@ -7,6 +7,7 @@ import { Icon, type IconName } from "./Icon";
 export type ButtonProps = Pick<ComponentProps<"button">, "class" | "children" | "onClick" | "disabled" | "popovertarget" | "aria-pressed" | "aria-expanded"> & {
   icon?: IconName;
   title?: string;
+  "aria-label"?: string;
 };
 
 /** A button without text uses its title as its accessible name. */

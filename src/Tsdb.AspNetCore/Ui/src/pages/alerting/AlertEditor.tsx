@@ -1,14 +1,16 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { loadPreview } from "../../alerts/preview";
 import { type Condition, ruleOf, summaryOf, toleranceOf } from "../../alerts/rules";
+import type { ChartAlert } from "../../alerts/stored";
 import { type Choice, choicesOf, loadSubject, type MeasuredSubject } from "../../alerts/subjects";
 import { defaultDatabase, listDatabases } from "../../api/influx";
-import { canChangeRules, createAlert, hasRulerApi } from "../../api/ruler";
+import type { RuleGroup } from "../../api/monitoring";
+import { canChangeRules, createAlert, hasRulerApi, type NewAlert, replaceAlert } from "../../api/ruler";
 import { expandQuery } from "../../api/sampling";
 import { isInfluxQL } from "../../influxql/statements";
 import type { Interval } from "../../series/grid";
 import { navigate } from "../../state/url";
-import { formatDuration, humanizeDuration, minute, parseDuration, second } from "../../text/duration";
+import { day, formatDuration, humanizeDuration, minute, parseDuration, second } from "../../text/duration";
 import { Field, Form } from "../../widgets/Form";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
@@ -47,15 +49,37 @@ export function AlertEditor({ chart }: { chart: ChartSource }) {
   return (
     <>
       {choices.length > 1 && <Select label="Series" value={index} options={choices.map(({ title }, i) => [String(i), title])} onChange={setIndex} />}
-      <ChoiceEditor key={index} choice={choices[Number(index)]} interval={grid} />
+      <ChoiceEditor key={index} choice={choices[Number(index)]} interval={grid} onSave={create} />
     </>
   );
 }
 
+export function StoredAlertEditor({ alert, group, onSaved }: { alert: ChartAlert; group: RuleGroup; onSaved: () => void }) {
+  const [end] = useState(Date.now);
+  const choice = { title: alert.title, isField: false, resolve: async () => alert.query };
+  const save = async (rule: NewAlert) => {
+    await replaceAlert(group, rule);
+    onSaved();
+  };
+  return <ChoiceEditor choice={choice} interval={{ start: end - day, end }} stored={alert} onSave={save} />;
+}
+
+async function create(rule: NewAlert) {
+  await createAlert(rule);
+  navigate({ page: "alerts", tab: "", match: "" });
+}
+
+interface FormProps {
+  interval: Interval;
+  /** The alert that is edited. */
+  stored?: ChartAlert;
+  onSave: (rule: NewAlert) => Promise<void>;
+}
+
 const Loading = ({ error }: { error?: Error }) => (error ? <ErrorNotice error={error} /> : <p class="muted">Loading…</p>);
 
-function ChoiceEditor({ choice, interval }: { choice: Choice; interval: Interval }) {
-  const { data: subject, error } = useRequest((signal) => loadSubject(choice, interval.end, signal), []);
+function ChoiceEditor({ choice, ...form }: { choice: Choice } & FormProps) {
+  const { data: subject, error } = useRequest((signal) => loadSubject(choice, form.interval.end, signal), []);
   if (!subject) return <Loading error={error} />;
   const { title, cadence, isCadenceKnown } = subject;
   const unit = cadence >= 5 * minute ? minute : second;
@@ -66,18 +90,20 @@ function ChoiceEditor({ choice, interval }: { choice: Choice; interval: Interval
         <bdi>{title}</bdi> {isCadenceKnown ? `has a sample every ${every}.` : `has few samples; one every ${every} is assumed.`}
         {choice.isField && " The alert checks the latest value of each series, not an average."}
       </p>
-      <AlertForm subject={subject} interval={interval} />
+      <AlertForm subject={subject} {...form} />
     </>
   );
 }
 
-function AlertForm({ subject, interval }: { subject: MeasuredSubject; interval: Interval }) {
+function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSubject } & FormProps) {
+  const before = stored?.condition;
+  const beforeDuration = before?.duration ? formatDuration(before.duration) : undefined;
   const tolerance = formatDuration(toleranceOf(subject.cadence));
-  const [kind = "above", setKind] = useState<Condition["kind"]>();
-  const [threshold, setThreshold] = useState<number>();
-  const [wait, setWait] = useState<string>();
-  const [silence, setSilence] = useState<string | undefined>(tolerance);
-  const [survivesSilence = false, setSurvivesSilence] = useState<boolean | undefined>(!subject.isScraped); // scraped series come and go
+  const [kind = "above", setKind] = useState(before?.kind);
+  const [threshold, setThreshold] = useState(before?.threshold);
+  const [wait, setWait] = useState(beforeDuration);
+  const [silence, setSilence] = useState<string | undefined>(beforeDuration ?? tolerance);
+  const [survivesSilence = false, setSurvivesSilence] = useState<boolean | undefined>(before?.survivesSilence ?? !subject.isScraped); // scraped series come and go
   const inputs = useRef<HTMLDivElement>(null);
   useEffect(() => inputs.current?.querySelector("input")?.focus(), []);
 
@@ -89,15 +115,16 @@ function AlertForm({ subject, interval }: { subject: MeasuredSubject; interval: 
   const defaultName = isComplete ? summaryOf({ ...subject, title: subject.title.slice(0, maxDefaultName) }, condition) : "";
   const preview = useRequest(async (signal) => condition && loadPreview(subject, condition, interval, signal), [JSON.stringify(condition)], { after: 200 });
 
+  // The rule of a silence has kept only the selector of its chart.
+  const choices = kinds.filter(([other]) => !before || (other === "silent") === (before.kind === "silent"));
   const save = async ({ name }: Record<string, string>) => {
     if (!isComplete) throw new Error(condition ? "Enter a threshold." : "Enter a duration such as 30m or 2h.");
-    await createAlert(ruleOf(name || defaultName, subject, condition));
-    navigate({ page: "alerts", tab: "", match: "" });
+    await onSave(ruleOf(stored?.name ?? (name || defaultName), subject, condition));
   };
   return (
     <Form action="Save alert" onSubmit={save}>
       <div class="alert-condition" ref={inputs}>
-        <Select label="Condition" value={kind} options={kinds} onChange={setKind} />
+        <Select label="Condition" value={kind} options={choices} onChange={setKind} />
         {isSilence && <TextInput label="Silent for" value={silence} onChange={setSilence} />}
         {!isSilence && <NumberInput label="Threshold" step="any" value={threshold} onChange={setThreshold} />}
         {!isSilence && <TextInput label="For" placeholder="0m" value={wait} onChange={setWait} />}
@@ -107,7 +134,7 @@ function AlertForm({ subject, interval }: { subject: MeasuredSubject; interval: 
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
       {preview.error ? <ErrorNotice error={preview.error} /> : preview.data && <AlertPreview preview={preview.data} cadence={subject.cadence} />}
-      <Field label="Name" name="name" placeholder={defaultName} />
+      {!stored && <Field label="Name" name="name" placeholder={defaultName} />}
     </Form>
   );
 }

@@ -2,14 +2,11 @@ import { maxPreviewed, type Preview } from "../../alerts/preview";
 import { splitLabels } from "../../promql/labels";
 import type { Series } from "../../series/response";
 import { colorOf } from "../../series/styles";
-import { utc } from "../../state/url";
 import { humanizeDuration } from "../../text/duration";
 import { formatValue, pluralize } from "../../text/numbers";
-import { wallClock } from "../../text/time";
+import { Episodes, minuteOf } from "./Episodes";
 
 const maxListed = 4;
-
-const minuteOf = (time: number) => wallClock(time, utc.value).slice(0, 16);
 
 export function AlertPreview({ preview, cadence }: { preview: Preview; cadence: number }) {
   const { condition, grid, series, episodes, isTruncated } = preview;
@@ -24,15 +21,7 @@ export function AlertPreview({ preview, cadence }: { preview: Preview; cadence: 
         <span class="grow">{minuteOf(grid.start)}</span>
         {minuteOf(grid.end)}
       </div>
-      <ul>
-        {episodes.slice(0, maxListed).map(({ labels, start, end }) => (
-          <li key={`${start} ${[...labels]}`}>
-            {minuteOf(start)} {end === undefined ? "to the end" : `for ${humanizeDuration(end - start)}`}{" "}
-            <bdi class="muted">{differing.flatMap((name) => labels.get(name) ?? []).join(", ")}</bdi>
-          </li>
-        ))}
-        {episodes.length > maxListed && <li class="muted">and {episodes.length - maxListed} earlier</li>}
-      </ul>
+      <Episodes episodes={episodes} names={differing} limit={maxListed} open="to the end" />
       {isTruncated && <p class="muted">The preview covers {maxPreviewed} series; the alert covers all.</p>}
       {grid.step > cadence && <p class="muted">The preview checks every {humanizeDuration(grid.step)}, so it may miss shorter changes.</p>}
     </div>

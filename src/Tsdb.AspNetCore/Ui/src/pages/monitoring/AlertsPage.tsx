@@ -1,5 +1,7 @@
+import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
-import { type RuleGroup, readAlertingRules } from "../../api/monitoring";
+import type { ChartAlert } from "../../alerts/stored";
+import { type Rule, type RuleGroup, readAlertingRules } from "../../api/monitoring";
 import { chartNamespace } from "../../api/ruler";
 import { formatValue, parseValue } from "../../text/numbers";
 import { Card } from "../../widgets/Card";
@@ -7,6 +9,7 @@ import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
+import { ChartRule, chartAlertOf, useAlertEditor } from "./ChartRule";
 import { Ago, Expression, LabelChips, LastError, RuleDefinition, State } from "./cells";
 import { DeleteGroup } from "./DeleteGroup";
 import { Destinations } from "./Destinations";
@@ -17,6 +20,9 @@ import { type AlertEntry, listAlerts, type RuleEntry } from "./rules";
 
 const alertsPerPage = 25;
 
+/** Returns the buttons of a group. */
+type Actions = (group: RuleGroup, alert?: ChartAlert) => ComponentChildren;
+
 export function AlertsPage() {
   const {
     data: response,
@@ -26,6 +32,13 @@ export function AlertsPage() {
     every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).reduce((sum, { alerts }) => sum + (alerts?.length || 1), 0)),
   });
   const { active, inactive } = useMemo(() => listAlerts(response?.data.groups ?? []), [response]);
+  const editor = useAlertEditor(reload);
+  const actions = (group: RuleGroup, alert?: ChartAlert) =>
+    group.file === chartNamespace && (
+      <>
+        {alert && editor.button(alert, group)} <DeleteGroup group={group} onDeleted={reload} />
+      </>
+    );
   if (!response) return <ErrorNotice error={error} />;
   const all = [...active, ...inactive];
   const tabOf = (state: string, title: string) => ({ state, title, count: filterEntries(all, state, "").length });
@@ -38,20 +51,21 @@ export function AlertsPage() {
           return (
             alerts.length + rules.length > 0 && (
               <>
-                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} onDeleted={reload} />
-                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} onDeleted={reload} />
-                <InactiveAlerts entries={rules} onDeleted={reload} />
+                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} actions={actions} />
+                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} actions={actions} />
+                <InactiveAlerts entries={rules} actions={actions} />
               </>
             )
           );
         }}
       </ListPage>
       <Destinations />
+      {editor.dialog}
     </>
   );
 }
 
-const ActiveAlerts = ({ title, entries, onDeleted }: { title: string; entries: AlertEntry[]; onDeleted: () => void }) =>
+const ActiveAlerts = ({ title, entries, actions }: { title: string; entries: AlertEntry[]; actions: Actions }) =>
   entries.length > 0 && (
     <Card title={title}>
       <Paged name="alerts" items={entries} size={alertsPerPage}>
@@ -61,7 +75,7 @@ const ActiveAlerts = ({ title, entries, onDeleted }: { title: string; entries: A
             rows={rows}
             keyOf={(row) => row.key}
             columns={[
-              ["Alert", (entry) => alertCell(entry, onDeleted), "main"],
+              ["Alert", (entry) => alertCell(entry, actions), "main"],
               ["State", ({ state }) => <State of={state} />, "number"],
               ["Active since", ({ alert }) => <Ago time={alert.activeAt} />, "number"],
               ["Value", ({ alert }) => <span title={alert.value}>{alert.value === "NaN" ? "NaN" : formatValue(parseValue(alert.value))}</span>, "number"],
@@ -72,15 +86,9 @@ const ActiveAlerts = ({ title, entries, onDeleted }: { title: string; entries: A
     </Card>
   );
 
-const alertCell = ({ group, rule, alert }: AlertEntry, onDeleted: () => void) => (
+const alertCell = ({ group, rule, alert }: AlertEntry, actions: Actions) => (
   <>
-    <div>
-      <strong>
-        <bdi>{rule.name}</bdi>
-      </strong>{" "}
-      <GroupName group={group} onDeleted={onDeleted} />
-    </div>
-    <Expression rule={rule} />
+    <Definition group={group} rule={rule} actions={actions} />
     <LabelChips labels={alert.labels} omit="alertname" />
     {Object.entries(alert.annotations).map(([name, text]) => (
       <p key={name} class="annotation">
@@ -91,13 +99,39 @@ const alertCell = ({ group, rule, alert }: AlertEntry, onDeleted: () => void) =>
   </>
 );
 
-const GroupName = ({ group, onDeleted }: { group: RuleGroup; onDeleted: () => void }) => (
-  <span>
-    <bdi class="muted">{group.name}</bdi> {group.file === chartNamespace && <DeleteGroup group={group} onDeleted={onDeleted} />}
-  </span>
-);
+function Definition({ group, rule, actions }: { group: RuleGroup; rule: Rule; actions: Actions }) {
+  const alert = chartAlertOf(group, rule);
+  return (
+    <>
+      <div>
+        <strong>
+          <bdi>{rule.name}</bdi>
+        </strong>{" "}
+        {!alert && <bdi class="muted">{group.name}</bdi>} {actions(group, alert)}
+      </div>
+      {alert ? <ChartRule alert={alert} group={group} rule={rule} /> : <Expression rule={rule} />}
+    </>
+  );
+}
 
-const InactiveAlerts = ({ entries, onDeleted }: { entries: RuleEntry[]; onDeleted: () => void }) =>
+const inactiveCell = ({ group, rule }: RuleEntry, actions: Actions) =>
+  chartAlertOf(group, rule) ? (
+    <>
+      <Definition group={group} rule={rule} actions={actions} />
+      <LastError text={rule.lastError} />
+    </>
+  ) : (
+    <RuleDefinition rule={rule} />
+  );
+
+const groupCell = ({ group, rule }: RuleEntry, actions: Actions) =>
+  !chartAlertOf(group, rule) && (
+    <span>
+      <bdi class="muted">{group.name}</bdi> {actions(group)}
+    </span>
+  );
+
+const InactiveAlerts = ({ entries, actions }: { entries: RuleEntry[]; actions: Actions }) =>
   entries.length > 0 && (
     <Card title="Inactive">
       <Paged name="rules" items={entries} size={alertsPerPage}>
@@ -107,8 +141,8 @@ const InactiveAlerts = ({ entries, onDeleted }: { entries: RuleEntry[]; onDelete
             rows={rows}
             keyOf={(row) => row.key}
             columns={[
-              ["Rule", ({ rule }) => <RuleDefinition rule={rule} />, "main"],
-              ["Group", ({ group }) => <GroupName group={group} onDeleted={onDeleted} />],
+              ["Rule", (entry) => inactiveCell(entry, actions), "main"],
+              ["Group", (entry) => groupCell(entry, actions)],
             ]}
           />
         )}

@@ -1,0 +1,71 @@
+import { useState } from "preact/hooks";
+import { historyRange, loadFirings, maxSeries } from "../../alerts/history";
+import { type ChartAlert, describe, readAlert } from "../../alerts/stored";
+import type { Rule, RuleGroup } from "../../api/monitoring";
+import { canChangeRules, chartNamespace } from "../../api/ruler";
+import { humanizeDuration, second } from "../../text/duration";
+import { Button } from "../../widgets/Button";
+import { Dialog } from "../../widgets/Dialog";
+import { useRequest } from "../../widgets/hooks";
+import { lazy } from "../../widgets/lazy";
+import { ErrorNotice } from "../../widgets/Notice";
+import { Episodes } from "../alerting/Episodes";
+import { Expression } from "./cells";
+
+const maxListed = 20;
+
+export const chartAlertOf = (group: RuleGroup, rule: Rule) => (group.file === chartNamespace ? readAlert(group, rule) : undefined);
+
+/** The condition of an alert from a chart in words. Its past firings are read when they are opened. */
+export function ChartRule({ alert, group, rule }: { alert: ChartAlert; group: RuleGroup; rule: Rule }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <p>
+        <bdi>{describe(alert)}</bdi>
+      </p>
+      <details onToggle={(event) => setOpen(event.currentTarget.open)}>
+        <summary class="muted">Past firings</summary>
+        {isOpen && <Firings name={rule.name} interval={group.interval * second} />}
+        {isOpen && <Expression rule={rule} />}
+      </details>
+    </>
+  );
+}
+
+function Firings({ name, interval }: { name: string; interval: number }) {
+  const { data, error } = useRequest((signal) => loadFirings(name, interval, signal), [name]);
+  if (!data) return <ErrorNotice error={error} />;
+  const names = [...new Set(data.episodes.flatMap(({ labels }) => [...labels.keys()]))];
+  return (
+    <div class="alert-preview">
+      {!data.episodes.length && <p>It has not fired in the last {humanizeDuration(historyRange)}.</p>}
+      <Episodes episodes={data.episodes} names={names} limit={maxListed} open="until now" />
+      {data.isTruncated && <p class="muted">This list covers {maxSeries} series.</p>}
+    </div>
+  );
+}
+
+/** Returns the editor, and a function for the buttons that open it. It belongs to the page, because a refresh may remove the row of its alert. */
+export function useAlertEditor(onSaved: () => void) {
+  const [edited, setEdited] = useState<{ alert: ChartAlert; group: RuleGroup }>();
+  const close = () => setEdited(undefined);
+  const finish = () => {
+    close();
+    onSaved();
+  };
+  const dialog = edited && (
+    <Dialog title="Edit alert" onClose={close}>
+      <LazyEditor {...edited} onSaved={finish} />
+    </Dialog>
+  );
+  const button = (alert: ChartAlert, group: RuleGroup) =>
+    canChangeRules() && (
+      <Button class="quiet" icon="edit" aria-label={`Edit ${alert.name}`} onClick={() => setEdited({ alert, group })}>
+        Edit
+      </Button>
+    );
+  return { button, dialog };
+}
+
+const LazyEditor = lazy(async () => (await import("../alerting/AlertEditor")).StoredAlertEditor);
