@@ -8,11 +8,14 @@ namespace Tsdb.AspNetCore.Live;
 /// <param name="time">The clock.</param>
 internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Task<LiveMessage>> evaluate, TimeProvider time) : IDisposable
 {
+    private const int ListenersPerBatch = 32;
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _unwatched = new(); // needs no disposal: it has no timer or wait handle
     private readonly SemaphoreSlim _replaying = new(1, 1); // needs no disposal either
+    private readonly HashSet<Action> _listeners = []; // guarded by _gate
     private LiveMessage? _newest; // guarded by _gate
-    private Task<LiveMessage>? _pending; // guarded by _gate; awaited by the watchers
+    private Task<LiveMessage>? _pending; // guarded by _gate; shared by the watchers
 
     public StepGrid Steps => steps;
 
@@ -27,9 +30,35 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
     {
         lock (_gate)
         {
-            return _newest is { } newest && newest.Id != lastId && newest.Id == CurrentStepMs
-                ? Task.FromResult(newest)
-                : _pending ??= EvaluateAfterAsync(_newest?.Id);
+            if (_newest is { } newest && newest.Id != lastId && newest.Id == CurrentStepMs)
+            {
+                return Task.FromResult(newest);
+            }
+
+            if (_pending is null)
+            {
+                _pending = EvaluateAfterAsync(_newest?.Id);
+                _pending.ContinueWith(_ => NotifyAsync(), TaskScheduler.Default);
+            }
+
+            return _pending;
+        }
+    }
+
+    /// <summary>Calls an action whenever a task of <see cref="NextAsync"/> has completed.</summary>
+    public void Listen(Action listener)
+    {
+        lock (_gate)
+        {
+            _listeners.Add(listener);
+        }
+    }
+
+    public void StopListening(Action listener)
+    {
+        lock (_gate)
+        {
+            _listeners.Remove(listener);
         }
     }
 
@@ -49,6 +78,22 @@ internal sealed class LiveQuery(StepGrid steps, Func<long, CancellationToken, Ta
 
     /// <summary>Cancels the pending step.</summary>
     public void Dispose() => _unwatched.Cancel();
+
+    // Between batches the transport sends what they have written, and reuses its buffers. Otherwise each listener would need a new one.
+    private async Task NotifyAsync()
+    {
+        Action[] listeners;
+        lock (_gate)
+        {
+            listeners = [.. _listeners];
+        }
+
+        foreach (Action[] batch in listeners.Chunk(ListenersPerBatch))
+        {
+            Array.ForEach(batch, listener => listener());
+            await Task.Yield();
+        }
+    }
 
     private async Task<LiveMessage> EvaluateAfterAsync(long? doneMs)
     {

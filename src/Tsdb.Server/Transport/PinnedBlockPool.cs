@@ -6,7 +6,8 @@ namespace Tsdb.Server.Transport;
 /// <summary>A pool of pinned 256 KiB blocks, so that the socket receives a body in few large reads. Safe for concurrent use.</summary>
 /// <remarks>
 /// With Kestrel's own 4 KiB blocks, receiving a body costs several times the CPU time of parsing it. A connection holds a block only while it contains data.
-/// Free blocks beyond <see cref="MaxFreeBlocks"/> are left to the garbage collector.
+/// Free blocks beyond <see cref="MaxFreeBlocks"/> are left to the garbage collector, but reused until it takes them: allocating them again for each burst
+/// would cause several full collections.
 /// </remarks>
 internal sealed class PinnedBlockPool : MemoryPool<byte>
 {
@@ -25,6 +26,7 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
     private const int SmallBlockBytes = 8 << 10;
 
     private readonly ConcurrentQueue<PinnedBlock> _free = new();
+    private readonly ConcurrentQueue<WeakReference<byte[]>> _surplus = new();
     private int _freeCount;
     private int _rentedCount;
 
@@ -46,7 +48,7 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
         Interlocked.Increment(ref _rentedCount);
         if (!_free.TryDequeue(out PinnedBlock? block))
         {
-            return new PinnedBlock(this);
+            return new PinnedBlock(this, TakeSurplus() ?? GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true));
         }
 
         Interlocked.Decrement(ref _freeCount);
@@ -57,7 +59,20 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
     /// <inheritdoc/>
     protected override void Dispose(bool disposing) => _free.Clear();
 
-    private void Return(PinnedBlock block)
+    private byte[]? TakeSurplus()
+    {
+        while (_surplus.TryDequeue(out WeakReference<byte[]>? weak))
+        {
+            if (weak.TryGetTarget(out byte[]? bytes))
+            {
+                return bytes;
+            }
+        }
+
+        return null;
+    }
+
+    private void Return(PinnedBlock block, byte[] bytes)
     {
         Interlocked.Decrement(ref _rentedCount);
         if (Interlocked.Increment(ref _freeCount) <= MaxFreeBlocks)
@@ -67,15 +82,15 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
         else
         {
             Interlocked.Decrement(ref _freeCount);
+            _surplus.Enqueue(new WeakReference<byte[]>(bytes));
         }
     }
 
-    private sealed class PinnedBlock(PinnedBlockPool pool) : IMemoryOwner<byte>
+    private sealed class PinnedBlock(PinnedBlockPool pool, byte[] bytes) : IMemoryOwner<byte>
     {
-        private readonly byte[] _bytes = GC.AllocateUninitializedArray<byte>(BlockBytes, pinned: true);
         private int _isReturned;
 
-        public Memory<byte> Memory => _bytes;
+        public Memory<byte> Memory => bytes;
 
         public void Reopen() => Volatile.Write(ref _isReturned, 0);
 
@@ -83,7 +98,7 @@ internal sealed class PinnedBlockPool : MemoryPool<byte>
         {
             if (Interlocked.Exchange(ref _isReturned, 1) == 0)
             {
-                pool.Return(this);
+                pool.Return(this, bytes);
             }
         }
     }

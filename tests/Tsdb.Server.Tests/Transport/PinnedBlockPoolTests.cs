@@ -39,6 +39,17 @@ public sealed class PinnedBlockPoolTests
     }
 
     [Test]
+    public void Rent_SecondBurst_ReusesTheBlocksBeyondThoseKept()
+    {
+        using var pool = new PinnedBlockPool();
+        IMemoryOwner<byte>[] first = [.. Enumerable.Range(0, PinnedBlockPool.MaxFreeBlocks + 3).Select(_ => pool.Rent())];
+        Memory<byte>[] held = Array.ConvertAll(first, block => block.Memory); // so that no collection takes them
+        Array.ForEach(first, block => block.Dispose());
+
+        Assert.That(first.Count(_ => Array.IndexOf(held, pool.Rent().Memory) >= 0), Is.EqualTo(held.Length));
+    }
+
+    [Test]
     public void Rent_MaxBlocksRented_ReturnsSmallBuffersUntilOneIsReturned()
     {
         using var pool = new PinnedBlockPool();

@@ -43,14 +43,22 @@ internal sealed class StreamPump(EndpointOptions options, IAccessPolicy access, 
     // Returns why the server ends the response; null for a normal end.
     private async Task<Failure?> SendAllAsync(HttpContext context, Watcher watcher, Delivery delivery, CancellationTokenSource ended)
     {
-        Task<LiveMessage>? next = null;
+        int isHeartbeatDue = 0;
+        using ITimer heartbeat = time.CreateTimer(_ => OnHeartbeat(), null, options.Stream.Heartbeat, Timeout.InfiniteTimeSpan);
+        using CancellationTokenRegistration onEnded = ended.Token.Register(watcher.Wake);
+        using CancellationTokenRegistration onStopping = lifetime.ApplicationStopping.Register(watcher.Wake);
         while (true)
         {
-            next ??= watcher.NextAsync(ended.Token);
-            await ((Task)next).WaitAsync(options.Stream.Heartbeat, time, lifetime.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (ended.IsCancellationRequested || lifetime.ApplicationStopping.IsCancellationRequested)
             {
                 return lifetime.ApplicationStopping.IsCancellationRequested ? Stopping : null;
+            }
+
+            LiveMessage? message = watcher.TryTake(ended.Token);
+            if (Interlocked.Exchange(ref isHeartbeatDue, 0) == 0 && message is null)
+            {
+                await watcher.WaitAsync();
+                continue;
             }
 
             if (!access.StillAllows(context))
@@ -58,21 +66,20 @@ internal sealed class StreamPump(EndpointOptions options, IAccessPolicy access, 
                 return Unauthorized;
             }
 
-            if (next.IsCompleted)
-            {
-                await WithSendTimeoutAsync(delivery.SendAsync(await next, ended.Token), ended);
-                next = null;
-            }
-            else
-            {
-                await WithSendTimeoutAsync(delivery.HeartbeatAsync(ended.Token), ended);
-            }
+            heartbeat.Change(options.Stream.Heartbeat, Timeout.InfiniteTimeSpan);
+            await WithSendTimeoutAsync(message is null ? delivery.HeartbeatAsync(ended.Token) : delivery.SendAsync(message, ended.Token), ended);
 
             // A poll waits for a missed step however long that takes, because the next poll would only restart it.
             if (delivery.IsPoll && watcher.IsLive)
             {
                 return null;
             }
+        }
+
+        void OnHeartbeat()
+        {
+            Volatile.Write(ref isHeartbeatDue, 1);
+            watcher.Wake();
         }
     }
 
