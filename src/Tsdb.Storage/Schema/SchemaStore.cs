@@ -1,3 +1,4 @@
+using Tsdb.Model.Schema;
 using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Schema;
@@ -9,11 +10,19 @@ internal sealed class SchemaStore
 
     /// <param name="log">Holds the entries.</param>
     /// <param name="registrar">Registers fields.</param>
-    /// <param name="onChanged">Receives the first and each later state, in order.</param>
-    public SchemaStore(StateLog log, FieldRegistrar registrar, Action<SchemaState> onChanged)
+    /// <param name="onPoliciesChanged">Receives the state after each change of a retention policy, in order.</param>
+    public SchemaStore(StateLog log, FieldRegistrar registrar, Action<SchemaState> onPoliciesChanged)
     {
         Registrar = registrar;
-        log.Observe(StateKind.Schema, records => onChanged(_state = _state.With(records.Select(SchemaFile.Read))));
+        log.Observe(StateKind.Schema, records =>
+        {
+            SchemaEdit[] edits = [.. records.Select(SchemaFile.Read)];
+            _state = _state.With(edits);
+            if (Array.Exists(edits, edit => edit.Change.Entry is PolicyEntry)) // the observer reads all tenants, which is too slow for each new field
+            {
+                onPoliciesChanged(_state);
+            }
+        });
     }
 
     public SchemaState State => _state;
@@ -23,7 +32,7 @@ internal sealed class SchemaStore
     /// <summary>The warning for queries while entries may be missing; null otherwise.</summary>
     public string? LossWarning { get; init; }
 
-    /// <inheritdoc cref="Model.Schema.ISchemaCatalog.MayLackMarkers"/>
+    /// <inheritdoc cref="ISchemaCatalog.MayLackMarkers"/>
     public bool MayLackMarkers { get; init; }
 
     /// <summary>Returns the records that <see cref="FieldRegistrar.Register"/> leads to. The state log enumerates them under its lock.</summary>
