@@ -150,7 +150,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Rows = new RowSelector(published.Files.Packer, _changes),
         };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
-        var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time));
+        var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time))
+        {
+            DeletedCounts = new DeletedCounts(shards, deletedSeries, services.Time),
+        };
         StorageMetrics metrics = Own(new StorageMetrics(statistics.Read, statistics.ReadCorruption));
         if (rebuild is not null)
         {

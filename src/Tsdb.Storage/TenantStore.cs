@@ -31,7 +31,7 @@ public sealed class TenantStore : ITenantData
         _statistics = statistics;
         _labels = SeriesNamespace.Of(id);
         TypedLabels = SeriesNamespace.Of(id, isTyped: true);
-        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers);
+        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers, statistics.DeletedCounts);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
         Schema = new TenantSchema(stored, _appender, Series, TypedSeries);

@@ -171,6 +171,23 @@ public sealed class TenantTests
     }
 
     [Test]
+    public async Task MaxSeries_SeriesAreDeleted_AcceptsAsManyNewOnesUpToFiveTimesTheLimit([Values(0u, 1u)] uint tenant)
+    {
+        TimeSeriesDatabase db = _db.ForTenant(new TenantId(tenant));
+        db.Tenant.MaxSeries = 2;
+        List<long> written = [];
+        for (int release = 0; release < 6; release++)
+        {
+            string lines = string.Concat(Enumerable.Range(0, 3).Select(i => $"m,release={release},i={i} value=1\n"));
+            written.Add(db.WriteLineProtocol(System.Text.Encoding.UTF8.GetBytes(lines)).WrittenSamples);
+            await db.Tenant.DeleteAsync([[new LabelMatcher(Model.Matching.MatchType.Equal, "__name__", "m")]], TimeRange.All, CancellationToken.None);
+        }
+
+        Assert.That(written, Is.EqualTo([2, 2, 2, 2, 2, 0]));
+        Assert.That(db.Tenant.Measure().Series, Is.Zero);
+    }
+
+    [Test]
     public async Task Retention_PerTenant_HidesRejectsAndReclaimsOldSamples()
     {
         await FillAsync(First, Second);

@@ -176,6 +176,17 @@ groups:
         annotations:
           summary: "The storage tier keeps {{ $value }} blocks that no running server uses. See tsdb tier status, and recover or forget them."
 
+      - alert: TsdbTenantNearLimit
+        expr: >-
+          max by (tenant, limit) (tenant_series{job="tsdb"} / ignoring (limit) group_right tenant_limit{job="tsdb", limit="series"}) > 0.9
+          or max by (tenant, limit) (tenant_stored_bytes{job="tsdb"} / ignoring (limit) group_right tenant_limit{job="tsdb", limit="bytes"}) > 0.9
+          or sum by (tenant) (rate(tenant_samples_total{job="tsdb"}[5m]))
+          / on (tenant) group_right max by (tenant, limit) (tenant_limit{job="tsdb", limit="samples_per_second"}) > 0.9
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Tenant {{ $labels.tenant }} uses over 90% of its limit {{ $labels.limit }}. See tsdb tenant list."
+
       - alert: TsdbCertificateExpiring
         expr: tsdb_tls_certificate_expiry_timestamp_seconds{job="tsdb"} - time() < 14 * 86400
         for: 10m

@@ -22,6 +22,8 @@ internal sealed class QueryGate(
 {
     private const string CanceledByAdmin = "The query was canceled by an administrator.";
 
+    private static readonly TimeSpan RequestCost = TimeSpan.FromMicroseconds(200); // of the transport, which no clock of a query sees
+
     private readonly QuerySlots _slots = new(
         options.MaxConcurrency,
         options.QueueLength,
@@ -59,7 +61,7 @@ internal sealed class QueryGate(
         Exception? failure = null;
         try
         {
-            await respond(await EvaluateAsync(query, evaluate, start), query);
+            await await StartResponseAsync(query, evaluate, respond, start);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !clientDisconnected.IsCancellationRequested)
         {
@@ -166,12 +168,39 @@ internal sealed class QueryGate(
             : new QueryEnd(query, elapsed, response?.ErrorType ?? "ok", response?.Message);
     }
 
-    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    // A tenant's excess queries wait in its own queue, and come last for CPU time. Nearly all of a cached query's work is its response, so that counts
+    // too, up to the point at which it waits for the client.
+    private async Task<Task> StartResponseAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, Func<T, RunningQuery, Task> respond, long start)
     {
-        // A tenant's excess queries wait in its own queue, and come last for CPU time.
         QueryLimiter? tenantSlots = query.Description.Tenant?.QueryLimiter;
         using IDisposable? tenantSlot = tenantSlots is null ? null : await tenantSlots.AcquireAsync(query.Description.IsNeverRejected, query.Stop);
-        query.Cpu.Priority = tenantSlots is { IsOverrun: true } ? QueryPriority.Background : query.Description.Priority;
+        bool isExcess = tenantSlots is { IsOverrun: true };
+        query.Cpu.Priority = isExcess ? QueryPriority.Background : query.Description.Priority;
+        if (isExcess)
+        {
+            await Task.Delay(_threads.Charge(QueryPriority.Background, RequestCost), query.Stop);
+        }
+
+        T result = await EvaluateAsync(query, evaluate, start);
+        long evaluated = time.GetTimestamp();
+        Task response = respond(result, query);
+        TimeSpan elapsed = time.GetElapsedTime(evaluated);
+        query.Description.Tenant?.Count(new Usage(Samples: 0, Queries: 0, elapsed));
+        if (isExcess)
+        {
+            _threads.Charge(QueryPriority.Background, elapsed);
+        }
+        else if (query.Cpu is { IsLong: false, Priority: QueryPriority.Normal })
+        {
+            TimeSpan evaluation = query.Cpu.Used > TimeSpan.Zero ? query.Cpu.Used : query.EvaluationTime; // an inline query has no thread that counts
+            tenantSlots?.Charge(evaluation + elapsed + RequestCost);
+        }
+
+        return response;
+    }
+
+    private async Task<T> EvaluateAsync<T>(RunningQuery query, Func<RunningQuery, T> evaluate, long start)
+    {
         bool isCounted = false;
         return await RunInSlotAsync(_slots, query, query.Description.IsNeverRejected, RunAsync, recorder.Metrics.Requeued);
 

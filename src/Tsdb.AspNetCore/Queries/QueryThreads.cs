@@ -13,6 +13,9 @@ internal sealed class QueryThreads(CpuClock clock) : IDisposable
     private readonly Stack<QueryThread> _idle = new(); // guarded by _gate
     private bool _isDisposed; // guarded by _gate
 
+    /// <inheritdoc cref="QueryScheduler.Charge"/>
+    public TimeSpan Charge(QueryPriority priority, TimeSpan cpuTime) => _scheduler.Charge(priority, cpuTime);
+
     /// <summary>Runs work on a dedicated thread.</summary>
     /// <param name="work">The work.</param>
     /// <param name="account">The account of its query.</param>

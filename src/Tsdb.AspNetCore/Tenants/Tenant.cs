@@ -35,6 +35,9 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     /// <summary>True for the tenant of requests that name none.</summary>
     public bool IsDefault => Id == TenantId.Default;
 
+    /// <summary>True to reject writes beyond its rate with 503, which every sender retries, and not with 429.</summary>
+    public bool HasRetriedRateLimit { private get; init; }
+
     /// <summary>True once its requests are rejected.</summary>
     public bool IsBeingDeleted { get; set; }
 
@@ -146,7 +149,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     /// <summary>Returns the error with which a write must be rejected now; null if it is allowed.</summary>
     public Exception? CheckWriteLimits()
     {
-        Exception? rejection = CheckStorageLimit() ?? (Exception?)CheckRateLimit();
+        Exception? rejection = CheckStorageLimit() ?? CheckRateLimit();
         if (rejection is not null)
         {
             Interlocked.Increment(ref _rejectedWrites);
@@ -161,12 +164,16 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
             "data is deleted or expires.", RetryWhenFull)
         : null;
 
-    private RequestException? CheckRateLimit() => _rate is { } rate && rate.TimeToWait() is { } wait
-        ? new(
-            StatusCodes.Status429TooManyRequests,
-            $"Tenant {name} exceeds {rate.PerSecond} samples per second (limit {TenantLimit.SamplesPerSecond.Name}). Nothing was written.",
-            wait)
-        : null;
+    private Exception? CheckRateLimit()
+    {
+        if (_rate is not { } rate || rate.TimeToWait() is not { } wait)
+        {
+            return null;
+        }
+
+        string message = $"Tenant {name} exceeds {rate.PerSecond} samples per second (limit {TenantLimit.SamplesPerSecond.Name}). Nothing was written.";
+        return HasRetriedRateLimit ? new UnavailableException(message, wait) : new RequestException(StatusCodes.Status429TooManyRequests, message, wait);
+    }
 
     private long? Find(TenantLimit limit) => Limits.TryGetValue(limit, out long value) ? value : null;
 }

@@ -17,10 +17,14 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
     private readonly List<int> _ends = [];
     private readonly List<FieldKind> _kinds = [];
     private readonly List<SeriesHandle> _handles = [];
+    private readonly RejectedKeys _rejected = new();
     private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
     /// <summary>Why the last series was rejected.</summary>
     public string? RejectionReason { get; private set; }
+
+    /// <summary>Starts a piece of a request, in which a line that the series limit has rejected before is rejected at once.</summary>
+    public void Begin(LineProtocolTarget target) => _rejected.Reset(relabeler is null ? target.Appender : null);
 
     /// <summary>Resolves each field of the current line. An invalid line creates no series, and a rejected one registers no field.</summary>
     /// <param name="text">The text the reader read.</param>
@@ -35,6 +39,12 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         if (isKnown && ResolveLooseFields(text, timestampNs))
         {
             return LineFault.None;
+        }
+
+        if (_rejected.IsFull && _rejected.Rejects(KeyOfNewSeries(text, out int series), reader.Scope.Hash, series, out string? reason))
+        {
+            RejectionReason = reason;
+            return LineFault.RejectedByEngine;
         }
 
         if (isKnown)
@@ -117,7 +127,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
 
     private bool TryResolveSeries(ReadOnlySpan<byte> text, LineProtocolTarget target, ref IngestTally tally)
     {
-        (bool areAllResolved, bool notesLabels) = (true, true);
+        (bool areAllResolved, bool areAllOverLimit, bool notesLabels) = (true, true, true);
         Span<FieldToken> tokens = reader.Fields.Tokens;
         for (int i = 0; i < tokens.Length; i++)
         {
@@ -145,9 +155,35 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
             {
                 (areAllResolved, RejectionReason) = (false, rejection); // continue, since the engine counts its own rejections
             }
+
+            areAllOverLimit &= _rejected.IsLimit(rejection);
+        }
+
+        if (!areAllResolved && areAllOverLimit)
+        {
+            _rejected.Add(KeyOfNewSeries(text, out _), reader.Scope.Hash);
         }
 
         return areAllResolved;
+    }
+
+    // The prefix, and the kind and key of each unresolved field. No name contains a line feed.
+    private ReadOnlySpan<byte> KeyOfNewSeries(ReadOnlySpan<byte> text, out int count)
+    {
+        count = 0;
+        _keys.ResetWrittenCount();
+        _keys.Write(reader.Prefix.Of(text));
+        foreach (ref FieldToken field in reader.Fields.Tokens)
+        {
+            if (!field.IsResolved)
+            {
+                _keys.Write([(byte)'\n', (byte)field.Kind]);
+                _keys.Write(field.KeyIn(text));
+                count++;
+            }
+        }
+
+        return _keys.WrittenSpan;
     }
 
     private bool RegisterAsPredicted(ReadOnlySpan<byte> text, long timestampNs)

@@ -65,6 +65,7 @@ internal sealed class LineSession
     public void Begin(LineProtocolRequest request, LineProtocolTarget target)
     {
         _target = target;
+        _resolver.Begin(target);
         _cache.SelectTenant(target.Appender.Tenant);
         _scale = new TimestampScale(request);
         _cache.CheckEvictions();
@@ -86,6 +87,7 @@ internal sealed class LineSession
     public void Feed(ReadOnlySpan<byte> piece)
     {
         _tally.BytesRead += piece.Length;
+        _resolver.Begin(_target);
         while (_carry.Count > 0 && !piece.IsEmpty)
         {
             piece = piece[_carry.Fill(piece)..];

@@ -193,12 +193,22 @@ internal sealed class MessageV1Reader(SampleSink sink, SeriesHandleCache cache, 
     private SeriesFault Resolve(ReadOnlySpan<byte> key, HaReplica? replica, bool caches, out SeriesHandle handle)
     {
         handle = default;
+        bool remembers = caches && replica is null;
+        if (remembers && sink.FindRejected(key) is not SeriesFault.None and var rejected)
+        {
+            return rejected;
+        }
+
         SeriesFault fault = CheckLabels(key, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None && caches)
         {
             cache.Add(key, handle, replica?.Id ?? 0);
             sink.Tally.SeriesLookups++;
+        }
+        else if (remembers)
+        {
+            sink.NoteRejected(key, fault);
         }
 
         return fault;

@@ -273,12 +273,22 @@ internal sealed class MessageV2Reader
     private SeriesFault Resolve(ReadOnlySpan<byte> message, HaReplica? replica, bool caches, out SeriesHandle handle)
     {
         handle = default;
+        bool remembers = caches && replica is null;
+        if (remembers && _sink.FindRejected(KeyOf(_keyLength)) is not SeriesFault.None and var rejected)
+        {
+            return rejected;
+        }
+
         SeriesFault fault = CheckLabels(message, replica, out ReadOnlySpan<byte> canonical);
         fault = fault == SeriesFault.None ? _sink.Resolve(canonical, out handle) : fault;
         if (fault == SeriesFault.None && caches)
         {
             _cache.Add(KeyOf(_keyLength), handle, replica?.Id ?? 0);
             _sink.Tally.SeriesLookups++;
+        }
+        else if (remembers)
+        {
+            _sink.NoteRejected(KeyOf(_keyLength), fault);
         }
 
         return fault;

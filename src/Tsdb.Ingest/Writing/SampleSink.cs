@@ -28,6 +28,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
     private readonly List<(SeriesHandle Series, long StartMs)> _appendedStarts = []; // cached once they are stored, so that a retry has its zeros
+    private readonly RejectedKeys _rejected = new();
     private WriteTarget _target = target;
     private string? _rejection; // the reason for the last RejectedByEngine
     private long _oldestMs;
@@ -64,6 +65,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     public void Begin(WriteTarget into)
     {
         _target = into;
+        _rejected.Reset(into.Relabeling is null ? into.Appender : null);
         foreach (TwoGenerationCache<KeyTable> cache in caches)
         {
             cache.SelectTenant(into.Appender.Tenant);
@@ -97,6 +99,19 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         return fault != SeriesFault.None || relabeled.IsEmpty || _target.Appender.TryResolve(relabeled, out series, out string? rejection)
             ? fault
             : Refuse(rejection);
+    }
+
+    /// <summary>Returns a fault if the series limit has rejected the series of a cache key before, and still would.</summary>
+    public SeriesFault FindRejected(ReadOnlySpan<byte> key) =>
+        _rejected.IsFull && _rejected.Rejects(key, scope: default, series: 1, out string? reason) ? Refuse(reason) : SeriesFault.None;
+
+    /// <summary>Remembers the outcome of resolving the series of a cache key, for <see cref="FindRejected"/>.</summary>
+    public void NoteRejected(ReadOnlySpan<byte> key, SeriesFault fault)
+    {
+        if (fault == SeriesFault.RejectedByEngine && _rejected.IsLimit(_rejection))
+        {
+            _rejected.Add(key, scope: default);
+        }
     }
 
     /// <summary>Replaces labels with those after relabeling, which are empty if the series is dropped.</summary>

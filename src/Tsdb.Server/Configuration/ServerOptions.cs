@@ -50,6 +50,9 @@ internal sealed record ServerOptions : EndpointOptions
 
     public required OtlpReceiverOptions Otlp { get; init; }
 
+    /// <summary>The status of a write beyond the rate limit of its tenant.</summary>
+    public int RateLimitStatus { get; init; }
+
     public required PushOptions Push { get; init; }
 
     public required IngestOptions Ingest { get; init; }
@@ -117,6 +120,7 @@ internal sealed record ServerOptions : EndpointOptions
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
             Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
             Query = QueryOptions.Read(reader, database) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
+            RateLimitStatus = reader.Get(TenantSettings.RateLimitStatus),
             Push = PushOptions.Read(reader),
             Ingest = IngestOptions.Read(reader),
             Monitoring = MonitoringOptions.Read(reader),

@@ -115,7 +115,7 @@ internal static class Settings
             WriteSettings.Durability, WriteSettings.AllowWeakerDurability, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,
             WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,
             WriteSettings.MaxStringBytes, WriteSettings.StoreStrings, StorageSettings.MaxFields, WriteSettings.DetectPrecision,
-            WriteSettings.AddDatabaseLabel, .. IngestSettings.All, .. UdpSettings.All]),
+            WriteSettings.AddDatabaseLabel, TenantSettings.RateLimitStatus, .. IngestSettings.All, .. UdpSettings.All]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Scraping, rules and alerts", MonitoringSettings.All),
         ("Queries", QuerySettings.All),

@@ -29,7 +29,10 @@ internal sealed class TenantTable
     public TenantTable(RegistryStore store, QueryOptions queries, QueryMemory memory, TimeProvider time, ServerOptions options)
     {
         (_queries, _atStartup, _registry, _isMember) = (queries, store.Current, store.Current, options.Cluster.IsMember);
-        _create = name => new Tenant(name, queries.QueueLength, memory, time);
+        _create = name => new Tenant(name, queries.QueueLength, memory, time)
+        {
+            HasRetriedRateLimit = options.RateLimitStatus == StatusCodes.Status503ServiceUnavailable,
+        };
         Default = _create(TenantId.DefaultName);
         _byName = ImmutableDictionary.Create<string, Tenant>().Add(Default.Name, Default);
         Apply(_registry);

@@ -17,21 +17,26 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
     private const int MaxSelectors = 1000; // only the latest are kept: each is re-evaluated on every call
 
     private readonly Lock _gate = new();
-    private List<SeriesSelection> _selectors = [.. known.Select(tombstone => tombstone.ToSelection()).TakeLast(MaxSelectors)]; // guarded by _gate
+    private List<Deleted> _selectors = [.. known.TakeLast(MaxSelectors).Select(tombstone => Deleted.Now(tombstone.ToSelection(), shards))]; // guarded by _gate
+    private long _deletions = known.Count();
+
+    /// <summary>The number of selectors so far.</summary>
+    public long Deletions => Volatile.Read(ref _deletions);
 
     /// <summary>Records that samples matching a selector were deleted.</summary>
     public void Add(SeriesSelection selector)
     {
         lock (_gate)
         {
-            _selectors = [.. _selectors.TakeLast(MaxSelectors - 1), selector];
+            _selectors = [.. _selectors.TakeLast(MaxSelectors - 1), Deleted.Now(selector, shards)];
+            Interlocked.Increment(ref _deletions);
         }
     }
 
     /// <summary>Returns the slots of the fully deleted series, by shard.</summary>
     public HashSet<uint>[] Find(CancellationToken cancellationToken)
     {
-        List<SeriesSelection> selectors;
+        List<Deleted> selectors;
         lock (_gate)
         {
             selectors = _selectors;
@@ -39,21 +44,29 @@ internal sealed class DeletedSeries(Shard[] shards, EngineSeriesSource source, I
 
         HashSet<uint>[] found = Array.ConvertAll(shards, _ => new HashSet<uint>());
         var matches = new PostingBuffer();
-        foreach (SeriesSelection selector in selectors)
+        foreach ((SeriesSelection selector, uint[] limits) in selectors)
         {
             for (int shard = 0; shard < shards.Length; shard++)
             {
                 SeriesSelector.Select(shards[shard].Series, selector.Matchers, matches, cancellationToken);
+                matches.TruncateAt(limits[shard]);
                 ShardFilter.Apply(shards[shard].Series, selector.Shards, matches, cancellationToken);
                 found[shard].UnionWith(matches.Items.ToArray());
             }
         }
 
-        foreach (SeriesSelection selector in found.Any(slots => slots.Count > 0) ? selectors : [])
+        foreach ((SeriesSelection selector, _) in found.Any(slots => slots.Count > 0) ? selectors : [])
         {
             source.RemoveSlots(selector with { Range = TimeRange.All }, found, cancellationToken);
         }
 
         return found;
+    }
+
+    /// <param name="Selector">What was deleted.</param>
+    /// <param name="Limits">By shard, the first slot of the later series. Such a one has no samples yet while its first write is parsed.</param>
+    private sealed record Deleted(SeriesSelection Selector, uint[] Limits)
+    {
+        public static Deleted Now(SeriesSelection selector, Shard[] shards) => new(selector, Array.ConvertAll(shards, shard => shard.Series.SeriesLimit));
     }
 }

@@ -19,6 +19,8 @@ namespace Tsdb.Storage.Statistics;
 /// <param name="shares">Apportions block bytes among tenants.</param>
 internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published, TombstoneStore tombstones, DeletedSeries deleted, BlockShares shares)
 {
+    public required DeletedCounts DeletedCounts { get; init; }
+
     /// <summary>The size of the blocks, without what is in the storage tier.</summary>
     public long LocalBlockBytes => published.Sets.SelectMany(set => set.All).Sum(block => block.Meta.LocalBytes);
 
@@ -34,7 +36,7 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
 
     /// <summary>Measures a tenant's series count and size, over both of its namespaces.</summary>
     public TenantSize Measure(TenantId tenant, CancellationToken cancellationToken) => new(
-        SeriesNamespace.BothOf(tenant).Sum(space => shards.Sum(shard => (long)shard.Series.CountOf(space))),
+        SeriesNamespace.BothOf(tenant).Sum(space => shards.Sum(shard => (long)shard.Series.CountOf(space))) - DeletedCounts.Of(tenant),
         SeriesNamespace.BothOf(tenant).Sum(space => HeadChunks.Of(shards, space, withTimes: false, cancellationToken).SizeBytes) + shares.BytesOf(tenant));
 
     /// <summary>Reads the current statistics. The result is not an atomic snapshot.</summary>

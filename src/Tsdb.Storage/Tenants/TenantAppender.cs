@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
@@ -16,13 +17,20 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="retention">The per-tenant retention limits.</param>
 /// <param name="direct">Closed once writes must be routed.</param>
 /// <param name="writers">Learns of the series that are not resolved through <see cref="Fields"/> or <see cref="Typed"/>.</param>
-internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, SoleWriters writers) : IAppender
+/// <param name="deleted">Counts the series that no longer hold the limit.</param>
+internal sealed class TenantAppender(
+    EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, SoleWriters writers, DeletedCounts deleted)
+    : IAppender, ISeriesLimit
 {
     /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
     public const string Reserved = "a label name starts with U+10FFFE, which is reserved";
 
     private const int StackBytes = 1024;
+    private const int MaxDeletedLimits = 4; // deleted series stay in memory for hours, so deleting must not lift the limit altogether
 
+    private static long s_created;
+
+    private readonly long _number = Interlocked.Increment(ref s_created);
     private readonly Lock _gate = new(); // held from counting the series until one is added; acquired before a shard lock
     private readonly SeriesNamespace[] _namespaces = SeriesNamespace.BothOf(tenant);
     private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
@@ -117,6 +125,13 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
     public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
         stored.WaitAsync(batch, durability, cancellationToken);
 
+    /// <inheritdoc/>
+    public FullLimit? FindFull() =>
+        _limit is { } limit && !HasRoom(limit.Max) ? new FullLimit(_number, stored.CountSeries(_namespaces), Forgettings, limit.Refusal) : null;
+
+    /// <inheritdoc/>
+    public void CountRejected(int series) => Interlocked.Add(ref _rejectedSeries, series);
+
     /// <summary>Adds to the written samples.</summary>
     public void Count(long samples)
     {
@@ -175,24 +190,27 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
 
         lock (_gate)
         {
-            if (stored.Contains(asStored) || stored.CountSeries(_namespaces) + OtherSeries < limit.Max)
+            if (stored.Contains(asStored) || HasRoom(limit.Max))
             {
                 series = stored.Resolve(asStored);
                 return true;
             }
         }
 
-        Interlocked.Increment(ref _rejectedSeries);
+        CountRejected(1);
         rejection = limit.Refusal;
         return false;
     }
+
+    private bool HasRoom(long max) => stored.CountSeries(_namespaces) + OtherSeries - max is var excess
+        && (excess < 0 || (excess / MaxDeletedLimits < max && excess < deleted.Of(tenant)));
 
     // The total is read first, so that the concurrent writes of an only tenant cannot make it look smaller.
     private bool HasMostSeries() => stored.SeriesCount <= 2 * stored.CountSeries(_namespaces);
 
     private sealed record SeriesLimit(long Max, string Refusal);
 
-    private sealed class FieldAppender(TenantAppender main, SeriesNamespace space) : IAppender
+    private sealed class FieldAppender(TenantAppender main, SeriesNamespace space) : IAppender, ISeriesLimit
     {
         public TenantId Tenant => main.Tenant;
 
@@ -210,6 +228,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
 
         public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? refusal) =>
             main.TryResolve(space, canonicalLabels, out series, out refusal);
+
+        public FullLimit? FindFull() => main.FindFull();
+
+        public void CountRejected(int series) => main.CountRejected(series);
 
         public void Append(WriteBatch batch) => main.Append(batch);
 

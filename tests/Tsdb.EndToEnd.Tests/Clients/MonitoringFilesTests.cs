@@ -78,11 +78,13 @@ public sealed partial class MonitoringFilesTests
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs")
             + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs") + Read("src/Tsdb.Cluster/Membership/ClusterMetrics.cs")
             + Read("src/Tsdb.Storage/Tiering/Store/TierMetrics.cs") + Read("src/Tsdb.Server/Transport/PemCertificate.cs");
+        string ofTenants = await ScrapeWithATenantAsync();
         instruments = string.Concat(instruments.Where(character => !char.IsWhiteSpace(character)));
         foreach (string metric in Captures(MetricName(), rules))
         {
             string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
-            Assert.That((await QueryAsync(metric)).Length > 0 || instruments.Contains(declaration, StringComparison.Ordinal), $"Unknown metric {metric}.");
+            bool isKnown = instruments.Contains(declaration, StringComparison.Ordinal) || ofTenants.Contains($"\n{metric}{{", StringComparison.Ordinal);
+            Assert.That(isKnown || (await QueryAsync(metric)).Length > 0, $"Unknown metric {metric}.");
         }
     }
 
@@ -95,6 +97,16 @@ public sealed partial class MonitoringFilesTests
         (int exitCode, string output) = await ClientProgram.RunAsync(
             _directory.Path, ClientProgram.PathOf("promtool"), "test", "rules", Path.Combine(RepositoryPaths.Root, ruleTests));
         Assert.That(exitCode, Is.Zero, output);
+    }
+
+    private static async Task<string> ScrapeWithATenantAsync()
+    {
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
+        (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
+        string metrics = await server.Client.GetStringAsync("/metrics");
+        Assert.That(metrics, Does.Match("""\ntenant_limit\{.*limit="series".*\} 10\b"""));
+        return metrics;
     }
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, path));

@@ -138,6 +138,18 @@ tests:
       - { <<: *firing, eval_time: 25h, exp_samples: [{ labels: '{alertname="TsdbTierBlocksUnused"}', value: 1 }] }
   - interval: 1m
     input_series:
+      - { series: 'tenant_limit{job="tsdb", tenant="a", limit="series"}', values: 1000x40 }
+      - { series: 'tenant_limit{job="tsdb", tenant="a", limit="bytes"}', values: 1000x40 }
+      - { series: 'tenant_limit{job="tsdb", tenant="a", limit="samples_per_second"}', values: 100x40 }
+      - { series: 'tenant_limit{job="tsdb", tenant="b", limit="series"}', values: 2000x40 }
+      - { series: 'tenant_series{job="tsdb", tenant="a"}', values: 950x40 }
+      - { series: 'tenant_series{job="tsdb", tenant="b"}', values: 950x40 }
+      - { series: 'tenant_stored_bytes{job="tsdb", tenant="a"}', values: 950x40 }
+      - { series: 'tenant_samples_total{job="tsdb", tenant="a"}', values: 0+5700x40 }
+    promql_expr_test:
+      - { <<: *firing, eval_time: 40m, exp_samples: [{ labels: '{alertname="TsdbTenantNearLimit"}', value: 3 }] }
+  - interval: 1m
+    input_series:
       - { series: 'tsdb_tls_certificate_expiry_timestamp_seconds{job="tsdb"}', values: 1210800x40 }
     promql_expr_test:
       - { <<: *firing, eval_time: 20m, exp_samples: [] }

@@ -40,6 +40,41 @@ public sealed class TenantLimitTests
     }
 
     [Test]
+    public async Task SamplesPerSecond_ExceededWithAnotherStatus_Returns503InEachProtocol()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync(("Write:RateLimitStatus", "503"));
+        string secret = await harness.TenantAsync("a", "samples_per_second=1");
+        await harness.WriteAsync(secret, ThousandSeries);
+
+        Response[] rejections = await Task.WhenAll(WriteProtocols.All.Select(protocol => harness.WriteAsync(secret, protocol, "m", 1)));
+
+        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(503));
+        Assert.That(rejections.Select(response => response.Text), Has.All.Contains("(limit samples_per_second)"));
+        Assert.That(rejections[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
+    }
+
+    [Test]
+    public async Task Series_RejectedRepeatedly_IsCountedEachTimeAndAcceptedOnceThereIsRoom()
+    {
+        foreach ((int index, var protocol) in WriteProtocols.All.Index())
+        {
+            string secret = await _harness.TenantAsync($"t{index}", "series=1");
+            Tenant tenant = _harness.Server.Services.GetRequiredService<TenantTable>().Find($"t{index}")!;
+            await _harness.WriteAsync(secret, protocol, "known", 1);
+            for (int i = 0; i < 3; i++)
+            {
+                await _harness.WriteAsync(secret, protocol, "further", 1);
+            }
+
+            Assert.That((tenant.RejectedSeries, tenant.Usage.Samples), Is.EqualTo((3L, 1L)), $"{protocol}");
+            await _harness.AdministerAsync($"PUT {TenantHarness.Tenants}?name=t{index}&series=2");
+            await _harness.WriteAsync(secret, protocol, "further", 1);
+            await _harness.WriteAsync(secret, protocol, "further", 1); // the limit is reached again
+            Assert.That((tenant.RejectedSeries, tenant.Usage.Samples), Is.EqualTo((3L, 3L)), $"{protocol}");
+        }
+    }
+
+    [Test]
     public void SampleRate_TenTimesOverLimit_AcceptsOnlyLimit()
     {
         var time = new FakeTimeProvider();
@@ -124,6 +159,26 @@ public sealed class TenantLimitTests
 
         using IDisposable third = await limiter.AcquireAsync(default);
         Assert.That(limiter.IsOverrun, Is.False);
+    }
+
+    [TestCase(2, ExpectedResult = null)]
+    [TestCase(10, ExpectedResult = 134)]
+    public async Task<int?> QueryLimiter_ShortQueriesThatNeverQueue_IsOverrunBeyondTheirShare(int millisecondsOfTen)
+    {
+        var time = new FakeTimeProvider();
+        var limiter = new QueryLimiter(count: 1, queueLength: 1, "full", time);
+        for (int queries = 1; queries <= 10_000; queries++)
+        {
+            time.Advance(TimeSpan.FromMilliseconds(10));
+            (await limiter.AcquireAsync(default)).Dispose();
+            limiter.Charge(TimeSpan.FromMilliseconds(millisecondsOfTen));
+            if (limiter.IsOverrun)
+            {
+                return queries;
+            }
+        }
+
+        return null;
     }
 
     [Test]

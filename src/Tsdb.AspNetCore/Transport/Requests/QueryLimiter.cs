@@ -12,17 +12,35 @@ namespace Tsdb.AspNetCore.Transport.Requests;
 [SuppressMessage("Design", "CA1001", Justification = "Disposal only fails queued queries, and those of a limiter that was replaced must still run.")]
 internal sealed class QueryLimiter(int count, int queueLength, string rejection, TimeProvider time)
 {
+    private const double ShortShare = 0.25; // of a core for each slot, as long queries are guaranteed
+
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1); // a dashboard's panels arrive together and finish within this time
 
     private readonly ConcurrencyLimiter _slots = new(new ConcurrencyLimiterOptions { PermitLimit = count, QueueLimit = int.MaxValue });
+    private readonly Lock _gate = new(); // guards changes of _paidUntilTicks
+    private readonly long _created = time.GetTimestamp();
+    private long _paidUntilTicks = long.MinValue; // since _created
     private int _queued; // the queries that count towards the queue length
     private long _lastWithoutWaiting = time.GetTimestamp();
 
     /// <summary>The concurrency limit.</summary>
     public int Count => count;
 
-    /// <summary>True if every query has been queued for longer than a burst lasts: the demand exceeds the limit.</summary>
-    public bool IsOverrun => time.GetElapsedTime(Volatile.Read(ref _lastWithoutWaiting)) > Burst;
+    /// <summary>True if the demand exceeds the limit for longer than a burst: every query has been queued, or short ones have used up their share.</summary>
+    public bool IsOverrun => time.GetElapsedTime(Volatile.Read(ref _lastWithoutWaiting)) > Burst || Interlocked.Read(ref _paidUntilTicks) > NowTicks;
+
+    private long NowTicks => time.GetElapsedTime(_created).Ticks;
+
+    /// <summary>Counts the time of a short query. A flood of those never queues here, because the few threads that read requests also run them.</summary>
+    public void Charge(TimeSpan elapsed)
+    {
+        double cores = ShortShare * Math.Min(count, Environment.ProcessorCount);
+        lock (_gate)
+        {
+            long earliestTicks = NowTicks - (Burst / cores).Ticks;
+            Interlocked.Exchange(ref _paidUntilTicks, Math.Max(_paidUntilTicks, earliestTicks) + (elapsed / cores).Ticks);
+        }
+    }
 
     /// <summary>Waits for a slot. Disposing the slot releases it.</summary>
     /// <exception cref="UnavailableException">The queue is full.</exception>
