@@ -198,7 +198,8 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
     {
         AlertNotification alert = entry.Sent.Alert;
         bool isRelabeled = notifier.Address(Own(alert with { Labels = entry.Labels }))?.Alert.Labels != alert.Labels;
-        bool isFiring = survey.FiringHere.Contains(entry.Labels) || survey.FiringElsewhere.Contains(entry.Labels);
+        bool isFiring = survey.FiringHere.ContainsKey(entry.Labels) || survey.FiringElsewhere.Contains(entry.Labels);
+        entry.Interval = survey.FiringHere.GetValueOrDefault(entry.Labels, entry.Interval);
         entry.IsInherited &= !(survey.IsRestored && knowsAllRules && services.Time.GetElapsedTime(_openedAt) >= RuleSurvey.Grace);
         if (!knowsAllRules || survey.IsUnknown(entry.Labels) || (isFiring && !isRelabeled))
         {
@@ -207,7 +208,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
         }
 
         entry.MissingSince = entry.MissingSince <= now ? entry.MissingSince : now; // the clock may have stepped back
-        if (!survey.IsGone(entry.Labels, entry.MissingSince.Value, now))
+        if (!survey.IsGone(entry, now - entry.MissingSince.Value))
         {
             return;
         }

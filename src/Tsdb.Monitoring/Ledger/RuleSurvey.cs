@@ -20,7 +20,8 @@ internal sealed class RuleSurvey
     {
     }
 
-    public HashSet<LabelSet> FiringHere { get; } = [];
+    /// <summary>With the intervals of their rules.</summary>
+    public Dictionary<LabelSet, TimeSpan> FiringHere { get; } = [];
 
     public HashSet<LabelSet> FiringElsewhere { get; } = [];
 
@@ -39,7 +40,11 @@ internal sealed class RuleSurvey
                 if (isLocal)
                 {
                     survey._local.Add((rule, status));
-                    survey.FiringHere.UnionWith(status.Alerts.Where(alert => alert.State == AlertState.Firing).Select(alert => alert.Labels));
+                    foreach (Alert alert in status.Alerts.Where(alert => alert.State == AlertState.Firing))
+                    {
+                        survey.FiringHere[alert.Labels] = TimeSpan.FromMilliseconds(group.Group.IntervalMs);
+                    }
+
                     survey.IsRestored &= status is { LastEvaluation: not null, Error: null };
                 }
                 else
@@ -56,9 +61,16 @@ internal sealed class RuleSurvey
     public bool IsUnknown(LabelSet alert) => _remote.Exists(one => !one.IsRead && AlertSeries.CanProduce(one.Rule, alert));
 
     /// <summary>Returns true if every rule that can produce an alert has had its chance since the alert went missing.</summary>
-    public bool IsGone(LabelSet alert, DateTimeOffset missingSince, DateTimeOffset now) => now - missingSince >= Grace
-        && _local.TrueForAll(one => !AlertSeries.CanProduce(one.Rule, alert) || (one.Status.Error is null && one.Status.LastEvaluation > missingSince))
-        && _remote.TrueForAll(one => !AlertSeries.CanProduce(one.Rule, alert) || now - missingSince >= Grace + (3 * one.Group.Interval.GetValueOrDefault()));
+    public bool IsGone(LedgerEntry entry, TimeSpan missingFor)
+    {
+        // While another rule has its name, a removed rule's series last two more intervals, and a rule that is added meanwhile continues them.
+        bool lingers = _local.Exists(one => one.Rule.Name == entry.Labels[AlertSeries.NameLabel]);
+        return missingFor >= Grace + (lingers ? 2 * entry.Interval : default)
+            && _local.TrueForAll(one => !CanProduce(one.Rule) || (one.Status.Error is null && one.Status.LastEvaluation > entry.MissingSince))
+            && _remote.TrueForAll(one => !CanProduce(one.Rule) || missingFor >= Grace + TimeSpan.FromMilliseconds(3 * one.Group.IntervalMs));
+
+        bool CanProduce(Rule rule) => AlertSeries.CanProduce(rule, entry.Labels);
+    }
 
     /// <summary>Returns true if a rule of another node can produce an alert.</summary>
     public bool MayBeElsewhere(LabelSet alert) => _remote.Exists(one => AlertSeries.CanProduce(one.Rule, alert));

@@ -14,6 +14,8 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
 
     private readonly Dictionary<LabelSet, TrackedAlert> _alerts = [];
     private volatile string? _restoredQuery;
+    private long? _lastSoundMs; // the last evaluation that had all its data, and was written
+    private bool _isPartial;
 
     /// <summary>The expression for which the stored alerts were last read. Another one may produce alerts that another rule has had. Thread-safe.</summary>
     public string? RestoredQuery
@@ -57,6 +59,8 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             (Dictionary<LabelSet, AlertInstance> present, string? shortfall, bool isPartial) =
                 await ExpandAsync(rule, run, findsOnlyCandidates: false, cancellationToken).ConfigureAwait(false);
             Advance(present, rule, run);
+            NoteOutage(run);
+            _isPartial = isPartial;
 
             // An absent alert may be in a shard group that is down, or have moved to the rule that is being restored.
             if (_alerts.Count > present.Count && !isPartial && run.IsRestoring?.Invoke(rule.Name) != true)
@@ -78,6 +82,9 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             Account();
         }
     }
+
+    /// <summary>Called once the output of an evaluation is written.</summary>
+    public void OnWritten(EvaluationRun run) => _lastSoundMs = _isPartial ? _lastSoundMs : run.TimeMs;
 
     /// <inheritdoc/>
     public override async Task EndAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
@@ -194,8 +201,8 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     private async Task<(Dictionary<LabelSet, AlertInstance> Alerts, string? Shortfall, bool IsPartial)> ExpandAsync(
         Rule rule, EvaluationRun run, bool findsOnlyCandidates, CancellationToken cancellationToken)
     {
-        (Dictionary<LabelSet, AlertInstance>, string?, bool) result = await run.RunAsync(
-            rule.Expression, run.SampleMs, slot => new AlertExpander(rule, run, slot, _alerts, memory).Evaluate(findsOnlyCandidates), cancellationToken)
+        (Dictionary<LabelSet, AlertInstance>, string?, bool) result = await run.RunAlertingAsync(
+            rule.Expression, slot => new AlertExpander(rule, run, slot, _alerts, memory).Evaluate(findsOnlyCandidates), cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the expander takes it for a timeout
         return result;
@@ -212,6 +219,18 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
 
             (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate, alert.Inputs) = (instance, null, false, InputState.Complete);
             alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;
+        }
+    }
+
+    // While a shard group was down, the disk full or the process suspended, samples were lost, and so were those of ALERTS that keep an alert firing.
+    private void NoteOutage(EvaluationRun run)
+    {
+        if (run.TimeMs - _lastSoundMs is { } gapMs && gapMs > 2 * run.Group.IntervalMs)
+        {
+            foreach (TrackedAlert alert in _alerts.Values.Where(alert => alert.State == AlertState.Firing))
+            {
+                alert.Restored = (run.TimeMs, gapMs);
+            }
         }
     }
 

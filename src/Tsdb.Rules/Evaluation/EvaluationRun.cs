@@ -29,8 +29,8 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
     /// <summary>True for catch-up.</summary>
     public bool IsBackground { get; init; }
 
-    /// <summary>Runs the queries.</summary>
-    public IRuleHost Reader { get => field ?? environment.Host; init; }
+    /// <summary>Runs the queries; null for the host of the environment.</summary>
+    public IRuleHost? Reader { get; init; }
 
     /// <summary>False if the values of this time are stored already, so that only staleness markers are written.</summary>
     public bool WritesValues { get; init; } = true;
@@ -60,7 +60,11 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
 
     /// <inheritdoc cref="IRuleHost.RunAsync"/>
     public Task<T> RunAsync<T>(string query, long atMs, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
-        Reader.RunAsync(query, atMs, IsBackground, work, cancellationToken);
+        (Reader ?? environment.Host).RunAsync(query, atMs, IsBackground, work, cancellationToken);
+
+    /// <summary>Like <see cref="RunAsync"/>, for the expression of an alerting rule.</summary>
+    public Task<T> RunAlertingAsync<T>(string query, Func<QuerySlot, T> work, CancellationToken cancellationToken) =>
+        (Reader ?? environment.Host.ForAlerting).RunAsync(query, SampleMs, IsBackground, work, cancellationToken);
 
     /// <summary>Appends the batch, and returns once queries see it.</summary>
     /// <returns>The reason if a series was rejected; otherwise null.</returns>

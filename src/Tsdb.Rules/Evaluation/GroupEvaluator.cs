@@ -99,7 +99,9 @@ internal sealed class GroupEvaluator
         {
             string? shortfall = await state.EvaluateAsync(rule, run, cancellationToken).ConfigureAwait(false);
             await NotifyAsync().ConfigureAwait(false);
-            return (await state.Output.WriteAsync(run, cancellationToken).ConfigureAwait(false) ?? shortfall, false);
+            string? rejection = await state.Output.WriteAsync(run, cancellationToken).ConfigureAwait(false);
+            (state as AlertingState)?.OnWritten(run);
+            return (rejection ?? shortfall, false);
         }
         catch (UnavailableException error)
         {

@@ -18,6 +18,9 @@ internal interface IRuleHost
     /// <summary>Returns the host that reads the stored state of a group. One that stands in for an unavailable node reads what is left of it.</summary>
     IRuleHost ForRestoring(RuleGroup group) => this;
 
+    /// <summary>Returns the host for the expressions of alerting rules. Its results may be partial, which a recording rule must never store.</summary>
+    IRuleHost ForAlerting => this;
+
     /// <summary>Admits work as one query, and runs it.</summary>
     /// <param name="query">The text that describes it in logs.</param>
     /// <param name="timestampMs">The time that describes it in logs.</param>

@@ -16,8 +16,8 @@ internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
 
     public long? LastSentMs { get; set; }
 
-    /// <summary>When it was read from storage, and for how long it had not been evaluated then; null if it has begun in this rule.</summary>
-    public (long AtMs, long OutageMs)? Restored { get; init; }
+    /// <summary>When its last outage ended, and how long that was: of the process, the data or the disk. Null if it has had none.</summary>
+    public (long AtMs, long OutageMs)? Restored { get; set; }
 
     /// <summary>What its rule found when it last missed the restored alert.</summary>
     public InputState Inputs { get; set; }

@@ -120,11 +120,12 @@ internal sealed partial class RuleService(
             IsResponsible = () => cluster.IsCurrent && cluster.EvaluatedShards is not null,
             KnowsAllRules = () => !options.Monitoring.HasRulesApi || _hasReadStore,
         });
-        var scheduler = new RuleScheduler(EnvironmentOf(tenant, ledger));
+        var ruleHost = new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AlertsOnPartial = options.Query.AllowsPartial };
+        var scheduler = new RuleScheduler(EnvironmentOf(tenant, ruleHost, ledger));
         return new TenantRules(scheduler, ledger.RunAsync(scheduler, _stop.Token));
     }
 
-    private RuleEnvironment EnvironmentOf(string tenant, AlertLedger ledger) => new(new ServerRuleHost(tenant, databases, assignment, scraping, gate))
+    private RuleEnvironment EnvironmentOf(string tenant, IRuleHost ruleHost, AlertLedger ledger) => new(ruleHost)
     {
         Sink = new FencedAlertSink(ledger, cluster),
         Inherited = ledger.Inherited,

@@ -19,14 +19,21 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
     /// <inheritdoc/>
     public bool MayResolveRestored => scraping.HasScrapedTwice;
 
+    /// <summary>True if the node's queries may have partial results by default.</summary>
+    public bool AlertsOnPartial { private get; init; }
+
+    /// <inheritdoc/>
+    public IRuleHost ForAlerting => AlertsOnPartial ? Partial : this;
+
     private bool AllowsPartial { get; init; }
+
+    private ServerRuleHost Partial => field ??= new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AllowsPartial = true };
 
     /// <inheritdoc/>
     public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(HashOf(group));
 
     /// <inheritdoc/>
-    public IRuleHost ForRestoring(RuleGroup group) =>
-        assignment.IsStandIn(HashOf(group)) ? new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AllowsPartial = true } : this;
+    public IRuleHost ForRestoring(RuleGroup group) => assignment.IsStandIn(HashOf(group)) ? Partial : ForAlerting;
 
     /// <inheritdoc/>
     public async Task<T> RunAsync<T>(string query, long timestampMs, bool isBackground, Func<QuerySlot, T> work, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ public sealed class AlertSequenceTests
     public async Task RandomSequence_ReceiversOfGroupsAndOfFingerprints_CloseExactlyWhatHasEnded()
     {
         int closed = 0;
-        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 10, full: 200, "TSDB_ALERT_SEQUENCES")))
+        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 10, full: 200, "TSDB_INCIDENT_SEQUENCES")))
         {
             closed += await RunAsync(seed);
         }

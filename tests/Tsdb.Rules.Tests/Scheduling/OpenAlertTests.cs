@@ -72,6 +72,23 @@ public sealed class OpenAlertTests
         Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.EqualTo([false]));
     }
 
+    [TestCase("m > 0")]
+    [TestCase("""m > 0 or (NaN * max without (alertname, alertstate) (ALERTS{alertname="A", alertstate="firing"}) unless m <= 0)""")]
+    public async Task Evaluate_DataWasUnavailableBeyondTheLookback_ResolvesOnlyWithASample(string expression)
+    {
+        await using RuleHarness rules = await RuleHarness.StartAsync($"{{alert: A, expr: '{expression}'}}");
+        await rules.StepAsync(("a", 3));
+        for (int minute = 0; minute < 14; minute++)
+        {
+            rules.Unavailable = minute < 10 ? "m > 0" : null;
+            await rules.StepAsync();
+        }
+
+        Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.Not.Empty.And.All.False);
+        await rules.StepAsync(("a", 0));
+        Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.EqualTo([true]));
+    }
+
     private static async Task<RuleHarness> StartFiringAsync(Func<DateTimeOffset?> oldestUndelivered)
     {
         RuleHarness rules = await RuleHarness.StartAsync(Warm);
