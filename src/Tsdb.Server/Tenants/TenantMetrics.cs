@@ -15,7 +15,7 @@ internal sealed class TenantMetrics : IDisposable
         _meter.CreateObservableCounter("tenant_samples", Each(tenant => tenant.Usage.Samples), "{sample}", "Samples written through this server.");
         _meter.CreateObservableCounter("tenant_queries", Each(tenant => tenant.Usage.Queries), "{query}", "Queries and exports executed by this server.");
         _meter.CreateObservableCounter("tenant_query", Each(tenant => tenant.Usage.QueryTime.TotalSeconds), "s", "Time spent executing queries and exports.");
-        _meter.CreateObservableGauge("tenant_series", Each(tenant => tenant.Size.Series), "{series}", "Series in memory, without those whose samples were all deleted.");
+        _meter.CreateObservableGauge("tenant_series", Each(tenant => tenant.Size.Series), "{series}", "Series in memory, without deleted ones.");
         _meter.CreateObservableGauge("tenant_stored", Each(tenant => tenant.Size.Bytes), "By", "Size of the tenant's data in blocks and in memory.");
         _meter.CreateObservableCounter(
             "tenant_writes_refused", Each(tenant => tenant.RejectedWrites), "{request}", "Writes rejected by the tenant's rate or storage limit.");

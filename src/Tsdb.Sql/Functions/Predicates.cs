@@ -4,7 +4,7 @@ using System.Text;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
-using Tsdb.Sql.Rows;
+using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;

@@ -1,6 +1,7 @@
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Evaluation;
+using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Ordering;

@@ -1,4 +1,5 @@
 using Tsdb.Model.Schema;
+using Tsdb.Sql.Time;
 using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Rows;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Numerics;
-using Tsdb.Sql.Rows;
+using Tsdb.Sql.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 

@@ -24,6 +24,42 @@ public sealed class GroupDownTests
         return RunAsync(down, isKilled, seconds: 120, minStored: 0.99, maxLatency: TimeSpan.FromSeconds(0.5));
     }
 
+    [Test]
+    public async Task Freeze_PartialResultsAreTheDefault_RulesFireButResolveNothing()
+    {
+        using var directory = new TemporaryDirectory();
+        using var receiver = new WebhookReceiver();
+        string groups = string.Concat(Enumerable.Range(0, 4).Select(i => $"\n- {{name: g{i}, interval: 1s, rules: [{{alert: A{i}, expr: m_v > 1}}]}}"));
+        await File.WriteAllTextAsync(directory["rules.yml"], $"groups:{groups}");
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "rule_files: [rules.yml]");
+        string[] flags =
+        [
+            "--prometheus-config", directory["prometheus.yml"], "--webhook-url", receiver.Url, "--webhook-group-wait", "0s", "--query-partial-results", "allow",
+        ];
+        await using var cluster = new ClusterHarness();
+        await cluster.StartAsync(1, flags);
+        await cluster.StartAsync(2, [.. flags, "--cluster-group", "2"]);
+        await cluster.MoveAsync(1, "rebalance");
+        await cluster.StartAsync(3, [.. flags, "--cluster-witness"]);
+        ServerProcess healthy = cluster.Servers[1];
+        await healthy.SendAsync("POST /write", Lines(value: 2));
+        await UntilAsync(() => Count("firing") == 4 * 50);
+
+        await cluster.SignalAsync("STOP", 2);
+        await UntilAsync(() => receiver.Alerts.Any(alert => alert.StartsWith("TsdbShardGroupDown", StringComparison.Ordinal)));
+        using StringContent later = ShardedCluster.Lines(50, i => $"m_v{{i=\"later{i}\"}} 2");
+        (await healthy.Client.PostAsync("/api/v1/import/prometheus", later)).Dispose(); // the group that answers stores its part
+        await UntilAsync(() => Enumerable.Range(0, 4).All(i => receiver.Alerts.Any(alert => alert.StartsWith($"A{i} later", StringComparison.Ordinal))));
+        await cluster.SignalAsync("CONT", 2);
+        await UntilAsync(() => receiver.Alerts.Any(alert => alert is ['T', ..] && alert.EndsWith("resolved", StringComparison.Ordinal)));
+
+        Assert.That(Count("resolved"), Is.Zero);
+
+        int Count(string status) => receiver.Alerts.Where(alert => alert is ['A', ..] && alert.EndsWith(status, StringComparison.Ordinal)).Distinct().Count();
+
+        Task UntilAsync(Func<bool> condition) => Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.MaxWait, cluster.Describe);
+    }
+
     private static async Task RunAsync(int down, bool isKilled, int seconds, double minStored, TimeSpan maxLatency)
     {
         using var directory = new TemporaryDirectory();

@@ -25,16 +25,10 @@ public sealed class WebhookComparisonTests
         using var directory = new TemporaryDirectory();
         using var direct = new WebhookReceiver();
         using var relayed = new WebhookReceiver();
-        await using AlertmanagerProcess? alertmanager = await AlertmanagerProcess.TryStartAsync($$"""
+        await using AlertmanagerProcess alertmanager = await AlertmanagerProcess.TryStartAsync($$"""
             route: {receiver: webhook-1, group_by: [alertname], group_wait: 10ms, group_interval: 100ms}
             receivers: [{name: webhook-1, webhook_configs: [{url: "{{relayed.Url}}"}]}]
-            """);
-        if (alertmanager is null)
-        {
-            Assert.Ignore(AlertmanagerProcess.Missing);
-            return;
-        }
-
+            """) ?? throw new IgnoreException(AlertmanagerProcess.Missing);
         await using ServerProcess server = await ServerProcess.StartAsync(
             directory["data"], "--rules-api", "--webhook-url", direct.Url, "--webhook-group-wait", "0s", "--alertmanager-url", $"{alertmanager.Url}");
         using var rules = new StringContent(Rules);

@@ -15,7 +15,7 @@ function listed(title: string, condition: Condition, change = {}) {
   const { expr, annotations } = ruleOf("A", { ...subject("t"), title }, condition);
   const duration = condition.kind === "silent" ? 0 : condition.duration / second;
   const times = { lastEvaluation: "", evaluationTime: 0 };
-  const rule = { name: "A", query: expr.replace('", alertstate', '",alertstate'), annotations, duration, health: "ok" as const, ...times, ...change };
+  const rule = { name: "A", query: expr, annotations, duration, health: "ok" as const, ...times, ...change };
   return readAlert({ name: "A", file: "charts", interval: 10, rules: [rule], ...times }, rule);
 }
 

@@ -12,7 +12,7 @@ export interface ChartAlert {
 }
 
 // The server returns an expression in its canonical format.
-const firing = String.raw`max without \(alertname, alertstate\) \(ALERTS\{alertname=".*",alertstate="firing"\}\)`;
+const firing = String.raw`max without \(alertname, alertstate\) \(ALERTS\{alertname=".*", alertstate="firing"\}\)`;
 const silence = new RegExp(String.raw`^\(present_over_time\((.*)\[\w+\]\) or ${firing}\) unless present_over_time\(\1\[(\w+)\]\)$`, "s");
 const latch = new RegExp(String.raw`^(.*) ([<>]) (\S+) or \(NaN \* ${firing} unless \1 [<>]= \3\)$`, "s");
 const comparison = /^(.*) ([<>]) (\S+)$/s;

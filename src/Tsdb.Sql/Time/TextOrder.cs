@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 
-namespace Tsdb.Sql.Rows;
+namespace Tsdb.Sql.Time;
 
 /// <summary>The order of strings: by their bytes, except that a time of RFC 3339, such as a date field, takes the place of its instant.</summary>
 /// <remarks>
