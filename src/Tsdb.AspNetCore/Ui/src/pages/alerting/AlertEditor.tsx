@@ -115,7 +115,7 @@ function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSub
   const defaultName = isComplete ? summaryOf({ ...subject, title: subject.title.slice(0, maxDefaultName) }, condition) : "";
   const preview = useRequest(async (signal) => condition && loadPreview(subject, condition, interval, signal), [JSON.stringify(condition)], { after: 200 });
 
-  // The rule of a silence has kept only the selector of its chart.
+  // A stored rule has its range in its query, and that of a silence has kept only the selector of its chart.
   const choices = kinds.filter(([other]) => !before || (other === "silent") === (before.kind === "silent"));
   const save = async ({ name }: Record<string, string>) => {
     if (!isComplete) throw new Error(condition ? "Enter a threshold." : "Enter a duration such as 30m or 2h.");
@@ -129,7 +129,7 @@ function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSub
         {!isSilence && <NumberInput label="Threshold" step="any" value={threshold} onChange={setThreshold} />}
         {!isSilence && <TextInput label="For" placeholder="0m" value={wait} onChange={setWait} />}
       </div>
-      {!isSilence && <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={setSurvivesSilence} />}
+      {!isSilence && !stored && <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={setSurvivesSilence} />}
       {isSilence && duration !== undefined && duration < 2.5 * subject.cadence && (
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}

@@ -109,7 +109,7 @@ function Definition({ group, rule, actions }: { group: RuleGroup; rule: Rule; ac
         </strong>{" "}
         {!alert && <bdi class="muted">{group.name}</bdi>} {actions(group, alert)}
       </div>
-      {alert ? <ChartRule alert={alert} group={group} rule={rule} /> : <Expression rule={rule} />}
+      {alert ? <ChartRule alert={alert} group={group} /> : <Expression rule={rule} />}
     </>
   );
 }

@@ -3,21 +3,21 @@ import { historyRange, loadFirings, maxSeries } from "../../alerts/history";
 import { type ChartAlert, describe, readAlert } from "../../alerts/stored";
 import type { Rule, RuleGroup } from "../../api/monitoring";
 import { canChangeRules, chartNamespace } from "../../api/ruler";
+import { newQueryView } from "../../state/view";
 import { humanizeDuration, second } from "../../text/duration";
-import { Button } from "../../widgets/Button";
+import { Button, Link } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { useRequest } from "../../widgets/hooks";
 import { lazy } from "../../widgets/lazy";
 import { ErrorNotice } from "../../widgets/Notice";
 import { Episodes } from "../alerting/Episodes";
-import { Expression } from "./cells";
 
 const maxListed = 20;
 
 export const chartAlertOf = (group: RuleGroup, rule: Rule) => (group.file === chartNamespace ? readAlert(group, rule) : undefined);
 
 /** The condition of an alert from a chart in words. Its past firings are read when they are opened. */
-export function ChartRule({ alert, group, rule }: { alert: ChartAlert; group: RuleGroup; rule: Rule }) {
+export function ChartRule({ alert, group }: { alert: ChartAlert; group: RuleGroup }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -26,8 +26,8 @@ export function ChartRule({ alert, group, rule }: { alert: ChartAlert; group: Ru
       </p>
       <details onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary class="muted">Past firings</summary>
-        {isOpen && <Firings name={rule.name} interval={group.interval * second} />}
-        {isOpen && <Expression rule={rule} />}
+        {isOpen && <Firings name={alert.name} interval={group.interval * second} />}
+        {isOpen && <Link to={{ ...newQueryView, queries: [alert.query], end: undefined }}>Open the chart</Link>}
       </details>
     </>
   );
