@@ -6,9 +6,11 @@ using Tsdb.Monitoring.Notifying;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Rules.Evaluation;
+using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
+using static System.StringComparison;
 
 namespace Tsdb.Monitoring.Ledger;
 
@@ -43,15 +45,18 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
     }
 
     /// <inheritdoc cref="RuleEnvironment.Inherited"/>
-    public IEnumerable<AlertNotification> Inherited(string name)
+    /// <remarks>An alert's link tells to which of the rules with its name it belongs. If none has that expression, any may have succeeded it.</remarks>
+    public IEnumerable<AlertNotification> Inherited(Rule rule)
     {
+        Rule[] others = [.. RulesNamed(rule.Name).Where(other => other.Link != rule.Link)];
         lock (_gate)
         {
             Open();
             return
             [
                 .. from entry in _entries.Values
-                   where entry is { IsInherited: true, IsResolved: false } && entry.Labels[AlertSeries.NameLabel] == name
+                   where entry is { IsInherited: true, IsResolved: false, IsForeign: false } && AlertSeries.CanProduce(rule, entry.Labels)
+                   where !others.Any(other => AlertSeries.CanProduce(other, entry.Labels) && entry.Sent.Alert.GeneratorUrl.EndsWith(other.Link, Ordinal))
                    select entry.Sent.Alert with { Labels = entry.Labels },
             ];
         }
@@ -69,8 +74,10 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
         await _sink.SendAsync(alerts, cancellationToken).ConfigureAwait(false);
     }
 
-    private bool KeepsItselfFiring(string name) =>
-        _scheduler!.SnapshotAll().Any(group => group.Group.Rules.Any(rule => rule.Name == name && rule.Inputs.ReadsAlerts));
+    private IEnumerable<Rule> RulesNamed(string name) =>
+        _scheduler!.SnapshotAll().SelectMany(group => group.Group.Rules).Where(rule => rule.IsAlerting && rule.Name == name);
+
+    private bool KeepsItselfFiring(string name) => RulesNamed(name).Any(rule => rule.Inputs.ReadsAlerts);
 
     private QueuedAlert Own(AlertNotification alert) => new(options.TenantName ?? "", alert) { IsResponsible = options.IsResponsible };
 
@@ -122,11 +129,11 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
                 }
 
                 LedgerEntry? known = _entries.GetValueOrDefault(sent.Alert.Labels);
-                if (known is null ? !alert.IsResolved : known.IsResolved != alert.IsResolved || known.Labels != alert.Labels)
+                if (alert.IsResolved ? known is { IsResolved: false, IsForeign: false } : !IsSame(known, alert))
                 {
                     changed.Add(_entries[sent.Alert.Labels] = new LedgerEntry(alert.Labels, sent));
                 }
-                else if (known is { IsResolved: false })
+                else if (known is { IsResolved: false, IsForeign: false })
                 {
                     (known.Sent, known.MissingSince) = (sent, null);
                 }
@@ -135,6 +142,9 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
             return changed.Count > 0 && TryStore(state, changed, []) ? state : null;
         }
     }
+
+    private static bool IsSame(LedgerEntry? known, AlertNotification firing) =>
+        known is { IsResolved: false, IsForeign: false } && known.Labels == firing.Labels && known.Sent.Alert.GeneratorUrl == firing.GeneratorUrl;
 
     private async Task ReviewAsync(CancellationToken cancellationToken)
     {
@@ -182,10 +192,10 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
         }
 
         List<QueuedAlert> added = [];
-        foreach (LabelSet labels in survey.FiringElsewhere)
+        foreach (LabelSet labels in survey.FiringElsewhere.Except(survey.FiringHere.Keys))
         {
             var alert = new AlertNotification(labels, ReadOnlyDictionary<string, string>.Empty, now, now, IsResolved: false, GeneratorUrl: "");
-            if (notifier.Address(Own(alert)) is { } sent && _entries.TryAdd(sent.Alert.Labels, new LedgerEntry(labels, sent)))
+            if (notifier.Address(Own(alert)) is { } sent && _entries.TryAdd(sent.Alert.Labels, new LedgerEntry(labels, sent) { IsForeign = true }))
             {
                 added.Add(sent);
             }

@@ -14,6 +14,9 @@ internal sealed class LedgerEntry(LabelSet labels, QueuedAlert sent)
 
     public bool IsResolved => Sent.Alert.IsResolved;
 
+    /// <summary>True if another node has announced it. It only keeps its group open here, and no rule adopts it.</summary>
+    public bool IsForeign { get; init; }
+
     /// <summary>True if its record has its start and its end.</summary>
     public bool IsStored { get; set; }
 

@@ -20,6 +20,7 @@ internal static class LedgerRecords
     // The state is in memory, and a template can produce a megabyte.
     private const int MaxAnnotations = 16;
     private const int MaxTextBytes = 2000;
+    private const int MaxUrlLength = 20_000;
 
     /// <summary>Returns the record that removes an entry. It stays in its shard group, whose node has made the announcement.</summary>
     public static StateRecord RemovalOf(TenantId tenant, LedgerEntry entry)
@@ -40,9 +41,10 @@ internal static class LedgerRecords
             ["groupLabels"] = JsonOf(LabelMaps.Of(entry.Sent.GroupLabels)),
             ["annotations"] = JsonOf(alert.Annotations.OrderBy(text => text.Key != EndReasons.Annotation).Take(MaxAnnotations)
                 .ToDictionary(text => text.Key, text => WebhookText.Shorten(text.Value, MaxTextBytes))),
-            ["url"] = alert.GeneratorUrl.Length <= MaxTextBytes ? alert.GeneratorUrl : "",
+            ["url"] = alert.GeneratorUrl.Length <= MaxUrlLength ? alert.GeneratorUrl : "",
             ["startsAt"] = alert.StartsAt.ToUnixTimeMilliseconds(),
             ["endsAt"] = alert.IsResolved ? alert.EndsAt.ToUnixTimeMilliseconds() : null,
+            ["foreign"] = entry.IsForeign,
         };
         return RemovalOf(tenant, entry) with { Value = System.Text.Encoding.UTF8.GetBytes(json.ToJsonString()) };
     }
@@ -62,7 +64,11 @@ internal static class LedgerRecords
         DateTimeOffset startsAt = TimeOf("startsAt")!.Value;
         var alert = new AlertNotification(
             LabelsOf("sentLabels"), MapOf("annotations"), startsAt, TimeOf("endsAt") ?? startsAt, TimeOf("endsAt") is not null, $"{json.GetProperty("url")}");
-        return new LedgerEntry(LabelsOf("labels"), address(alert) with { GroupLabels = LabelsOf("groupLabels") }) { IsStored = true };
+        return new LedgerEntry(LabelsOf("labels"), address(alert) with { GroupLabels = LabelsOf("groupLabels") })
+        {
+            IsStored = true,
+            IsForeign = json.GetProperty("foreign").GetBoolean(),
+        };
 
         Dictionary<string, string> MapOf(string name) => json.GetProperty(name).EnumerateObject().ToDictionary(one => one.Name, one => $"{one.Value}");
 

@@ -45,7 +45,7 @@ internal sealed class RuleSurvey
                         survey.FiringHere[alert.Labels] = TimeSpan.FromMilliseconds(group.Group.IntervalMs);
                     }
 
-                    survey.IsRestored &= status is { LastEvaluation: not null, Error: null };
+                    survey.IsRestored &= IsSound(status);
                 }
                 else
                 {
@@ -66,7 +66,7 @@ internal sealed class RuleSurvey
         // While another rule has its name, a removed rule's series last two more intervals, and a rule that is added meanwhile continues them.
         bool lingers = _local.Exists(one => one.Rule.Name == entry.Labels[AlertSeries.NameLabel]);
         return missingFor >= Grace + (lingers ? 2 * entry.Interval : default)
-            && _local.TrueForAll(one => !CanProduce(one.Rule) || (one.Status.Error is null && one.Status.LastEvaluation > entry.MissingSince))
+            && _local.TrueForAll(one => !CanProduce(one.Rule) || (IsSound(one.Status) && one.Status.LastEvaluation > entry.MissingSince))
             && _remote.TrueForAll(one => !CanProduce(one.Rule) || missingFor >= Grace + TimeSpan.FromMilliseconds(3 * one.Group.IntervalMs));
 
         bool CanProduce(Rule rule) => AlertSeries.CanProduce(rule, entry.Labels);
@@ -74,6 +74,8 @@ internal sealed class RuleSurvey
 
     /// <summary>Returns true if a rule of another node can produce an alert.</summary>
     public bool MayBeElsewhere(LabelSet alert) => _remote.Exists(one => AlertSeries.CanProduce(one.Rule, alert));
+
+    private static bool IsSound(RuleStatus status) => status is { LastEvaluation: not null, Error: null, IsPartial: false };
 
     private async Task<bool> TryReadAsync(Rule rule, RuleGroup group, RuleScheduler scheduler, CancellationToken cancellationToken)
     {

@@ -80,7 +80,8 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
 
         foreach (QueuedAlert alert in alerts)
         {
-            HistoryOf(alert).IsOpen = true;
+            History known = HistoryOf(alert);
+            (known.IsOpen, known.IsAccepted) = (true, false); // so that its last notification here is not listed
         }
     }
 
@@ -141,7 +142,7 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
     {
         bool hasChanged = alert.IsResolved == known.IsFiring || alert.StartsAt > known.StartsAt;
         return alert.IsResolved
-            ? (hasChanged && alert.EndsAt != known.ResolvedAt) || known is { IsOpen: true, IsFiring: false, Queued: 0 }
+            ? alert.EndsAt != known.ResolvedAt && (hasChanged || known is { IsOpen: true, IsFiring: false, Queued: 0 })
             : hasChanged || (known.Queued == 0 && (now - known.RemindedAt).Duration() >= repeatInterval);
     }
 

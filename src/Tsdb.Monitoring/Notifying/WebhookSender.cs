@@ -210,6 +210,7 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             using var timeout = new CancellationTokenSource(options.Timeout, services.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
             using HttpRequestMessage request = _encoder.Encode(message);
+            request.Headers.ConnectionClose = true; // a simple receiver closes it unannounced, and the next message of a series would fail
             using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
             failure = response.IsSuccessStatusCode ? null : WebhookFailure.Of(response, services.Time.GetUtcNow());
         }

@@ -47,7 +47,7 @@ internal sealed class WebhookTemplate(Template template, bool isJson, TimeProvid
         string text = template.Expand(data, out bool hasFailed, CancellationToken.None).Trim();
         if (hasFailed || text is "")
         {
-            throw new FormatException(hasFailed ? text : "the result is empty");
+            throw new FormatException(hasFailed ? text : "the result is empty; a define needs a template action that calls it");
         }
 
         try

@@ -2,7 +2,6 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Query.Errors;
 using Tsdb.Rules.Files;
-using Tsdb.Rules.Templates;
 
 namespace Tsdb.Rules.Evaluation;
 
@@ -15,7 +14,9 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     private readonly Dictionary<LabelSet, TrackedAlert> _alerts = [];
     private volatile string? _restoredQuery;
     private long? _lastSoundMs; // the last evaluation that had all its data, and was written
-    private bool _isPartial;
+
+    /// <summary>True if the last result lacked unavailable data.</summary>
+    public bool IsPartial { get; private set; }
 
     /// <summary>The expression for which the stored alerts were last read. Another one may produce alerts that another rule has had. Thread-safe.</summary>
     public string? RestoredQuery
@@ -60,7 +61,7 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
                 await ExpandAsync(rule, run, findsOnlyCandidates: false, cancellationToken).ConfigureAwait(false);
             Advance(present, rule, run);
             NoteOutage(run);
-            _isPartial = isPartial;
+            IsPartial = isPartial;
 
             // An absent alert may be in a shard group that is down, or have moved to the rule that is being restored.
             if (_alerts.Count > present.Count && !isPartial && run.IsRestoring?.Invoke(rule.Name) != true)
@@ -84,7 +85,7 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     }
 
     /// <summary>Called once the output of an evaluation is written.</summary>
-    public void OnWritten(EvaluationRun run) => _lastSoundMs = _isPartial ? _lastSoundMs : run.TimeMs;
+    public void OnWritten(EvaluationRun run) => _lastSoundMs = IsPartial ? _lastSoundMs : run.TimeMs;
 
     /// <inheritdoc/>
     public override async Task EndAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
@@ -132,7 +133,7 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             return;
         }
 
-        string url = run.Environment.ExternalUrl.TrimEnd('/') + TemplateFunctions.TableLink(rule.Query);
+        string url = run.Environment.ExternalUrl.TrimEnd('/') + rule.Link;
         long expiryMs = run.TimeMs + (4 * Math.Max(resendMs, run.Group.IntervalMs));
         AlertNotification[] notifications =
         [
@@ -185,14 +186,21 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
         if (!isHeld && !(run.TimeMs - alert.KeepFiringSinceMs < rule.KeepFiringFor.TotalMilliseconds))
         {
             (alert.ResolvedAtMs, alert.LastSentMs) = (run.TimeMs, null);
-            if (alert.Inputs == InputState.Missing)
+            if (ReasonOf(alert, rule) is { } reason)
             {
-                alert.Instance = alert.Instance with { Annotations = EndReasons.With(alert.Instance.Annotations, EndReasons.NoData) };
+                alert.Instance = alert.Instance with { Annotations = EndReasons.With(alert.Instance.Annotations, reason) };
             }
         }
 
         return true;
     }
+
+    private static string? ReasonOf(TrackedAlert alert, Rule rule) => alert switch
+    {
+        { Link: { } link } when link != rule.Link => EndReasons.NoRule,
+        { Inputs: InputState.Missing } => EndReasons.NoData,
+        _ => null,
+    };
 
     // Returns true if an alert is restored, and a time that depends on the length of the outage has not passed since.
     private static bool IsWithin(TrackedAlert alert, EvaluationRun run, Func<long, long> lengthMs) =>
@@ -217,7 +225,8 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
                 _alerts[labels] = alert = new TrackedAlert(instance, run.TimeMs);
             }
 
-            (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate, alert.Inputs) = (instance, null, false, InputState.Complete);
+            (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate) = (instance, null, false);
+            (alert.Inputs, alert.Link) = (InputState.Complete, rule.Link);
             alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;
         }
     }

@@ -74,7 +74,10 @@ internal sealed class GroupEvaluator
                 _environment.Logger.RuleFailed(Group.Key, rule.Name, error);
             }
 
-            state.Status = new RuleStatus(startedAt, _environment.Time.GetElapsedTime(start), error, (state as AlertingState)?.ActiveAlerts() ?? []);
+            state.Status = new RuleStatus(startedAt, _environment.Time.GetElapsedTime(start), error, (state as AlertingState)?.ActiveAlerts() ?? [])
+            {
+                IsPartial = state is AlertingState { IsPartial: true },
+            };
             failures += error is null ? 0 : 1;
             samples += error is null ? state.Output.Count : 0;
             isComplete &= rule.IsAlerting || !isTemporary;

@@ -16,8 +16,8 @@ internal sealed record RuleEnvironment(IRuleHost Host)
     /// <summary>Returns the time of the oldest resolution that the sink has yet to deliver. Null if a lost one does no harm, because alerts expire.</summary>
     public Func<DateTimeOffset?>? OldestUndelivered { get; init; }
 
-    /// <summary>Returns the alerts of a name that were firing before this process took over, however long ago. Null if they are not kept.</summary>
-    public Func<string, IEnumerable<AlertNotification>>? Inherited { get; init; }
+    /// <summary>Returns the alerts of a rule that were firing before this process took over, however long ago. Null if they are not kept.</summary>
+    public Func<Files.Rule, IEnumerable<AlertNotification>>? Inherited { get; init; }
 
     /// <summary>Limits the memory of the alerts.</summary>
     public AlertMemory Memory { get; init; } = new(long.MaxValue, "no limit");

@@ -7,5 +7,8 @@ namespace Tsdb.Rules.Evaluation;
 /// <param name="Alerts">The pending and firing alerts.</param>
 internal sealed record RuleStatus(DateTimeOffset? LastEvaluation, TimeSpan Duration, string? Error, IReadOnlyList<Alert> Alerts)
 {
+    /// <summary>True if an alerting rule has had a partial result.</summary>
+    public bool IsPartial { get; init; }
+
     public static RuleStatus Unknown { get; } = new(null, default, null, []);
 }

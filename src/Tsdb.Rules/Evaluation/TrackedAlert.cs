@@ -19,6 +19,9 @@ internal sealed class TrackedAlert(AlertInstance instance, long activeAtMs)
     /// <summary>When its last outage ended, and how long that was: of the process, the data or the disk. Null if it has had none.</summary>
     public (long AtMs, long OutageMs)? Restored { get; set; }
 
+    /// <summary>The <see cref="Files.Rule.Link"/> of the expression that last produced it; null if that is not known.</summary>
+    public string? Link { get; set; }
+
     /// <summary>What its rule found when it last missed the restored alert.</summary>
     public InputState Inputs { get; set; }
 

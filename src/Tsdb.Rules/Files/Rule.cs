@@ -31,6 +31,9 @@ internal sealed class Rule
     /// <summary>Its kind, name and labels. A rule with the same identity inherits its state on a reload.</summary>
     public string Identity => field ??= $"{IsAlerting}\0{Name}{string.Concat(Labels.Select(label => $"\0{label.Name}\0{label.Text}"))}";
 
+    /// <summary>The path and query of the page that shows its result. The links of its alerts end with it.</summary>
+    public string Link => field ??= Templates.TemplateFunctions.TableLink(Query);
+
     private LabelOverrides Overrides => field ??= new([(LabelNames.MetricName, Name), .. Labels.Select(label => (label.Name, label.Text))]);
 
     /// <summary>Returns the series in which a recording rule stores a sample of its result.</summary>

@@ -40,11 +40,11 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
         return count + AdoptInherited(stored, loggedMs);
     }
 
-    // These are known to be this server's. Every rule that can have produced one adopts it, and it resolves with the last of them.
+    // These are known to be this server's, so they need not be candidates first.
     private int AdoptInherited(Dictionary<LabelSet, StoredAlert> stored, long? loggedMs)
     {
         int count = 0;
-        foreach (AlertNotification inherited in now.Environment.Inherited?.Invoke(rule.Name).Where(one => AlertSeries.CanProduce(rule, one.Labels)) ?? [])
+        foreach (AlertNotification inherited in now.Environment.Inherited?.Invoke(rule) ?? [])
         {
             if (state.Output.IsHeldByOther(AlertSeries.ForStateOf(inherited.Labels, rule, now.Scratch)) && stored.ContainsKey(inherited.Labels))
             {
@@ -57,6 +57,7 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
             {
                 Restored = (now.TimeMs, Math.Max(0, now.TimeMs - lastMs)),
                 FiredAtMs = firedAtMs,
+                Link = inherited.GeneratorUrl.EndsWith(rule.Link, StringComparison.Ordinal) ? rule.Link : inherited.GeneratorUrl,
             };
             count += state.AddCandidate(alert) is null ? 0 : 1;
         }

@@ -60,6 +60,7 @@ internal sealed record GoTime(long UnixNs)
         ("Second", []) => new GoInteger(Calendar.Second),
         ("Nanosecond", []) => new GoInteger(Nanosecond),
         ("Add", [GoInteger duration]) => At((Int128)UnixNs + duration.Value),
+        ("Add", [double constant]) when double.IsInteger(constant) => At(UnixNs + Int128.CreateSaturating(Math.Clamp(constant, -1e30, 1e30))), // 28800e9
         ("AddDate", [GoInteger years, GoInteger months, GoInteger days]) => AddDate(((Int128)years.Value * 12) + months.Value, days.Value),
         ("Sub", [GoTime other]) => new GoInteger(long.CreateSaturating((Int128)UnixNs - other.UnixNs), GoInteger.Duration),
         ("Round" or "Truncate", [GoInteger unit]) => At(YearOneNs + GoInteger.ToMultiple(UnixNs - YearOneNs, unit.Value, method == "Round")),

@@ -53,8 +53,8 @@ internal sealed class DeletedCounts(Shard[] shards, DeletedSeries deleted, TimeP
     private bool IsDue(Counts last)
     {
         bool hasNews = last.Deletions != deleted.Deletions;
-        return (hasNews || last.ByTenant.Count > 0) && time.GetElapsedTime(last.At) is var age && age >= last.Duration * IdleToWorkRatio
-            && (hasNews || age >= MaxAge || last.Evictions != Evictions);
+        return (hasNews || last.ByTenant.Count > 0) && time.GetElapsedTime(last.At) is var age
+            && (hasNews ? age >= last.Duration : age >= last.Duration * IdleToWorkRatio && (age >= MaxAge || last.Evictions != Evictions));
     }
 
     private Counts Count()

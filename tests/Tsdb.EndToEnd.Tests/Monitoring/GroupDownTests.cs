@@ -60,6 +60,51 @@ public sealed class GroupDownTests
         Task UntilAsync(Func<bool> condition) => Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.MaxWait, cluster.Describe);
     }
 
+    [Test]
+    public async Task Restart_RulesOfOneNameInTwoGroups_EndOnlyWhatHasRecovered()
+    {
+        using var directory = new TemporaryDirectory();
+        using var receiver = new WebhookReceiver();
+        IEnumerable<string> groups =
+            Enumerable.Range(0, 8).Select(i => $"\n- {{name: g{i}, interval: 1s, rules: [{{alert: A, expr: 'm_v{{i=\"{i}\"}} > 1'}}]}}");
+        await File.WriteAllTextAsync(directory["rules.yml"], $"groups:{string.Concat(groups)}");
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "rule_files: [rules.yml]");
+        string[] flags = ["--prometheus-config", directory["prometheus.yml"], "--webhook-url", receiver.Url, "--webhook-group-wait", "0s"];
+        await using var cluster = new ClusterHarness();
+        await cluster.StartAsync(1, flags);
+        await cluster.StartAsync(2, [.. flags, "--cluster-group", "2"]);
+        await cluster.MoveAsync(1, "rebalance");
+        await WriteAsync(Lines(value: 2));
+        await UntilAsync(() => Heard("firing").Count() == 8);
+        await cluster.Servers[1].Client.UntilAsync("min(count_over_time(ALERTS[1m])) > 4"); // each node knows the other's alerts by then
+
+        await cluster.KillAsync(2);
+        await cluster.StartAsync(2, flags);
+        await WriteAsync(ShardedCluster.Lines(7, i => $"m,i={i} v=0"));
+        await UntilAsync(() => Heard("resolved").Count() >= 7);
+
+        Assert.That(await cluster.Servers[2].Client.GetStringAsync("/api/v1/alerts"), Does.Not.Match("\"i\":\"[0-6]\""));
+        Assert.That(Heard("resolved"), Has.No.Member("A 7 resolved"));
+        Assert.That(receiver.Bodies.Where(IsGroupResolved), Is.Empty);
+        await WriteAsync(Lines(value: 0));
+        await UntilAsync(() => receiver.Bodies.Any(IsGroupResolved));
+        Assert.That(receiver.Bodies, Has.None.Contains("end_reason"));
+
+        static bool IsGroupResolved(string body) => JsonNode.Parse(body) is { } json && $"{json["groupLabels"]!["alertname"]} {json["status"]}" == "A resolved";
+
+        IEnumerable<string> Heard(string status) =>
+            receiver.Alerts.Where(alert => alert is ['A', ..] && alert.EndsWith(status, StringComparison.Ordinal)).Distinct();
+
+        async Task WriteAsync(StringContent lines)
+        {
+            string text = await lines.ReadAsStringAsync();
+            lines.Dispose();
+            await Eventually.HoldsAsync(async () => await cluster.Servers[1].WriteOnceAsync(text) == 204, Eventually.MaxWait, cluster.Describe);
+        }
+
+        Task UntilAsync(Func<bool> condition) => Eventually.HoldsAsync(() => Task.FromResult(condition()), Eventually.MaxWait, cluster.Describe);
+    }
+
     private static async Task RunAsync(int down, bool isKilled, int seconds, double minStored, TimeSpan maxLatency)
     {
         using var directory = new TemporaryDirectory();

@@ -59,6 +59,31 @@ public sealed class AlertLedgerTests : IDisposable
     }
 
     [Test]
+    public async Task Rule_GetsATypo_EndsItsAlertWithAReason()
+    {
+        await using AlertingNode node = await StartFiringAsync(Plain, _receiver.Url);
+
+        await node.LoadAsync(("f", Plain.Replace("m > 0", "mm > 0", StringComparison.Ordinal)));
+        await UntilClosedAsync(node, value: 3);
+
+        Assert.That(_receiver.Bodies[^1], Does.Contain(EndReasons.NoRule));
+    }
+
+    [Test]
+    public async Task Outage_AnotherRuleHasTheName_OnlyItsOwnRuleContinuesTheAlert()
+    {
+        InMemoryFileSystem files = await (await StartFiringAsync(Plain, _receiver.Url)).StopAsync(isCrash: false);
+        _time.Advance(TimeSpan.FromHours(2));
+
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
+        await node.LoadAsync(("e", "{alert: Warm, expr: other > 0}"), ("f", Plain));
+        Assert.That(node.Alerts.Count(), Is.EqualTo(1));
+        await UntilClosedAsync(node, value: 0);
+
+        Assert.That(_receiver.Bodies[^1], Does.Contain("resolved").And.Not.Contain(EndReasons.Annotation));
+    }
+
+    [Test]
     public async Task Rule_FailsAfterAnOutage_KeepsItsAlertOpen()
     {
         InMemoryFileSystem files = await (await StartFiringAsync(Plain, _receiver.Url)).StopAsync(isCrash: false);

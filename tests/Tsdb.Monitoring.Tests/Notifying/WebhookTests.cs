@@ -156,6 +156,7 @@ public sealed class WebhookTests : IDisposable
     }
 
     [TestCase("{{ .GroupLabels.alertname }} {{ .GroupKey }}", """Warm {}:{alertname="Warm"}""")]
+    [TestCase("{{ with index .Alerts 0 }}{{ (.StartsAt.Add 28800e9).Sub .StartsAt }}{{ end }}", "8h0m0s")]
     [TestCase("{{ .Alerts.Firing | len }} {{ range .Alerts.Resolved }}{{ .Labels.room }}{{ end }}", "1 b")]
     [TestCase("{{ range (index .Alerts 0).Labels.SortedPairs }}{{ .Name }}={{ .Value }};{{ end }}", "alertname=Warm;room=a;")]
     [TestCase("{{ .GroupLabels.SortedPairs.Values | join \" \" }} {{ join \",\" (index .Alerts 0).Labels.Names }}", "Warm alertname,room")]
