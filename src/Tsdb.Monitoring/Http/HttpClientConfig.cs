@@ -29,6 +29,8 @@ internal sealed record HttpClientConfig
 
     public bool FollowsRedirects { get; init; } = true;
 
+    public bool ReusesConnections { get; init; } = true;
+
     public bool AllowsHttp2 { get; init; } = true;
 
     /// <summary>The Unix socket that all connections go to; null to connect to the host of each URL.</summary>

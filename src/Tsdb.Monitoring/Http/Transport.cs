@@ -22,6 +22,7 @@ internal sealed class Transport : IDisposable
         _proxies = config.Proxy is { Url: null, IsFromEnvironment: false } ? null : new ProxySelector(config.Proxy, services.Environment);
         _tunnels = _proxies is null ? null : new HttpMessageInvoker(CreateHandler());
         SocketsHttpHandler handler = CreateHandler();
+        handler.PooledConnectionLifetime = config.ReusesConnections ? Timeout.InfiniteTimeSpan : TimeSpan.Zero;
         (handler.UseProxy, handler.Proxy) = (_proxies is not null, _proxies);
         handler.ConnectCallback = ConnectAsync;
         _connections = new HttpMessageInvoker(handler);

@@ -14,7 +14,9 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
     private static readonly Backoff Retry = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
 
     // Most redirects turn a POST into a GET, whose success would hide the loss of the message.
-    private static readonly HttpClientConfig Http = new() { FollowsRedirects = false, Proxy = new ProxyConfig { IsFromEnvironment = true } };
+    // A receiver of HTTP/1.0 closes its connection unannounced, so that a message right after another would fail.
+    private static readonly HttpClientConfig Http =
+        new() { FollowsRedirects = false, ReusesConnections = false, Proxy = new ProxyConfig { IsFromEnvironment = true } };
 
     private readonly WebhookEncoder _encoder = new(options.Config, services, reason => telemetry.Logger.TemplateFailed(options.Name, reason));
     private readonly HttpMessageInvoker _client = Http.CreateClient(services);
@@ -210,7 +212,6 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             using var timeout = new CancellationTokenSource(options.Timeout, services.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
             using HttpRequestMessage request = _encoder.Encode(message);
-            request.Headers.ConnectionClose = true; // a simple receiver closes it unannounced, and the next message of a series would fail
             using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
             failure = response.IsSuccessStatusCode ? null : WebhookFailure.Of(response, services.Time.GetUtcNow());
         }

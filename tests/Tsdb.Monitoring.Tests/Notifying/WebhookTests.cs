@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Tsdb.Model.Labels;
@@ -139,6 +141,29 @@ public sealed class WebhookTests : IDisposable
         await _host.UntilAsync(() => _receiver.Bodies.Count == 4, stepSeconds: 0);
 
         Assert.That(string.Concat(_receiver.Bodies), Is.EqualTo("""["firing a"]["firing b"]["firing c"]["resolved b"]"""));
+    }
+
+    [Test]
+    public async Task Send_ReceiverAnswersOncePerConnection_GetsEachMessageOnANewOne()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await using Notifier notifier = Start("group=alert,", url: $"http://{listener.LocalEndpoint}/");
+        await notifier.SinkFor(null).SendAsync([Alert("a"), Alert("b")], default);
+        await _host.UntilAsync(listener.Pending, stepSeconds: 5);
+
+        using Socket first = await AnswerAsync(), second = await AnswerAsync();
+
+        await _host.UntilAsync(() => notifier.WebhooksOf(null)[0].Queued == 0, stepSeconds: 0);
+        Assert.That(notifier.WebhooksOf(null)[0].Errors, Is.Zero);
+
+        async Task<Socket> AnswerAsync()
+        {
+            Socket socket = await listener.AcceptSocketAsync().WaitAsync(Eventually.MaxWait);
+            await socket.ReceiveAsync(new byte[4096]);
+            await socket.SendAsync("HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+            return socket;
+        }
     }
 
     [Test]
@@ -307,7 +332,7 @@ public sealed class WebhookTests : IDisposable
         await _host.UntilAsync(() => notifier.WebhooksOf(null)[0].Queued == 0, stepSeconds: 5);
     }
 
-    private Notifier Start(string options = "", string? template = null)
+    private Notifier Start(string options = "", string? template = null, string? url = null)
     {
         if (template is not null)
         {
@@ -316,7 +341,7 @@ public sealed class WebhookTests : IDisposable
         }
 
         var webhook = new WebhookOptions(
-            "hook", WebhookConfig.Parse(options + _receiver.Url), [""], TimeSpan.FromSeconds(5), TimeSpan.FromHours(4), () => "http://localhost");
+            "hook", WebhookConfig.Parse(options + (url ?? _receiver.Url)), [""], TimeSpan.FromSeconds(5), TimeSpan.FromHours(4), () => "http://localhost");
         var notifier = new Notifier(_host.Services, [], webhook with { Timeout = TimeSpan.FromDays(7) }); // the fake clock runs fast
         notifier.Apply(_host.Read("{}", AlertingConfig.Read), LabelSet.Empty);
         return notifier;
