@@ -68,7 +68,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         }
 
         Gather(days.OldestKeptNs);
-        if (_samples.Count > 0)
+        if (_samples.Count > 0 && _selection.Range.Overlaps(new TimeRange(_samples[0].TimestampNs, _samples[^1].TimestampNs)))
         {
             into.Add(Encode());
             _choice.NoteRollupUse(_selection.Notes);
