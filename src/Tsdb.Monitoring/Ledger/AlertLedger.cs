@@ -209,7 +209,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
         AlertNotification alert = entry.Sent.Alert;
         bool isRelabeled = notifier.Address(Own(alert with { Labels = entry.Labels }))?.Alert.Labels != alert.Labels;
         bool isFiring = survey.FiringHere.ContainsKey(entry.Labels) || survey.FiringElsewhere.Contains(entry.Labels);
-        entry.Interval = survey.FiringHere.GetValueOrDefault(entry.Labels, entry.Interval);
+        entry.Interval = survey.FiringHere.TryGetValue(entry.Labels, out TimeSpan interval) ? interval : entry.Interval;
         entry.IsInherited &= !(survey.IsRestored && knowsAllRules && services.Time.GetElapsedTime(_openedAt) >= RuleSurvey.Grace);
         if (!knowsAllRules || survey.IsUnknown(entry.Labels) || (isFiring && !isRelabeled))
         {

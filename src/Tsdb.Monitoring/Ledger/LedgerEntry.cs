@@ -23,8 +23,8 @@ internal sealed class LedgerEntry(LabelSet labels, QueuedAlert sent)
     /// <summary>True if it was read from its record, until the rules have had the time to adopt it.</summary>
     public bool IsInherited { get; set; }
 
-    /// <summary>The interval of the rule that last had it here; zero if none has.</summary>
-    public TimeSpan Interval { get; set; }
+    /// <summary>The interval of the rule that last had it here; null if none was seen.</summary>
+    public TimeSpan? Interval { get; set; }
 
     /// <summary>Since when no rule is known to have it firing; null while one has.</summary>
     public DateTimeOffset? MissingSince { get; set; }

@@ -13,7 +13,7 @@ internal sealed class RuleSurvey
     /// <summary>The time for a rule to appear: after a start, or when it is deleted and stored again.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
-    private readonly List<(Rule Rule, RuleStatus Status)> _local = [];
+    private readonly List<(Rule Rule, RuleStatus Status, long IntervalMs)> _local = [];
     private readonly List<(Rule Rule, RuleGroup Group, bool IsRead)> _remote = [];
 
     private RuleSurvey()
@@ -39,7 +39,7 @@ internal sealed class RuleSurvey
             {
                 if (isLocal)
                 {
-                    survey._local.Add((rule, status));
+                    survey._local.Add((rule, status, group.Group.IntervalMs));
                     foreach (Alert alert in status.Alerts.Where(alert => alert.State == AlertState.Firing))
                     {
                         survey.FiringHere[alert.Labels] = TimeSpan.FromMilliseconds(group.Group.IntervalMs);
@@ -64,8 +64,10 @@ internal sealed class RuleSurvey
     public bool IsGone(LedgerEntry entry, TimeSpan missingFor)
     {
         // While another rule has its name, a removed rule's series last two more intervals, and a rule that is added meanwhile continues them.
-        bool lingers = _local.Exists(one => one.Rule.Name == entry.Labels[AlertSeries.NameLabel]);
-        return missingFor >= Grace + (lingers ? 2 * entry.Interval : default)
+        // That rule's interval stands in for one that no review has seen.
+        long? otherMs = _local.Where(one => one.Rule.Name == entry.Labels[AlertSeries.NameLabel]).Min(one => (long?)one.IntervalMs);
+        TimeSpan lingering = otherMs is { } intervalMs ? 2 * (entry.Interval ?? TimeSpan.FromMilliseconds(intervalMs)) : default;
+        return missingFor >= Grace + lingering
             && _local.TrueForAll(one => !CanProduce(one.Rule) || (IsSound(one.Status) && one.Status.LastEvaluation > entry.MissingSince))
             && _remote.TrueForAll(one => !CanProduce(one.Rule) || missingFor >= Grace + TimeSpan.FromMilliseconds(3 * one.Group.IntervalMs));
 
