@@ -88,7 +88,7 @@ internal sealed unsafe class RollupSamples : IDisposable
         _chunkBytes = 0;
     }
 
-    // Whether a series continues after its last sample in the range is told by the next interval, which may be on the next day.
+    // Whether a series continues after its last sample in the range depends on the next interval, which may be on the next day.
     private static TimeRange WithNextInterval(SeriesSelection selection, SourceSnapshot snapshot) =>
         selection.ReachNs == 0 || selection.Range.IsEmpty || snapshot.Rollups.Count == 0
             ? selection.Range
