@@ -142,6 +142,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var stored = new EngineSeriesSource(shards, published.Samples, new SampleMasks([deleted]), unlimited, published.Rollups);
         var retained = new EngineSeriesSource(shards, published.Samples, removable, unlimited, published.Rollups);
         (var epochs, var joint) = (new WriteEpochs(), new JointWrites(shards, sequence));
+        var wide = new WideWrites(shards, joint);
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups)
         {
             Changes = changes,
@@ -163,7 +164,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         metrics.ObserveLostFiles(() => losses.Count);
         metrics.ObserveDisks(() => DiskSpace.Of(services.Files, directory));
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
-        var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, services.Time, walMetrics, _log);
+        var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, wide, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, published, directory);
         var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
@@ -172,7 +173,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
         };
         var synthetic = new SyntheticFilter(published.Samples, new SampleMasks([deleted]));
-        var appender = new EngineAppender(shards, epochs, joint, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply)
+        var appender = new EngineAppender(shards, epochs, joint, wide, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply)
         {
             Admission = admission,
         };

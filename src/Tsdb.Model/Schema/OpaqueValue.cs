@@ -27,7 +27,10 @@ internal static class OpaqueValue
     public const long WideInteger = 1L << 53;
 
     /// <summary>Returns true if the bytes are a field value rather than a histogram.</summary>
-    public static bool IsFieldValue(ReadOnlySpan<byte> encoded) => encoded is [TextTag, ..] or ([SignedTag or UnsignedTag, ..] and { Length: IntegerBytes });
+    public static bool IsFieldValue(ReadOnlySpan<byte> encoded) => encoded is [TextTag, ..] || IsInteger(encoded);
+
+    /// <summary>True for the exact copy of an integer.</summary>
+    public static bool IsInteger(ReadOnlySpan<byte> encoded) => encoded is [SignedTag or UnsignedTag, ..] and { Length: IntegerBytes };
 
     /// <summary>Decodes a value.</summary>
     /// <exception cref="CorruptionException">The bytes are not a field value.</exception>

@@ -35,6 +35,9 @@ public sealed class WriteBatch
     /// <summary>True if the fields of a row may be in several shards or columns, as strings are. The engine then takes care to apply all or none.</summary>
     internal bool MaySplitRows { get; set; }
 
+    /// <summary>True if the batch has the exact copy of an integer.</summary>
+    internal bool HasWideIntegers { get; private set; }
+
     /// <summary>Adds one float sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
@@ -110,6 +113,7 @@ public sealed class WriteBatch
 
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
         MaySplitRows = true;
+        HasWideIntegers |= OpaqueValue.IsInteger(encoded);
         Count++;
     }
 
@@ -150,7 +154,7 @@ public sealed class WriteBatch
             shard.Clear();
         }
 
-        (Count, MaySplitRows) = (0, false);
+        (Count, MaySplitRows, HasWideIntegers) = (0, false, false);
     }
 
     /// <summary>Empties the columns and releases those that have grown large.</summary>

@@ -51,6 +51,9 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     /// <summary>The last write guaranteed to be in the checkpoint; 0 without one.</summary>
     public SequenceNumber CheckpointSequence { get; private set; }
 
+    /// <summary>The writes that may be incomplete.</summary>
+    public ReplayedIntents Intents { get; } = new();
+
     /// <inheritdoc/>
     public bool NeedsRepeatedSeries => false;
 
@@ -58,8 +61,12 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     public void OnState(IReadOnlyList<StateRecord> records) => State?.Apply(records);
 
     /// <inheritdoc/>
+    public void OnIntent(IntentPayload intent) => Intents.OnIntent(intent);
+
+    /// <inheritdoc/>
     public void OnHeader(in CheckpointHeader header)
     {
+        Intents.OnSamples(header.LastSequence, count: 0);
         CheckpointSequence = header.LastSequence;
         _oldest = header.MinSequence;
         _min = header.MinSequence;
@@ -142,6 +149,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         Prepare(sequence);
         _memtable.Append(_aliases.Count == 0 ? slots : Used(slots), timestampsNs, values);
         SampleCount += slots.Length;
+        Intents.OnSamples(sequence, slots.Length);
     }
 
     /// <inheritdoc/>
@@ -150,6 +158,7 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
         Prepare(sequence);
         _memtable.Append(_aliases.Count == 0 ? opaque : WithSlotsUsed(opaque));
         SampleCount += opaque.Count;
+        Intents.OnSamples(sequence, opaque.Count);
     }
 
     /// <summary>Returns the shard's state after replay.</summary>

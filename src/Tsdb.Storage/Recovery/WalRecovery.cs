@@ -66,7 +66,7 @@ internal sealed class WalRecovery(
     /// <returns>The shards, ready for writes.</returns>
     public Shard[] Recover(CancellationToken cancellationToken)
     {
-        RecoveredShard[] recovered = Replay(out WalReplayResult[] logs, cancellationToken);
+        RecoveredShard[] recovered = Replay(out WalReplayResult[] logs, out InterruptedWrites interrupted, cancellationToken);
         Replayed = logs;
         Losses.Add(logs.SelectMany(replayed => replayed.Quarantined));
         foreach (int shard in Enumerable.Range(0, logs.Length).Where(shard => logs[shard].Quarantined.Count > 0 || logs.Length != shardCount))
@@ -74,13 +74,14 @@ internal sealed class WalRecovery(
             CheckFile.Delete(_files, directory.WalEndOf(shard)); // its position may be written again
         }
 
-        if (recovered.Length != shardCount)
+        bool keepsShards = recovered.Length == shardCount;
+        Shard[] shards = keepsShards ? StartAll(shardCount, shard => StartShard(shard, recovered[shard], logs[shard])) : Reshard(recovered, logs);
+        interrupted.Complete(shards, keepsSequences: keepsShards);
+        if (keepsShards)
         {
-            return Reshard(recovered, logs);
+            CompleteMarks(shards, logs);
         }
 
-        Shard[] shards = StartAll(recovered.Length, shard => StartShard(shard, recovered[shard], logs[shard]));
-        CompleteMarks(shards, logs);
         return shards;
     }
 
@@ -99,13 +100,14 @@ internal sealed class WalRecovery(
         }
     }
 
-    private RecoveredShard[] Replay(out WalReplayResult[] logs, CancellationToken cancellationToken)
+    private RecoveredShard[] Replay(out WalReplayResult[] logs, out InterruptedWrites interrupted, CancellationToken cancellationToken)
     {
         var checkpoints = new CheckpointLoader(_files, walMetrics, log);
         ManifestState state = published.Manifest.State;
         var recovered = new RecoveredShard[state.ShardCount];
         var results = new WalReplayResult[state.ShardCount];
         var written = new SequenceNumber[state.ShardCount]; // the last write in each checkpoint
+        var intents = new ReplayedIntents[state.ShardCount];
         long sampleCount = 0;
         RecoveryWorkers.ForEach(state.ShardCount, shard =>
         {
@@ -122,10 +124,12 @@ internal sealed class WalRecovery(
             Interlocked.Add(ref sampleCount, replayer.SampleCount);
             sequence.Observe(replayer.CheckpointSequence);
             written[shard] = replayer.CheckpointSequence;
+            intents[shard] = replayer.Intents;
             sequence.Observe(results[shard].HighestSequence);
         }, cancellationToken);
         SampleCount = sampleCount;
         logs = results;
+        interrupted = new InterruptedWrites(intents, state.LastSequence, tombstones.All);
         LastWrite = results.Select(result => result.HighestSequence).Concat(written).Append(state.LastSequence).Max();
         return recovered;
     }

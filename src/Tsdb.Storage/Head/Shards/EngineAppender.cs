@@ -13,13 +13,14 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="shards">All shards.</param>
 /// <param name="epochs">Orders the batches for readers.</param>
 /// <param name="joint">Keeps the records of a batch together for replicas.</param>
+/// <param name="wide">Orders the batches with wide integers.</param>
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
 /// <param name="admit">Called before each series outside the default namespace.</param>
 /// <param name="changes">Records the time range of each batch.</param>
 /// <param name="filterSynthetic">Removes the synthetic samples that conflict with others. Called with the shard's lock held.</param>
 internal sealed class EngineAppender(
-    Shard[] shards, WriteEpochs epochs, JointWrites joint, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit, ChangeJournal changes,
-    Action<Shard, ShardColumns> filterSynthetic) : IAppender, IStateWal
+    Shard[] shards, WriteEpochs epochs, JointWrites joint, WideWrites wide, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit,
+    ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic) : IAppender, IStateWal
 {
     private int _writesInFlight;
 
@@ -42,7 +43,7 @@ internal sealed class EngineAppender(
     public SeriesAdmission? Admission { get; init; }
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, epochs, joint, oldestAcceptedNs, admit, changes, filterSynthetic);
+    public EngineAppender Unreplicated => new(shards, epochs, joint, wide, oldestAcceptedNs, admit, changes, filterSynthetic);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -241,11 +242,16 @@ internal sealed class EngineAppender(
 
     private void Apply(WriteBatch batch)
     {
+        WriteIntents? intents = batch.HasWideIntegers ? WriteIntents.Of(batch, shards) : null;
         WriteEpochs.Epoch epoch = epochs.Enter();
         try
         {
             var terms = new BatchTerms(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, epoch.Number, IsAdmitted: batch.MaySplitRows);
-            if (joint.IsEnabled && NeedsJointWrite(batch))
+            if (intents is not null)
+            {
+                AppendWithIntents(batch, terms, intents);
+            }
+            else if (joint.IsEnabled && NeedsJointWrite(batch))
             {
                 AppendJointly(batch, terms);
             }
@@ -261,6 +267,9 @@ internal sealed class EngineAppender(
     }
 
     private void AppendJointly(WriteBatch batch, BatchTerms terms) => joint.Run(batch, sequence => AppendParts(batch, terms with { Sequence = sequence }));
+
+    private void AppendWithIntents(WriteBatch batch, BatchTerms terms, WriteIntents intents) =>
+        wide.Run(batch, intents, (sequence, logged) => AppendParts(batch, terms with { Sequence = sequence, Intents = logged }));
 
     private void AppendParts(WriteBatch batch, in BatchTerms terms)
     {

@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Head.Shards;
 /// </summary>
 /// <remarks>
 /// A joint write locks its shards together, so such writes take turns. That costs nothing beside a replica, which applies on one thread anyway. They are
-/// therefore off until the first replica connects.
+/// therefore off until the first replica connects, except for <see cref="WideWrites"/>.
 /// </remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="sequence">The counter of their writes.</param>

@@ -69,6 +69,9 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The float and the other samples that were appended since opening. Written under the lock.</summary>
     public (long Floats, long Others) Appended { get; private set; }
 
+    /// <summary>The <see cref="LogPosition"/> after the last write with an intent. Guarded by the lock of <see cref="WideWrites"/>.</summary>
+    public long IntentEnd { get; private set; }
+
     /// <summary>The shard's current head series.</summary>
     public SeriesTable Series => _series;
 
@@ -186,6 +189,12 @@ internal sealed class Shard : IAsyncDisposable
             }
 
             (TenantId tenant, SequenceNumber sequence) = (terms.Tenant, terms.Sequence ?? _sequence.Next());
+            IReadOnlyList<byte[]> intent = terms.Intents?.Bodies[Index] ?? [];
+            for (int i = 0; i < intent.Count; i++)
+            {
+                _wal.AppendIntent(new IntentPayload(sequence, terms.Intents!.DurableThrough, columns.Count + (columns.Histograms?.Count ?? 0), intent[i]));
+            }
+
             long seriesStart = _wal.Position;
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
             if (columns.Histograms is { } opaque)
@@ -204,6 +213,10 @@ internal sealed class Shard : IAsyncDisposable
             Appended = (Appended.Floats + columns.Count, Appended.Others + (columns.Histograms?.Count ?? 0));
             _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = EndWrite();
+            if (intent.Count > 0)
+            {
+                IntentEnd = columns.LogPosition;
+            }
         }
     }
 

@@ -13,6 +13,9 @@ internal readonly struct MarkPayload(ReadOnlyMemory<byte> bytes) : IWalPayload
     /// <summary>The kind that holds a batch of state records.</summary>
     public const byte State = 3;
 
+    /// <summary>The kind that holds an <see cref="IntentPayload"/>.</summary>
+    public const byte Intent = 4;
+
     /// <summary>Marks a deletion, or nothing if the record has no sequence number.</summary>
     public static MarkPayload Plain { get; } = new(new byte[1]);
 

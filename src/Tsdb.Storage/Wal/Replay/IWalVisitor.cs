@@ -2,6 +2,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.State;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
@@ -27,6 +28,11 @@ internal interface IWalVisitor
 
     /// <summary>Receives a change of the state.</summary>
     void OnState(IReadOnlyList<StateRecord> records)
+    {
+    }
+
+    /// <summary>Receives an intent, before the records of its write.</summary>
+    void OnIntent(IntentPayload intent)
     {
     }
 }

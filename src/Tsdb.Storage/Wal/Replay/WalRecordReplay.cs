@@ -76,6 +76,11 @@ internal sealed class WalRecordReplay(IWalVisitor visitor, SlotSet knownSlots)
             visitor.OnState(records ?? []);
             return records is null ? Undecodable : null;
         }
+        else if (IntentPayload.TryRead(payload) is { } intent)
+        {
+            Observe(intent.Sequence.Value); // even if none of its records survived, or a new write would pass for it
+            visitor.OnIntent(intent);
+        }
 
         return null;
     }

@@ -147,6 +147,13 @@ internal sealed class WalWriter : IAsyncDisposable
     public void AppendState(ReadOnlySpan<byte> batch) =>
         _queue.Append(WalRecordType.Mark, TenantId.Default.Value, 0, 1 + batch.Length, new MarkPayload((byte[])[MarkPayload.State, .. batch]));
 
+    /// <summary>Appends an intent. Its record has no sequence number, which would make it a deletion marker.</summary>
+    public void AppendIntent(IntentPayload intent)
+    {
+        MarkPayload payload = intent.ToMark();
+        _queue.Append(WalRecordType.Mark, TenantId.Default.Value, 0, payload.Length, payload);
+    }
+
     /// <summary>Completes when everything up to a position has the requested durability.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The durability was not reached; the writes must not be acknowledged.</exception>
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>

@@ -1,0 +1,128 @@
+using Tsdb.Model.Errors;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Embedded.Tests;
+
+/// <summary>A wide integer is a float and an exact copy, mostly in two WAL shards. After a crash it reads as a value that was written, never rounded.</summary>
+public sealed class InterruptedIntegerTests
+{
+    private const int Devices = 16;
+    private const int ShardCount = 3;
+    private const long Old = (1L << 60) + 1; // no written value is a float
+    private const long New = (1L << 61) + 1;
+
+    [Test]
+    public async Task Open_OneShardLostItsPart_ReadsTheValuesExactly([Range(0, ShardCount - 1)] int lost, [Values(ShardCount, 2)] int reopenedShards)
+    {
+        InMemoryFileSystem image = await CrashWithoutAsync(lost, _ => Task.CompletedTask);
+
+        await using (TimeSeriesDatabase db = await OpenAsync(image, reopenedShards))
+        {
+            Assert.That(await ReadAsync(db), Has.Count.GreaterThan(Devices).And.Some.EqualTo(New).And.All.AnyOf(Old, New));
+            await WriteAsync(db, Old + 2, timeNs: 1);
+            await WriteAsync(db, Old + 2, timeNs: 2);
+        }
+
+        await using TimeSeriesDatabase again = await OpenAsync(image.Crash(), reopenedShards);
+        Assert.That(await ReadAsync(again), Has.Count.EqualTo(2 * Devices).And.All.EqualTo(Old + 2), "later writes stay");
+    }
+
+    [Test]
+    public async Task Open_ClosedWhileOneShardWasFull_ReadsTheValuesExactly([Range(0, ShardCount - 1)] int lost)
+    {
+        InMemoryFileSystem image = await CrashWithoutAsync(lost, db => db.DisposeAsync().AsTask());
+
+        await using TimeSeriesDatabase db = await OpenAsync(image);
+        Assert.That(await ReadAsync(db), Has.Some.EqualTo(New).And.All.AnyOf(Old, New));
+    }
+
+    [Test]
+    public async Task Open_InterruptedWriteWasDeleted_DoesNotRestoreIt([Range(0, ShardCount - 1)] int lost)
+    {
+        InMemoryFileSystem image = await CrashWithoutAsync(lost, db => db.DeleteAsync("m_v"));
+
+        await using TimeSeriesDatabase db = await OpenAsync(image);
+        Assert.That(await ReadAsync(db), Is.Empty);
+    }
+
+    [Test]
+    public async Task Open_AfterPowerLosses_ReadsOnlyWrittenValues()
+    {
+        var disk = new InMemoryFileSystem();
+        var images = new List<(InMemoryFileSystem Image, long Acknowledged)>();
+        var random = new Random(TestSize.Seed);
+        long acknowledged = 0;
+        await using (TimeSeriesDatabase db = await OpenAsync(disk))
+        {
+            await WriteAsync(db, Old, timeNs: 1);
+            acknowledged = Old;
+            disk.BeforeCall = (call, _) =>
+            {
+                lock (images)
+                {
+                    if (call == FileCall.Sync && images.Count < 150)
+                    {
+                        long before = Volatile.Read(ref acknowledged);
+                        images.Add((disk.Crash(CrashSurvivors.AnyMix, random.Next()), before));
+                    }
+                }
+            };
+            for (int round = 1; round <= 20; round++)
+            {
+                await WriteAsync(db, Old + (round * 4096L), timeNs: 1);
+                Volatile.Write(ref acknowledged, Old + (round * 4096L));
+                await (round % 10 == 0 ? db.CompactAsync() : Task.CompletedTask);
+            }
+
+            disk.BeforeCall = null;
+        }
+
+        Assert.That(images, Has.Count.GreaterThan(50));
+        foreach ((InMemoryFileSystem image, long oldest) in images)
+        {
+            await using TimeSeriesDatabase db = await OpenAsync(image);
+            List<long> values = await ReadAsync(db);
+            Assert.That(values, Has.Count.EqualTo(Devices).And.All.Matches<long>(value => value >= oldest && (value - Old) % 4096 == 0));
+            await using TimeSeriesDatabase second = await OpenAsync(image.Crash(CrashSurvivors.AnyMix, random.Next()));
+            Assert.That(await ReadAsync(second), Is.EqualTo(values), "after a second crash");
+        }
+    }
+
+    // Acknowledges rows, then overwrites them and adds others in a write that one shard cannot log.
+    private static async Task<InMemoryFileSystem> CrashWithoutAsync(int shard, Func<TimeSeriesDatabase, Task> beforeCrash)
+    {
+        var disk = new InMemoryFileSystem();
+        await using TimeSeriesDatabase db = await OpenAsync(disk);
+        await WriteAsync(db, Old, timeNs: 1);
+        disk.BeforeCall = (call, path) =>
+        {
+            if (call == FileCall.Write && path.EndsWith(".log", StringComparison.Ordinal) && Path.GetDirectoryName(path)!.EndsWith((char)('0' + shard)))
+            {
+                throw new DiskFullException(path);
+            }
+        };
+        await Assert.ThatAsync(() => WriteAsync(db, Lines(New, 1) + Lines(New, 2)), Throws.InstanceOf<UnavailableException>());
+        await beforeCrash(db);
+        return disk.Crash();
+    }
+
+    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, int shards = ShardCount) =>
+        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions
+        {
+            FileSystem = files,
+            Storage = new() { ShardCount = shards },
+        });
+
+    private static string Lines(long value, long timeNs) => string.Concat(Enumerable.Range(0, Devices).Select(i => $"m,device={i} v={value}i {timeNs}\n"));
+
+    private static Task WriteAsync(TimeSeriesDatabase db, long value, long timeNs) => WriteAsync(db, Lines(value, timeNs));
+
+    private static async Task WriteAsync(TimeSeriesDatabase db, string lines) =>
+        await db.WriteLineProtocolAsync(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(lines)));
+
+    private static async Task<List<long>> ReadAsync(TimeSeriesDatabase db) =>
+        await db.QuerySqlAsync<Row>("SELECT v FROM m ORDER BY time, device").Select(row => row.V).ToListAsync();
+
+    private sealed record Row(long V);
+}
