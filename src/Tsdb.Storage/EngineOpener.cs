@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
@@ -54,6 +55,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
     private readonly List<IDisposable> _opened = []; // in disposal order: last opened first
     private readonly ChangeJournal _changes = new();
     private readonly StateLog _state = new();
+    private readonly ConcurrentQueue<List<IDisposable>> _holds = [];
 
     private bool IsNode => services.Files.DirectoryExists(directory.Cluster);
 
@@ -223,7 +225,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             tiering,
             deleter,
             snapshots,
-            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered, Joint = joint },
+            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered, Joint = joint, OpeningHolds = _holds },
             new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones, detector => options.ScrubBytesPerSecond > 0
                 ? new BackgroundScrub(published, compaction, detector, options.ScrubBytesPerSecond, options.ScrubInterval, services.Time, metrics, _log)
                 : null),
@@ -337,11 +339,17 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var shardServices = new ShardServices(
             services.Time, () => new ShardMemtable(effective.MemtableLimit), () => work.Release(), effective.CheckpointInterval, share);
+        for (int i = 0; i < options.OpeningHolds; i++)
+        {
+            _holds.Enqueue([]);
+        }
+
         var recovery = new WalRecovery(directory, effective.ShardCount, published, tombstones, sequence, shardServices, walOptions, walMetrics, view, _log)
         {
             Losses = losses,
             State = _state,
             StateFiles = stateFiles,
+            Holds = _holds,
         };
         Shard[] shards = recovery.Recover(cancellationToken);
 

@@ -22,7 +22,6 @@ using Tsdb.Storage.State;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 using Tsdb.Storage.Tiering;
-using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage;
 
@@ -343,8 +342,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <exception cref="UnavailableException">There is no room for the flush yet.</exception>
     internal async Task ShedWalAsync(CancellationToken cancellationToken)
     {
-        // A replica's position, which holds a flushed segment, leaves it only with a record in the next.
-        Array.ForEach(_shards, shard => shard.Exclusively(() => shard.Mark(default, MarkPayload.Plain)));
+        Log.AppendBarriers();
         await SyncAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(_shards.Select(shard => shard.ShedWalAsync(cancellationToken))).ConfigureAwait(false);
         await (Statistics is { Tombstones: > 0, HeadSamples: > 0 } ? FlushAsync(cancellationToken) : Task.CompletedTask).ConfigureAwait(false);

@@ -158,6 +158,9 @@ public sealed record StorageOptions
     /// <inheritdoc cref="PackingOptions"/>
     internal PackingOptions Packing { get; init; } = PackingOptions.Default;
 
+    /// <summary>The number of senders that may need flushed WAL of the last run. It is retained until each has ended its hold.</summary>
+    internal int OpeningHolds { get; init; }
+
     internal RetentionSettings RetentionSettings => new(
         RollupSet.PeriodsOf(RollupRules).Select(kept => ((RetentionScope)new RollupScope(kept.Key), new RetentionLimit(kept.Value)))
             .Prepend((new SamplesScope(), new RetentionLimit(Retention, RetentionRules))).ToDictionary(),

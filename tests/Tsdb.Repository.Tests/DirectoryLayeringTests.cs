@@ -32,7 +32,7 @@ public sealed class DirectoryLayeringTests
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
             "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups", "Elections",
-            "Snapshots", "Tiering", "Replication", "Recovery", "Statistics", "Tenants", TypeUse.Root,
+            "Snapshots", "Tiering", "Replication", "Sending", "Recovery", "Statistics", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [

@@ -1,6 +1,7 @@
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Sending;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -62,7 +63,7 @@ internal sealed class EndpointQueue : IAsyncDisposable
             await Task.Delay(RoleInterval, _context.Time, _draining.Token).ConfigureAwait(false);
         }
 
-        string from = Timestamps.ToText(Progress.Position.TimeNs);
+        string from = Timestamps.ToText(Progress.Position.SentBeforeNs);
         _context.Logger.TakingOver(Statistics.Title, from);
     }
 
@@ -87,9 +88,9 @@ internal sealed class EndpointQueue : IAsyncDisposable
         }
 
         await Task.WhenAll(tasks.Where(task => task.IsFaulted)).ConfigureAwait(false);
-        if (!_context.IsPrimary() && Progress.Position.TimeNs < _context.NowNs - SendPosition.OverlapNs)
+        if (!_context.IsPrimary() && Progress.Position.SentBeforeNs < _context.NowNs - SendPosition.OverlapNs)
         {
-            Statistics.Gap(Progress.Position.TimeNs, "this node is no longer the primary, and the next one repeats only the last 2 minutes");
+            Statistics.Gap(Progress.Position.SentBeforeNs, "this node is no longer the primary, and the next one repeats only the last 2 minutes");
         }
     }
 

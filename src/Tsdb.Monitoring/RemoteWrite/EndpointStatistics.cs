@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Telemetry;
 
@@ -87,7 +88,25 @@ internal sealed class EndpointStatistics(RemoteWriteConfig config, TimeProvider 
         }
     }
 
-    /// <summary>Reports that the WAL is given up for the stored samples.</summary>
+    /// <summary>Counts a string, which is not sent, or a wide integer, which is sent as a float.</summary>
+    public void CannotCarry(bool isInteger, LabelSet series)
+    {
+        string reason = isInteger ? "wide_integer" : "string";
+        long total = Add(OutgoingKind.Samples, "unsupported", reason, 1);
+        if (IsDue(OutgoingKind.Samples, reason))
+        {
+            logger.Unsupported(Title, isInteger ? "rounds integers of 2^53 or more" : "omits strings", total, series.MetricName);
+        }
+    }
+
+    /// <summary>Reports that the WAL is given up for its footprint.</summary>
+    public void Defer()
+    {
+        Interlocked.Increment(ref _gaps);
+        logger.Deferring(Title);
+    }
+
+    /// <summary>Reports that the WAL is lost, and that the stored samples are sent by time.</summary>
     public void CatchUp(long fromNs, string reason)
     {
         Interlocked.Increment(ref _gaps);

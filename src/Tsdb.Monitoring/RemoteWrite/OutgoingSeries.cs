@@ -8,7 +8,7 @@ namespace Tsdb.Monitoring.RemoteWrite;
 internal sealed class OutgoingSeries
 {
     /// <summary>Creates a series.</summary>
-    /// <param name="stored">Its labels in the storage engine.</param>
+    /// <param name="stored">Its labels in the storage engine, or as they were written.</param>
     /// <param name="relabel">Turns the labels that its tenant wrote into those to send; null drops the series.</param>
     public OutgoingSeries(ReadOnlySpan<byte> stored, Func<LabelSet, LabelSet?> relabel)
     {

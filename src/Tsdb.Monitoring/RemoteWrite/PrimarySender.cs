@@ -1,8 +1,8 @@
-using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Sending;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -13,7 +13,6 @@ internal sealed class PrimarySender
     private const long MinWindowNs = 60 * Timestamps.NsPerSecond; // at first, where a receiver may already have some of the samples
     private const long MaxWindowNs = 600 * Timestamps.NsPerSecond;
 
-    private static readonly TimeSpan MaxLag = TimeSpan.FromHours(1); // bounds the WAL that is retained, as for a replica
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(2);
 
@@ -27,7 +26,7 @@ internal sealed class PrimarySender
     public PrimarySender(RemoteWriteContext context, EndpointStatistics statistics, SendProgress progress, RoundSender sender, LabelSet externalLabels)
     {
         (_context, _statistics, _progress, _sender) = (context, statistics, progress, sender);
-        _round = new Round(statistics, externalLabels);
+        _round = new Round(context, statistics, externalLabels);
         _stored = new StoredSamples(context, statistics, _round, sender);
     }
 
@@ -36,77 +35,105 @@ internal sealed class PrimarySender
     {
         for (bool isDrained = false; !isDrained;)
         {
-            await CatchUpAsync(cancellationToken).ConfigureAwait(false);
-            using var lag = new CancellationTokenSource(MaxLag, _context.Time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(lag.Token, cancellationToken);
             try
             {
-                isDrained = await TailAsync(lag, draining, either.Token).ConfigureAwait(false);
+                await CatchUpAsync(cancellationToken).ConfigureAwait(false);
+                isDrained = await TailAsync(draining, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception error)
-                when (error is WalGoneException or CorruptionException or IOException || (error is OperationCanceledException && lag.IsCancellationRequested))
+            catch (WalGoneException error)
             {
                 _round.Take();
                 _progress.LeaveWal();
-                _statistics.CatchUp(_progress.Position.TimeNs, error is OperationCanceledException ? "it has been behind for an hour" : error.Message);
+                _statistics.CatchUp(_progress.Position.TimeNs, error.Message);
                 await _context.PauseAsync(PollInterval, draining).ConfigureAwait(false);
                 draining.ThrowIfCancellationRequested();
             }
         }
     }
 
-    // Sends ranges of time up to the present. The last one is open-ended, and is read after the cut at which the WAL takes over.
+    // Sends the owed ranges in time order, before the WAL. An open-ended one ends with a single read from about the present on.
     private async Task CatchUpAsync(CancellationToken cancellationToken)
     {
-        for (long windowNs = MinWindowNs; _progress.Position is { Wal: null } position; windowNs = Math.Min(windowNs + (MinWindowNs / 2), MaxWindowNs))
+        bool isAtWalEnd = _progress.Position.Wal is null;
+        if (isAtWalEnd)
         {
-            long nowNs = _context.NowNs;
-            long endNs = position.TimeNs + windowNs;
-            if (endNs < nowNs - SendPosition.OverlapNs)
-            {
-                if (await TrySendStoredAsync(new TimeRange(position.TimeNs, endNs - 1), cancellationToken).ConfigureAwait(false))
-                {
-                    _progress.Update(current => current with { TimeNs = endNs });
-                }
+            await _progress.AttachAsync(_progress.Position.TimeNs, _context.NowNs, cancellationToken).ConfigureAwait(false);
+        }
 
+        for (long windowNs = MinWindowNs; _progress.Position is { Owed.Items: [var next, ..] } position;)
+        {
+            long endNs = Math.Min(next.Range.MaxTimeNs, Timestamps.AddSaturating(next.Range.MinTimeNs, windowNs - 1));
+            bool isOpen = next.Range.MaxTimeNs == long.MaxValue;
+            bool reachesWal = isOpen && endNs >= position.TimeNs - SendPosition.OverlapNs;
+            if (!isAtWalEnd && (reachesWal || _context.NowNs - position.TimeNs >= SendProgress.MaxLag.TotalNanoseconds))
+            {
+                DeferWal(cancellationToken);
+                isAtWalEnd = true;
                 continue;
             }
 
-            IReadOnlyList<IDisposable> holds = _context.Storage.Log.Hold(from: null);
-            try
+            isAtWalEnd = false;
+            CoveredRange window = reachesWal ? next : next with { Range = next.Range with { MaxTimeNs = endNs } };
+            if (await TrySendStoredAsync(window, cancellationToken).ConfigureAwait(false))
             {
-                WalPosition[] cut = await _context.Storage.Log.CutAsync(cancellationToken).ConfigureAwait(false);
-                if (await TrySendStoredAsync(new TimeRange(position.TimeNs, long.MaxValue), cancellationToken).ConfigureAwait(false))
+                _progress.Complete(window.Range);
+                windowNs = Math.Min(windowNs + (MinWindowNs / 2), MaxWindowNs);
+                if (_stored.WasEmpty && !isOpen && endNs < next.Range.MaxTimeNs)
                 {
-                    _progress.Update(current => current with { Wal = cut, TimeNs = nowNs });
+                    _progress.Complete(_stored.GapAtStart(next with { Range = next.Range with { MinTimeNs = endNs + 1 } }, cancellationToken));
                 }
-            }
-            finally
-            {
-                holds.ToList().ForEach(hold => hold.Dispose());
             }
         }
     }
 
-    private Task<bool> TrySendStoredAsync(TimeRange range, CancellationToken cancellationToken)
+    // Gives up the WAL for its footprint, which includes the late samples.
+    private void DeferWal(CancellationToken cancellationToken)
+    {
+        long readNs = _context.NowNs;
+        var footprint = new UnsentFootprint(_context);
+        using var wal = new WalSampleReader<LabelSet>(_context.Storage.Log, _progress.Position.Wal!, footprint) { Skipped = _stored.Overlap };
+        wal.Read(cancellationToken);
+        List<CoveredRange> owed = footprint.ToRanges();
+        owed.ForEach(_stored.OnOwed);
+        _progress.Defer(owed, wal.Positions, readNs);
+    }
+
+    private Task<bool> TrySendStoredAsync(CoveredRange owed, CancellationToken cancellationToken)
     {
         ShardSet? owned = _context.OwnedShards();
         if (Exceeds(_progress.Position.Shards, owned))
         {
-            _statistics.Gap(range.MinTimeNs, "virtual shards were moved away before their stored samples were sent");
+            _statistics.Gap(owed.Range.MinTimeNs, "virtual shards were moved away before their stored samples were sent");
         }
 
         _progress.Update(current => current with { Shards = owned });
-        return _stored.TrySendAsync(range, owned, cancellationToken);
+        return _stored.TrySendAsync(owed, owned, cancellationToken);
     }
 
     private static bool Exceeds(ShardSet? shards, ShardSet? others) => (shards ?? ShardSet.All).Except(others ?? ShardSet.All).Count > 0;
 
     // Returns true once it is drained, and false to be called again.
+    private async Task<bool> TailAsync(CancellationToken draining, CancellationToken cancellationToken)
+    {
+        using var lag = new CancellationTokenSource(SendProgress.MaxLag, _context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(lag.Token, cancellationToken);
+        try
+        {
+            return await TailAsync(lag, draining, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (lag.IsCancellationRequested)
+        {
+            _round.Take();
+            _statistics.Defer();
+            DeferWal(cancellationToken);
+            return false;
+        }
+    }
+
     private async Task<bool> TailAsync(CancellationTokenSource lag, CancellationToken draining, CancellationToken cancellationToken)
     {
         QueueConfig queue = _statistics.Config.Queue;
-        using var wal = new WalSamples(_context, _progress.Position.Wal!, _round, _stored);
+        using var wal = new WalSampleReader<OutgoingSeries>(_context.Storage.Log, _progress.Position.Wal!, _round) { Skipped = _stored.Overlap };
         ShardSet? owned = _progress.Position.Shards;
         for (long emptyAt = _context.Time.GetTimestamp(), syncedAt = emptyAt; ;)
         {
@@ -133,8 +160,7 @@ internal sealed class PrimarySender
                     continue;
                 }
 
-                lag.CancelAfter(MaxLag);
-                _stored.Forget();
+                lag.CancelAfter(SendProgress.MaxLag);
                 _progress.Update(current => current with { Shards = before });
                 if (isDraining || wal.IsBloated)
                 {

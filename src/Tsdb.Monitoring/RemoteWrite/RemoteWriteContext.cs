@@ -22,8 +22,8 @@ internal sealed record RemoteWriteContext(
 
     public long NowNs => Timestamps.FromDateTimeOffset(Time.GetUtcNow());
 
-    /// <summary>Returns true if stored labels belong to the tenant.</summary>
-    public bool IsTenants(ReadOnlySpan<byte> stored) => Tenant.Contains(stored);
+    /// <summary>Returns true if stored labels belong to the tenant, in either of its namespaces.</summary>
+    public bool IsTenants(ReadOnlySpan<byte> stored) => SeriesNamespace.OwnerOf(stored) == Tenant.Tenant;
 
     /// <summary>Waits for a time, or until a token is canceled, without an exception.</summary>
     public async Task PauseAsync(TimeSpan delay, CancellationToken cancellationToken) =>

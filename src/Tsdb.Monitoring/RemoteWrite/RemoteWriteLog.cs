@@ -37,4 +37,12 @@ internal static partial class RemoteWriteLog
     [LoggerMessage(10, LogLevel.Information,
         "This node takes over remote write to {Endpoint} with the writes since {From}; what a former primary had not sent before then is missing")]
     public static partial void TakingOver(this ILogger logger, string endpoint, string from);
+
+    [LoggerMessage(11, LogLevel.Warning,
+        "Remote write to {Endpoint} continues with the stored samples, including late ones, because it has been behind for an hour")]
+    public static partial void Deferring(this ILogger logger, string endpoint);
+
+    [LoggerMessage(12, LogLevel.Warning,
+        "Remote write to {Endpoint} {Effect} ({Total} so far, as in {Metric}): its protocol cannot carry them. Forward:Url sends an exact copy")]
+    public static partial void Unsupported(this ILogger logger, string endpoint, string effect, long total, string metric);
 }

@@ -7,8 +7,8 @@ using Tsdb.Model.Time;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
+using Tsdb.Storage.Sending;
 using Tsdb.Storage.Threads;
-using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
@@ -70,6 +70,11 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
             }
 
             _queues = next;
+            if (_saving is null)
+            {
+                _context.Storage.Log.EndOpeningHold();
+            }
+
             Save(); // a crash must not move the start of a new endpoint
             _saving ??= new BackgroundLoop("send_positions", SaveInterval, _context.Time)
                 .RunAsync(BackgroundLoop.Round(Save), _context.Logger, _stopping.Token);
@@ -99,9 +104,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
 
     private EndpointQueue Start(RemoteWriteConfig config, LabelSet externalLabels, SendPosition? saved)
     {
-        // A position beyond the end belongs to a WAL that has lost records, or has been replaced.
-        WalPosition[] ends = _context.Storage.Log.Ends;
-        bool isForeign = saved?.Wal is { } wal && (wal.Count != ends.Length || _context.Storage.Log.Lacks(wal));
+        bool isForeign = saved is not null && !SendProgress.Fits(_context.Storage.Log, saved);
         SendPosition position = isForeign ? saved!.ByTime() : saved ?? new SendPosition(null, _context.NowNs, _context.OwnedShards());
         var queue = new EndpointQueue(_context, config, externalLabels, new SendProgress(_context.Storage.Log, position), Task.CompletedTask);
         if (isForeign)
@@ -127,7 +130,7 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
 
     private void ReportRemoved(string endpoint, SendPosition position)
     {
-        string until = Timestamps.ToText(position.TimeNs);
+        string until = Timestamps.ToText(position.SentBeforeNs);
         _context.Logger.Removed(endpoint, until);
     }
 
@@ -167,6 +170,11 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
                 }
 
                 _isSaveFailing = true;
+            }
+
+            foreach ((string name, SendPosition position) in positions)
+            {
+                _queues[name].Progress.OnSaved(position);
             }
         }
     }

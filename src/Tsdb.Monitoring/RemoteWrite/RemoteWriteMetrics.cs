@@ -13,15 +13,16 @@ internal static class RemoteWriteMetrics
         foreach (OutgoingKind kind in Enum.GetValues<OutgoingKind>())
         {
             string noun = kind.ToString().ToLowerInvariant();
-            Outcomes(kind, noun, "total", $"{kind} sent, including retries.");
-            Outcomes(kind, $"{noun}_failed", "failed", $"{kind} that the receiver rejected.");
+            Outcomes(kind, Prefix + noun, "total", $"{kind} sent, including retries.");
+            Outcomes(kind, $"{Prefix}{noun}_failed", "failed", $"{kind} that the receiver rejected.");
             if (kind != OutgoingKind.Metadata)
             {
-                Outcomes(kind, $"{noun}_retried", "retried", $"{kind} sent again after a temporary failure.");
-                Outcomes(kind, $"{noun}_dropped", "dropped", $"{kind} that were not sent.");
+                Outcomes(kind, $"{Prefix}{noun}_retried", "retried", $"{kind} sent again after a temporary failure.");
+                Outcomes(kind, $"{Prefix}{noun}_dropped", "dropped", $"{kind} that were not sent.");
             }
         }
 
+        Outcomes(OutgoingKind.Samples, "tsdb_remote_write_unsupported_values", "unsupported", "Strings that were omitted, and wide integers sent as floats.");
         Counter(Prefix + "bytes", endpoint => endpoint.SentBytes, "Compressed bytes sent.");
         Counter("tsdb_remote_write_possible_gaps", endpoint => endpoint.Gaps, "Events after which the receiver may lack samples; the log has the details.");
         Gauge("samples_pending", endpoint => endpoint.Pending, "Samples that have been read and not yet sent.");
@@ -38,7 +39,7 @@ internal static class RemoteWriteMetrics
             description: "The highest timestamp to send to any endpoint.");
 
         void Outcomes(OutgoingKind kind, string name, string outcome, string description) => meter.CreateObservableCounter(
-            Prefix + name,
+            name,
             () => endpoints().SelectMany(endpoint => endpoint.CountsOf(kind, outcome).Select(entry => Measure(endpoint, entry.Count, entry.Reason))),
             description: description);
 

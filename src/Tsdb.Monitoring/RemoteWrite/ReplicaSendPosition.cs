@@ -1,4 +1,5 @@
 using Tsdb.Model.Time;
+using Tsdb.Storage.Sending;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 

@@ -56,6 +56,9 @@ internal sealed class WalRecovery(
     /// <summary>Written before resharding deletes the WAL.</summary>
     public required StateCheckpoints StateFiles { private get; init; }
 
+    /// <summary>Each list receives a hold on the whole WAL of each shard.</summary>
+    public required IEnumerable<List<IDisposable>> Holds { private get; init; }
+
     /// <summary>Samples read from checkpoints and WALs.</summary>
     public long SampleCount { get; private set; }
 
@@ -226,6 +229,11 @@ internal sealed class WalRecovery(
         }
 
         WalWriter wal = WalWriter.Open(_files, directory.WalOf(index), index, replayed, walOptions, services.Time, log, walMetrics, check);
+        foreach (List<IDisposable> holds in Holds)
+        {
+            holds.Add(wal.Readers.Hold(segment: 0));
+        }
+
         if (!_files.FileExists(directory.DirectoryIdFile)) // other nodes may still need flushed segments: the next flush releases them
         {
             wal.Release(FirstSegmentOf(index)); // segments left by a crash between the MANIFEST commit and their deletion

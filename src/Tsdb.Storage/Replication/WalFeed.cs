@@ -19,7 +19,6 @@ namespace Tsdb.Storage.Replication;
 /// </remarks>
 internal sealed class WalFeed : IDisposable
 {
-    private const int PartBytes = 1 << 20; // exceeded to complete a write
     private const int MaxPartBytes = 16 << 20; // half of a message between nodes; a larger write is divided
 
     private readonly ShardTail[] _tails;
@@ -41,6 +40,9 @@ internal sealed class WalFeed : IDisposable
 
     /// <summary>The position of the next record in each shard.</summary>
     public WalPosition[] Positions => Array.ConvertAll(_tails, tail => tail.Position);
+
+    /// <summary>The size of a part, which is exceeded to complete a write.</summary>
+    public int PartBytes { private get; init; } = 1 << 20;
 
     /// <summary>Set to withhold the records of a joint write, and all later ones, until it is durable in every shard.</summary>
     public JointWrites? Joint { private get; init; }

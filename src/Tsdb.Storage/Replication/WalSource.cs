@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Tsdb.Model.Files;
+using Tsdb.Model.Samples;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Files;
@@ -33,6 +35,12 @@ internal sealed class WalSource(
     /// <summary>The writes whose records a replica must get together.</summary>
     public required JointWrites Joint { private get; init; }
 
+    /// <summary>For each sender, the holds that recovery took before it could release any WAL.</summary>
+    public required ConcurrentQueue<List<IDisposable>> OpeningHolds { private get; init; }
+
+    /// <summary>The number of the last write that has begun.</summary>
+    public SequenceNumber LastSequence => Joint.LastSequence;
+
     /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
 
@@ -45,6 +53,9 @@ internal sealed class WalSource(
 
     /// <summary>Advances the WAL without a write, so that the next acknowledgment proves that this node is still the primary.</summary>
     public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
+
+    /// <summary>Adds a record to each WAL. A reader leaves a flushed segment only for a record in the next.</summary>
+    public void AppendBarriers() => Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(default, MarkPayload.Plain)));
 
     /// <summary>Returns positions after every earlier write at which a feed can start: no deletion lies before some of them and after others.</summary>
     public Task<WalPosition[]> CutAsync(CancellationToken cancellationToken) => DedicatedThread.RunAsync(() =>
@@ -68,6 +79,18 @@ internal sealed class WalSource(
     {
         Joint.Enable();
         return new WalFeed(files, directory, shards, tombstones, from) { Joint = Joint };
+    }
+
+    /// <summary>Like <see cref="Read"/>, for a sender that holds the samples of a part in memory. Both samples of a wide integer are in one part.</summary>
+    public WalFeed ReadSmallParts(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from) { Joint = Joint, PartBytes = 64 << 10 };
+
+    /// <summary>Ends one of the <see cref="OpeningHolds"/>, once its sender holds the WAL itself.</summary>
+    public void EndOpeningHold()
+    {
+        if (OpeningHolds.TryDequeue(out List<IDisposable>? holds))
+        {
+            holds.ForEach(hold => hold.Dispose());
+        }
     }
 
     /// <summary>Retains the WAL from the given positions until the holds are disposed. Segments that are already deleted are not reported.</summary>

@@ -1,4 +1,5 @@
 using Tsdb.Monitoring.RemoteWrite;
+using Tsdb.Storage.Sending;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Monitoring.Tests.RemoteWrite;

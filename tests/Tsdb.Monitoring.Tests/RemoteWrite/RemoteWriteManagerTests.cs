@@ -151,13 +151,50 @@ public sealed class RemoteWriteManagerTests
         await Host.UntilAsync(() => !_receiver.Requests.IsEmpty);
         await _node.WriteAsync("a", Ahead + 1000, Ahead + 2000);
 
-        await Host.UntilAsync(() => _node.Saved.Single().Wal is null && Host.Time.GetUtcNow() > Host.Time.Start.AddHours(2), stepSeconds: 400);
+        await Host.UntilAsync(() => !_node.Saved.Single().Owed.IsEmpty && Host.Time.GetUtcNow() > Host.Time.Start.AddHours(2), stepSeconds: 400);
         await _node.Database.CompactAsync();
         _receiver.Status = 200;
         await Host.UntilAsync(() => Received.Length >= 3);
 
         Assert.That(Received, Is.EqualTo([$"a={Ahead}", $"a={Ahead + 1000}", $"a={Ahead + 2000}"]));
         Assert.That(Host.Log, Does.Contain("behind for an hour"));
+    }
+
+    [Test]
+    public async Task Send_LateSamplesDuringTwoDaysOfOutageAndARestart_AreSentOnceWithoutTheHistory()
+    {
+        await _node.WriteAsync("history", -500_000);
+        await _node.StartAsync(Config);
+        _receiver.Status = 503;
+        var expected = new List<string>();
+        for (int i = 0; i < 10; i++)
+        {
+            int late = -1_000_000 + (i * 100_000);
+            await _node.WriteAsync("late", late);
+            expected.Add($"late={late}");
+            DateTimeOffset until = Host.Time.GetUtcNow().AddHours(5);
+            await Host.UntilAsync(() => Host.Time.GetUtcNow() > until && _node.Saved.Single().Owed.Items.Count == i + 1, stepSeconds: 1800);
+            await _node.Database.CompactAsync();
+        }
+
+        await _node.ReopenAsync();
+        _receiver.Status = 200;
+        _node.Apply(Config);
+        await Host.UntilAsync(() => _node.Saved.Single().Owed.IsEmpty);
+
+        Assert.That(Received, Is.EqualTo(expected));
+        Assert.That(Host.Log, Does.Not.Contain("are not sent"));
+    }
+
+    [Test]
+    public async Task Send_StringsAndWideIntegers_AreCountedAndLogged()
+    {
+        await _node.StartAsync(Config);
+
+        _node.Database.WriteLineProtocol("door state=\"open\",note=\"x\",id=9007199254740993i"u8);
+
+        await Host.UntilAsync(() => Host.Metric("tsdb_remote_write_unsupported_values") == 3 && Received.Length == 1, stepSeconds: 5);
+        Assert.That(Host.Log, Does.Contain("omits strings").And.Contain("rounds integers").And.Contain("door_id"));
     }
 
     [TestCase(400, "", "failed", "HTTP status 400")]

@@ -5,6 +5,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Monitoring.RemoteWrite;
 using Tsdb.Monitoring.Tests.Sending;
 using Tsdb.Storage;
+using Tsdb.Storage.Sending;
 
 namespace Tsdb.Monitoring.Tests.RemoteWrite;
 
@@ -51,7 +52,7 @@ internal sealed class SendingNode : IAsyncDisposable
     public Task StartAsync(string yaml, params (string, string)[] externalLabels)
     {
         Apply(yaml, externalLabels);
-        return Host.UntilAsync(() => Saved.All(position => position.Wal is not null), stepSeconds: 1);
+        return Host.UntilAsync(() => Saved.All(position => position is { Wal: not null, Owed.IsEmpty: true }), stepSeconds: 1);
     }
 
     /// <summary>Writes durably, in one batch. A sample's time is that many seconds after the start of the clock, and its value is that number.</summary>

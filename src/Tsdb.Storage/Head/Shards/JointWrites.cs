@@ -20,6 +20,8 @@ internal sealed class JointWrites(Shard[] shards, SequenceCounter sequence)
 
     public bool IsEnabled => _isEnabled;
 
+    public SequenceNumber LastSequence => sequence.Last;
+
     /// <summary>The highest sequence number up to which no joint write waits for an fsync.</summary>
     public SequenceNumber DurableThrough
     {

@@ -1,0 +1,37 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Replication;
+
+namespace Tsdb.Storage.Sending;
+
+/// <summary>The first stored sample of a series in a range, by which a sender skips the times without samples.</summary>
+/// <param name="Series">Its labels as written.</param>
+/// <param name="TimeNs">Its time.</param>
+internal readonly record struct FirstSample(LabelSet Series, long TimeNs)
+{
+    /// <summary>Returns one for each series that has a sample. Corrupt samples are skipped, and reported when they are to be sent.</summary>
+    public static IEnumerable<FirstSample> In(IEnumerable<ISeriesSource> sources, CoveredRange covered, CancellationToken cancellationToken)
+    {
+        var selection = new SeriesSelection(covered.Series.Matchers, covered.Range) { AsWritten = true, Ends = new(1, FromEnd: false), Notes = new() };
+        foreach (ISeriesSource source in covered.Range.IsEmpty ? [] : sources)
+        {
+            using ISeriesCursor cursor = source.Select(selection, cancellationToken);
+            while (cursor.MoveNext())
+            {
+                long? floatNs = cursor.Columns.ReadSamples().Select(sample => (long?)sample.TimestampNs).FirstOrDefault();
+                long? opaqueNs = cursor.Histograms is var opaque && opaque.MoveNext() ? opaque.TimestampNs : null;
+                if ((floatNs is null || opaqueNs < floatNs ? opaqueNs : floatNs) is { } timeNs)
+                {
+                    yield return new FirstSample(LabelSet.FromTrusted(cursor.Labels), timeNs);
+                }
+            }
+        }
+    }
+
+    /// <summary>Returns the part of a range before its first sample, which may be empty or all of it.</summary>
+    public static TimeRange GapAtStart(IEnumerable<ISeriesSource> sources, CoveredRange covered, CancellationToken cancellationToken) =>
+        In(sources, covered, cancellationToken).Min(first => (long?)first.TimeNs) is { } firstNs
+            ? covered.Range with { MaxTimeNs = firstNs - 1 }
+            : covered.Range;
+}
