@@ -14,7 +14,10 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO also has a MatchTy
 namespace Tsdb.Storage.Replication;
 
 /// <summary>Merges the samples of another node's WAL tail into this database. Handles one feed from its start. Not thread-safe.</summary>
-/// <remarks>An existing sample takes precedence. If the two differ, it is rewritten, so that the other node converges on it when it replays this WAL.</remarks>
+/// <remarks>
+/// An existing sample takes precedence, unless it came from an earlier part of the same tail. If the two differ, it is rewritten, so that the other node
+/// converges on it when it replays this WAL.
+/// </remarks>
 internal sealed class ReturnedSamples
 {
     private readonly IAppender _appender;
@@ -23,6 +26,7 @@ internal sealed class ReturnedSamples
     private readonly WalDecoder _decoder;
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
+    private readonly Dictionary<LabelSet, MergedTimes> _merged = [];
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
     private readonly Dictionary<long, byte[]> _opaque = [];
 
@@ -119,28 +123,34 @@ internal sealed class ReturnedSamples
     {
         _floats.Clear();
         _opaque.Clear();
-        var range = new TimeRange(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
+        MergedTimes merged = CollectionsMarshal.GetValueRefOrAddDefault(_merged, labels, out _) ??= new MergedTimes();
+        TimeRange range = merged.Extend(new TimeRange(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs)));
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
         using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, range), cancellationToken);
         while (cursor.MoveNext())
         {
             if (cursor.Labels.SequenceEqual(labels.Canonical)) // series with additional labels match too
             {
-                Read(cursor);
+                Read(cursor, merged);
             }
         }
+
+        merged.OnRead(range);
     }
 
-    private void Read(ISeriesCursor cursor)
+    private void Read(ISeriesCursor cursor, MergedTimes merged)
     {
-        foreach (Sample sample in cursor.Columns.ReadSamples())
+        foreach (Sample sample in cursor.Columns.ReadSamples().Where(sample => !merged.IsMerged(sample.TimestampNs)))
         {
             _floats[sample.TimestampNs] = sample.Value;
         }
 
         while (cursor.Histograms.MoveNext())
         {
-            _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
+            if (!merged.IsMerged(cursor.Histograms.TimestampNs))
+            {
+                _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
+            }
         }
     }
 

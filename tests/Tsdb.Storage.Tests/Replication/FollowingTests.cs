@@ -177,6 +177,25 @@ public sealed class FollowingTests
     }
 
     [Test]
+    public async Task ReturnedSamples_OverwrittenInALaterPartOfTheTail_HaveTheirLastValues()
+    {
+        LabelSet cpu = LabelSet.OfMetric("cpu");
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
+        await now.WriteAsync((cpu, 2, 7), (cpu, 4, 8));
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
+        var returned = new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => [], shardCount: 1);
+
+        foreach ((long timeNs, double value) in ((long, double)[])[(1, 1), (2, 1), (5, 1), (1, 2), (2, 2), (4, 2), (5, 2), (3, 2), (3, 3)])
+        {
+            await former.WriteAsync((cpu, timeNs, value));
+            await ReturnAsync(feed, returned);
+        }
+
+        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 2), new(2, 7), new(3, 3), new(4, 8), new(5, 2) }));
+    }
+
+    [Test]
     public async Task ReturnedSamples_CoveredByDeletion_StayDeleted()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu", ("host", "a"));
