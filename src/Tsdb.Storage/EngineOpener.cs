@@ -169,7 +169,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, wide, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, published, directory);
-        var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
+        var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, wide, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is not { } limit ? null : new SeriesAdmission(limit, services.Time, _log)
         {
             Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
@@ -218,7 +218,10 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new StorageEngine(
             new StoredData(
                 appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies,
-                losses, new RetentionChanger(retention, compaction, _changes), writers),
+                losses, new RetentionChanger(retention, compaction, _changes), writers)
+            {
+                Periods = retention,
+            },
             shards,
             flushing,
             compaction,

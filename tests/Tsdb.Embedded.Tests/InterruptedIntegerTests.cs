@@ -89,6 +89,61 @@ public sealed class InterruptedIntegerTests
         }
     }
 
+    [Test]
+    public async Task Query_DuringOverwrites_ReadsOnlyWrittenValues([Values(Devices, 1500)] int devices)
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+        await WriteAsync(db, Lines(Old, 1, devices));
+        await db.CompactAsync(); // packs the table with many devices
+        using var stop = new CancellationTokenSource();
+        Task writing = OverwriteAsync(db, devices, stop.Token);
+
+        for (int query = 0; query < 30_000 / (100 + devices); query++)
+        {
+            Assert.That((await ReadAsync(db)).Count(value => value % 2 == 1), Is.EqualTo(devices));
+        }
+
+        await stop.CancelAsync();
+        await writing;
+    }
+
+    [Test]
+    public async Task Snapshot_DuringOverwrites_HasOnlyWrittenValues()
+    {
+        var disk = new InMemoryFileSystem();
+        var snapshots = new List<string>();
+        await using (TimeSeriesDatabase db = await OpenAsync(disk, shards: 8))
+        {
+            await WriteAsync(db, Old, timeNs: 1);
+            using var stop = new CancellationTokenSource();
+            Task writing = OverwriteAsync(db, Devices, stop.Token);
+            while (snapshots.Count < TestSize.Of(quick: 40, full: 300))
+            {
+                snapshots.Add(await db.SnapshotAsync());
+            }
+
+            await stop.CancelAsync();
+            await writing;
+        }
+
+        foreach (string snapshot in snapshots)
+        {
+            await using TimeSeriesDatabase db = await OpenAsync(disk.Crash(), shards: 8, snapshot);
+            Assert.That((await ReadAsync(db)).Count(value => value % 2 == 1), Is.EqualTo(Devices));
+        }
+    }
+
+    // Every written value is odd, and one in five is small.
+    private static Task OverwriteAsync(TimeSeriesDatabase db, int devices, CancellationToken stop) => Task.Run(
+        async () =>
+        {
+            for (int round = 1; !stop.IsCancellationRequested; round++)
+            {
+                await WriteAsync(db, Lines(round % 5 == 0 ? 1 : Old + (round * 4096L), 1, devices));
+            }
+        },
+        CancellationToken.None);
+
     // Acknowledges rows, then overwrites them and adds others in a write that one shard cannot log.
     private static async Task<InMemoryFileSystem> CrashWithoutAsync(int shard, Func<TimeSeriesDatabase, Task> beforeCrash)
     {
@@ -107,14 +162,15 @@ public sealed class InterruptedIntegerTests
         return disk.Crash();
     }
 
-    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, int shards = ShardCount) =>
-        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions
+    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, int shards = ShardCount, string directory = "/data") =>
+        TimeSeriesDatabase.OpenAsync(directory, new TimeSeriesDatabaseOptions
         {
             FileSystem = files,
             Storage = new() { ShardCount = shards },
         });
 
-    private static string Lines(long value, long timeNs) => string.Concat(Enumerable.Range(0, Devices).Select(i => $"m,device={i} v={value}i {timeNs}\n"));
+    private static string Lines(long value, long timeNs, int devices = Devices) =>
+        string.Concat(Enumerable.Range(0, devices).Select(i => $"m,device={i} v={value}i {timeNs}\n"));
 
     private static Task WriteAsync(TimeSeriesDatabase db, long value, long timeNs) => WriteAsync(db, Lines(value, timeNs));
 

@@ -32,11 +32,12 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="shards">Its shards.</param>
 /// <param name="stateFiles">The checkpoints of its state.</param>
 /// <param name="sequence">Provides the last sequence number.</param>
+/// <param name="wide">The writes that must not be divided.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
 internal sealed class SnapshotWriter(
-    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, StateCheckpoints stateFiles, SequenceCounter sequence, TimeProvider time,
-    ILogger log)
+    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, StateCheckpoints stateFiles, SequenceCounter sequence, WideWrites wide,
+    TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
@@ -53,7 +54,8 @@ internal sealed class SnapshotWriter(
     public async Task<Snapshot> CreateAsync(bool withMemory, bool isForTransfer, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        long[] endSegments = await Task.WhenAll(shards.Select(shard => shard.SealWalAsync(cancellationToken))).ConfigureAwait(false);
+        Task<long>[] seals = wide.Exclusively(() => Array.ConvertAll(shards, shard => shard.SealWalAsync(cancellationToken)));
+        long[] endSegments = await Task.WhenAll(seals).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
         string finished = isForTransfer ? Transfers.PathOf(name) : Path.Combine(dataDirectory.Snapshots, name);
         var unfinished = new DataDirectory(isForTransfer ? finished : Path.Combine(dataDirectory.Snapshots, SnapshotNames.TemporaryOf(name)));

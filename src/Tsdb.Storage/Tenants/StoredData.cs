@@ -29,6 +29,9 @@ internal sealed record StoredData(
     EngineAppender Appender, EngineSeriesSource Series, StateLog State, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases,
     SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses, RetentionChanger DefaultRetention, SoleWriters Writers)
 {
+    /// <summary>The default retention and its rules.</summary>
+    public required RetentionPolicy Periods { get; init; }
+
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();
 

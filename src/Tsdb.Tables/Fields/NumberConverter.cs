@@ -1,17 +1,20 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns stored floats into values of a field's type. NaN, which includes staleness markers, is null. Not thread-safe.</summary>
 /// <param name="exactAt">Returns the exact copy of the wide integer in a row, or null.</param>
-/// <param name="notes">Is told what is left out.</param>
-internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNotes notes)
+/// <param name="identify">Returns the tags and the time of a row.</param>
+/// <param name="context">Is notified of what is left out.</param>
+internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
 {
     private StoredField? _notedNaN;
     private StoredField? _notedRounding;
@@ -88,7 +91,7 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNote
 
         if (field.Request.IsStrict && !Fits(number, wanted))
         {
-            notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
+            context.Notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
             return default;
         }
 
@@ -103,7 +106,11 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNote
             return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
         }
 
-        NoteRounding(field, number);
+        if (Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType.IsInteger && Reread(field, row, number) is { } current)
+        {
+            return current.IsNull || wanted == FieldType.Float64 ? current : FieldTypes.Cast(current, wanted);
+        }
+
         return wanted == FieldType.Bool ? FieldValue.From(number != 0) : FieldTypes.Cast(FieldValue.From(number), wanted);
     }
 
@@ -112,18 +119,27 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, ReadingNote
         if (!ReferenceEquals(_notedNaN, field) && !StalenessMarker.Is(number))
         {
             _notedNaN = field;
-            notes.NoteOmitted($"the NaN samples of {field.Entry.MetricName}, which PromQL reads");
+            context.Notes.NoteOmitted($"the NaN samples of {field.Entry.MetricName}, which PromQL reads");
         }
     }
 
-    private void NoteRounding(StoredField field, double number)
+    // Once a field has shown to be stored without copies, its other values are not read twice.
+    private FieldValue? Reread(StoredField field, int row, double number)
     {
-        bool isWideInteger = Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType is FieldType.Signed64 or FieldType.Unsigned64;
-        if (isWideInteger && !ReferenceEquals(_notedRounding, field))
+        if (ReferenceEquals(_notedRounding, field))
+        {
+            return null;
+        }
+
+        (LabelSet tags, long timeNs) = identify(row);
+        FieldValue? current = OverwrittenInteger.Reread(context, tags, field, timeNs, number);
+        if (current is null)
         {
             _notedRounding = field;
-            notes.Advise($"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, or StoreStrings was off");
+            context.Notes.Advise($"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, or StoreStrings was off");
         }
+
+        return current;
     }
 
     // An exact copy that does not round to the float is outdated.

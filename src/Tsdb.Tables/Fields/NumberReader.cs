@@ -80,7 +80,7 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
         }
 
         ref readonly ColumnRun run = ref _runs.Current;
-        _converter ??= new NumberConverter(row => exactAt(Series, Field, _timesNs[row]), Context.Notes);
+        _converter ??= new NumberConverter(row => exactAt(Series, Field, _timesNs[row]), row => (Series.Labels, _timesNs[row]), Context);
         _converter.Convert(Field, _values, _timesNs, run.AreSmallIntegers, isPlain: PlainTypeOf(run) == Wanted);
 
         return _values.Values;

@@ -1,7 +1,9 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
+using Tsdb.Tables.Storage;
 
 namespace Tsdb.Tables.Rows;
 
@@ -16,10 +18,10 @@ internal sealed class PieceColumns
     private (StoredField Field, RowColumn? Copies) _converting;
     private int _piece = -1;
 
-    public PieceColumns(IRowReader reader, RowFields fields, BatchMemory memory, ReadingNotes notes)
+    public PieceColumns(IRowReader reader, RowFields fields, BatchMemory memory, StatementContext context)
     {
         (_reader, _fields, _memory) = (reader, fields, memory);
-        _numbers = new NumberConverter(FindExact, notes);
+        _numbers = new NumberConverter(FindExact, Identify, context);
     }
 
     /// <summary>The number of stored rows in the piece.</summary>
@@ -115,6 +117,13 @@ internal sealed class PieceColumns
 
         RowColumn copies = _converting.Copies ??= _reader.ReadField(index);
         return copies.IsPresent[row] ? OpaqueValue.Decode(copies.Entries.EntryAt((int)copies.Bits[row])) : default;
+    }
+
+    private (LabelSet Tags, long TimeNs) Identify(int row)
+    {
+        RowColumn tagSets = _reader.ReadTagSets(names: null);
+        var tags = LabelSet.FromTrusted(tagSets.Entries.EntryAt((int)tagSets.Entries.Numbers[row])[1..]);
+        return (tags, _reader.ReadTimes()[row]);
     }
 
     private sealed class Decoded(ColumnBuffer values)

@@ -26,7 +26,7 @@ internal sealed class RowBuffer : IDisposable
     public RowBuffer(IRowReader reader, RowFields fields, RowLayout layout, StatementContext context)
     {
         (_layout, _fields, _context, _memory) = (layout, fields, context, new BatchMemory(context.Budget));
-        _piece = new PieceColumns(reader, fields, _memory, context.Notes);
+        _piece = new PieceColumns(reader, fields, _memory, context);
         _columns = Array.ConvertAll(layout.Returned, _ => new ColumnBuffer(_memory));
         _picked = new ColumnBuffer(_memory);
     }

@@ -30,6 +30,15 @@ internal sealed class WideWrites(Shard[] shards, JointWrites joint)
         }
     }
 
+    /// <summary>Calls a function while no such write is in progress, so that it finds each in all shards or in none.</summary>
+    public T Exclusively<T>(Func<T> function)
+    {
+        lock (_gate)
+        {
+            return function();
+        }
+    }
+
     /// <summary>Makes these writes durable in all shards. Call before a flush or checkpoint takes the place of a WAL, and so of its intents.</summary>
     /// <exception cref="Model.Errors.UnavailableException">A WAL with such a write is not writable.</exception>
     public void Sync(CancellationToken cancellationToken)
