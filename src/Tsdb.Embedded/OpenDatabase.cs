@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
@@ -120,6 +121,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public RejectedLines Rejections { get; }
 
+    /// <summary>Null if forwarding is off, and in a view.</summary>
+    public Forwarder? Forwarder { get; private set; }
+
     /// <summary>Opens the data directory and creates the components on top of it.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="view">Exposes progress and readable data during recovery.</param>
@@ -129,14 +133,21 @@ internal sealed class OpenDatabase : IAsyncDisposable
         options.Validate();
         int seed = options.RandomSeed ?? unchecked((int)options.TimeProvider.GetTimestamp());
         var services = new StorageServices(options.FileSystem, options.TimeProvider, new Random(seed), options.LoggerFactory);
-        StorageEngine storage = await StorageEngine.OpenAsync(options.DataDirectory, options.Storage, services, view, cancellationToken)
-            .ConfigureAwait(false);
+        bool forwards = options.Forward.Url is not null;
+        StorageOptions engine = forwards ? options.Storage with { OpeningHolds = options.Storage.OpeningHolds + 1 } : options.Storage;
+        StorageEngine storage = await StorageEngine.OpenAsync(options.DataDirectory, engine, services, view, cancellationToken).ConfigureAwait(false);
         var telemetry = new DatabaseTelemetry(options.TimeProvider);
         try
         {
             var queries = new QueryEngine(storage.Series, options.Query, options.TimeProvider);
             telemetry.ObserveCache(queries);
-            return new OpenDatabase(storage, storage.Tenant(TenantId.Default), queries, options, telemetry);
+            var open = new OpenDatabase(storage, storage.Tenant(TenantId.Default), queries, options, telemetry);
+            if (forwards)
+            {
+                open.StartForwarding(services with { Random = new Random(seed) });
+            }
+
+            return open;
         }
         catch
         {
@@ -225,8 +236,18 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Rejections.LogPending();
-        await Storage.DisposeAsync().ConfigureAwait(false);
+        await using (Storage.ConfigureAwait(false))
+        {
+            await (Forwarder?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        }
+
         Telemetry.Dispose();
+    }
+
+    private void StartForwarding(StorageServices services)
+    {
+        Forwarder = new Forwarder(Options.Forward, Storage, Databases, Options.DataDirectory, Options.LineProtocol.StoreStrings, services);
+        Forwarder.Observe(Telemetry.Meter);
     }
 
     // The database comes first, so that it is replicated with the points.

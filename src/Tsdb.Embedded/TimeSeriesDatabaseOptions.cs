@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
@@ -52,6 +53,9 @@ public sealed record TimeSeriesDatabaseOptions
     /// <summary>Settings for converting OTLP metrics to series.</summary>
     public OtlpOptions Otlp { get; set; } = new();
 
+    /// <summary>Forwarding to a central server. Off by default.</summary>
+    public ForwardOptions Forward { get; set; } = new();
+
     /// <summary>The clock for receive timestamps, retention and timers. Defaults to the system clock.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
@@ -102,6 +106,12 @@ public sealed record TimeSeriesDatabaseOptions
         InfluxQL.Validate();
         ArgumentNullException.ThrowIfNull(LineProtocol);
         ArgumentNullException.ThrowIfNull(Otlp);
+        ArgumentNullException.ThrowIfNull(Forward);
+        if (Forward.Url is not null && Forward.FindError() is { } error)
+        {
+            throw new ArgumentException(error, nameof(Forward));
+        }
+
         ArgumentNullException.ThrowIfNull(TimeProvider);
         ArgumentNullException.ThrowIfNull(LoggerFactory);
         ArgumentNullException.ThrowIfNull(FileSystem);

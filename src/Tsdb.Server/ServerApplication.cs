@@ -106,6 +106,12 @@ internal static class ServerApplication
             options = options with { Cluster = StoredMembership.Apply(options, PhysicalFileSystem.Instance) };
         }
 
+        // A position belongs to the WAL of one node, so it would not follow a failover or a move.
+        if (options.Forward.Url is not null && (options.Cluster.IsMember || options.Cluster.Follow is not null))
+        {
+            throw new SettingException($"{ForwardSettings.Url.Option} is not available on a member of a cluster or a standby. Use remote_write there.");
+        }
+
         await using WebApplication application = Create(options, configFile, adjust);
         foreach (string note in options.Notes)
         {

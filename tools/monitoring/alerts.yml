@@ -193,3 +193,29 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} expires within 14 days, or has expired. Replace its files; no restart is needed."
+
+      - alert: TsdbForwardingFails
+        expr: forward_up{job="tsdb"} == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot forward to its central server, and keeps the data. Its Server page gives the reason."
+
+      - alert: TsdbForwardingBehind
+        expr: forward_backlog_seconds{job="tsdb"} > 6 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has writes that have not been forwarded for over 6 hours."
+
+      - alert: TsdbForwardingBacklogExpires
+        expr: forward_expiry_seconds{job="tsdb"} < 86400 and forward_backlog_seconds{job="tsdb"} > forward_expiry_seconds{job="tsdb"}
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Retention will soon delete values that {{ $labels.instance }} has not forwarded. Restore the link, or lengthen the retention."
+
+      - alert: TsdbForwardingLostData
+        expr: increase(forward_lost_values_total{job="tsdb"}[1h]) > 0 or increase(forward_lost_ranges_total{job="tsdb"}[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The central server will not get some values of {{ $labels.instance }}. Its Server page gives the range and the reason."

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Tsdb.Embedded.JsonWriting;
 
 namespace Tsdb.AspNetCore.Json;
 

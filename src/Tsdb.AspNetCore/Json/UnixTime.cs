@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Tsdb.Embedded.JsonWriting;
 
 namespace Tsdb.AspNetCore.Json;
 

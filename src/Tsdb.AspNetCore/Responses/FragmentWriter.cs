@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Placement;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Results;

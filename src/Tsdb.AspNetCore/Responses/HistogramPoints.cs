@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Time;
 using Tsdb.Query.Histograms;
 using Tsdb.Query.Results;

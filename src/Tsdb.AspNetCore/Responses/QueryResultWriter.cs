@@ -1,5 +1,6 @@
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Query.Results;
 
 namespace Tsdb.AspNetCore.Responses;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Query.Results;
 
 namespace Tsdb.AspNetCore.Responses;

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Query.Parallel;
 
 namespace Tsdb.AspNetCore.Responses;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Runtime.Intrinsics;
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
 

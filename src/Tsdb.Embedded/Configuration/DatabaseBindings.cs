@@ -70,6 +70,11 @@ internal static class DatabaseBindings
         Bind(InfluxSettings.MaxBuckets, (o, value) => o.InfluxQL = o.InfluxQL with { MaxBuckets = (int)value });
         Bind(InfluxSettings.BatchRows, (o, value) => o.InfluxQL = o.InfluxQL with { BatchRows = (int)value });
         Bind(InfluxSettings.FillPreviousLookback, (o, value) => o.InfluxQL = o.InfluxQL with { FillPreviousLookback = value });
+
+        Bind(ForwardSettings.Url, (o, value) => o.Forward = o.Forward with { Url = value });
+        Bind(ForwardSettings.Token, (o, value) => o.Forward = o.Forward with { Token = value });
+        Bind(ForwardSettings.Labels, (o, value) => o.Forward = o.Forward with { Labels = value });
+        BindAll(ForwardSettings.Match, (o, value) => o.Forward = o.Forward with { Match = value });
         return bindings;
 
         void Bind<T>(Setting<T> setting, Action<TimeSeriesDatabaseOptions, T> apply)

@@ -1,9 +1,8 @@
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
-using Tsdb.Query.Syntax;
-using Tsdb.Query.Syntax.Tree;
 using Tsdb.Storage;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
@@ -75,7 +74,7 @@ internal static class SeriesRule
     // The tenant matcher does not match a label. On its own, it selects all series of the tenant.
     private static LabelMatcher[] ParseSelector(string text, out TenantId? tenant)
     {
-        ILookup<bool, LabelMatcher> byTenant = ParseMatchers(text).ToLookup(matcher => matcher.Name == TenantLabel);
+        ILookup<bool, LabelMatcher> byTenant = SettingSelector.Parse(text).ToLookup(matcher => matcher.Name == TenantLabel);
         tenant = byTenant[true].ToArray() switch
         {
             [] => null,
@@ -83,19 +82,5 @@ internal static class SeriesRule
             _ => throw new FormatException($"a rule applies to all tenants or to exactly one: {TenantLabel}=\"name\""),
         };
         return [.. byTenant[false].DefaultIfEmpty(new LabelMatcher(MatchType.Matches, LabelNames.MetricName, ".*"))];
-    }
-
-    private static IReadOnlyList<LabelMatcher> ParseMatchers(string text)
-    {
-        try
-        {
-            return PromQlParser.Parse(text) is VectorSelector { Offset: null, At: null, Edges: RangeEdges.Plain, Matchers.Length: > 0 } selector
-                ? selector.Matchers
-                : throw new FormatException($"\"{text}\" is not a series selector with at least one matcher");
-        }
-        catch (QuerySyntaxException error)
-        {
-            throw new FormatException(error.Message, error);
-        }
     }
 }

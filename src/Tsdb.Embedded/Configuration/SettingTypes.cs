@@ -113,6 +113,15 @@ internal static class SettingTypes
             },
         };
 
+    /// <summary>Text that is never displayed, or none.</summary>
+    public static Setting<string?> Secret(string key, string valueName, string range, string description) =>
+        new(key, valueName, $"{range}, or none", "none", description)
+        {
+            Default = null,
+            IsSecret = true,
+            Parse = (string text, out string? value) => (value = text == "none" ? null : text.Trim()) is not "",
+        };
+
     private static bool IsWord(string text, string word) => text.Trim().Equals(word, StringComparison.OrdinalIgnoreCase);
 
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
 
@@ -7,7 +8,7 @@ namespace Tsdb.Embedded.DependencyInjection;
 /// <summary>
 /// Reports healthy while the database is open and the WAL can be synced; degraded, with the WAL's error message, while writes are temporarily rejected (disk
 /// full) but queries still work; unhealthy if the database is not open or needs a restart to accept writes. With
-/// <see cref="TimeSeriesDatabaseOptions.RetryOpen"/> every failure is only degraded, so that the application keeps its traffic.
+/// <see cref="TimeSeriesDatabaseOptions.RetryOpen"/> every failure is only degraded, so that the application keeps its traffic. So is one of forwarding.
 /// </summary>
 internal sealed class DatabaseHealthCheck(TimeSeriesDatabase database) : IHealthCheck
 {
@@ -21,11 +22,20 @@ internal sealed class DatabaseHealthCheck(TimeSeriesDatabase database) : IHealth
     {
         if (database.IsOpen)
         {
-            return _sync.ReadAsync(cancellationToken);
+            return database.ReadForwarding() is { } forwarding ? CheckAsync(forwarding, cancellationToken) : _sync.ReadAsync(cancellationToken);
         }
 
         UnavailableException error = database.State.Unavailable();
         return Task.FromResult(Failed(error, isDegraded: database.Options.RetryOpen && error.InnerException is not null));
+    }
+
+    private async Task<HealthCheckResult> CheckAsync(ForwardingStatus forwarding, CancellationToken cancellationToken)
+    {
+        HealthCheckResult local = await _sync.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var data = new Dictionary<string, object> { ["forwarding"] = forwarding };
+        return local.Status == HealthStatus.Healthy && !forwarding.IsHealthy
+            ? HealthCheckResult.Degraded($"Forwarding fails, with unsent writes since {forwarding.OldestUnsentWrite:u}: {forwarding.LastError}.", data: data)
+            : new HealthCheckResult(local.Status, local.Description, local.Exception, data);
     }
 
     private static async Task<HealthCheckResult> SyncAsync(TimeSeriesDatabase database, CancellationToken cancellationToken)

@@ -68,14 +68,8 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         }
     }
 
-    // Each pass writes some fields of a row, so all passes must see the same rows.
-    private static bool NeedsSeveralPasses(IReadOnlyDictionary<string, FieldEntry> fields) =>
-        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || IsShadowed(field));
-
-    private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
-
-    // Without the durations, by which InfluxDB would reject what is kept here unless they are enforced.
-    private static string Define(string database, PolicyEntry[] policies) => string.Concat(
+    /// <summary>Returns the DDL of a database, without the durations, by which InfluxDB would reject what is kept here unless they are enforced.</summary>
+    public static string Define(string database, PolicyEntry[] policies) => string.Concat(
         from policy in policies
         where !policy.IsBase
         select $"CREATE RETENTION POLICY {Quote(policy.Name)} ON {Quote(database)} DURATION INF REPLICATION 1{(policy.IsDefault ? " DEFAULT" : "")}\n")
@@ -83,16 +77,24 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
             ? $"CREATE DATABASE {Quote(database)} WITH NAME {Quote(first.Name)}\n"
             : $"CREATE DATABASE {Quote(database)}\n");
 
+    /// <summary>Returns one policy for each label, the base policy first. Series that several policies share go to the default one.</summary>
+    public static PolicyEntry[] InOrder(IEnumerable<PolicyEntry> policies) =>
+    [
+        .. policies.Where(policy => LineSyntax.IsContextName(policy.Name))
+            .OrderBy(policy => (!policy.IsBase, policy.IsBase && !policy.IsDefault)).DistinctBy(policy => policy.Label),
+    ];
+
+    // Each pass writes some fields of a row, so all passes must see the same rows.
+    private static bool NeedsSeveralPasses(IReadOnlyDictionary<string, FieldEntry> fields) =>
+        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || IsShadowed(field));
+
+    private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
+
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text);
 
     private static string Quote(string name) => $"\"{name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    // One for each label, the base policy first. Series that several policies share go to the default one.
-    private PolicyEntry[] PoliciesOf(Scope scope) =>
-    [
-        .. scope.Policies.Concat(new PolicyReader(context).Undeclared(scope)).Where(policy => LineSyntax.IsContextName(policy.Name))
-            .OrderBy(policy => (!policy.IsBase, policy.IsBase && !policy.IsDefault)).DistinctBy(policy => policy.Label),
-    ];
+    private PolicyEntry[] PoliciesOf(Scope scope) => InOrder(scope.Policies.Concat(new PolicyReader(context).Undeclared(scope)));
 
     // SELECT * GROUP BY *. A field with several types has a pass for its strings, and one for each period of its other types.
     private IEnumerable<SelectPlan> Plans(Measurement measurement)

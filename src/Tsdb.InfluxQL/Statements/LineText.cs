@@ -30,6 +30,12 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
         string.Concat(tags.Where(tag => tag.Value.Length > 0).Select(tag => $",{LineSyntax.EscapeName(tag.Name)}={LineSyntax.EscapeName(tag.Value)}")
             .Prepend(LineSyntax.EscapeMeasurement(measurement)));
 
+    /// <summary>Like <see cref="SeriesKey"/>. Labels from other protocols may hold what a line cannot, and would turn into other tags or lines.</summary>
+    public static (string Text, bool IsValid) CheckedKey(string measurement, IReadOnlyList<Label> tags) => (
+        SeriesKey(measurement, tags),
+        LineSyntax.IsMeasurement(measurement)
+            && tags.All(tag => tag.Value.Length == 0 || (LineSyntax.IsTagKey(tag.Name) && LineSyntax.IsTagValue(tag.Value))));
+
     /// <summary>Returns batches of lines. Rows without a value are omitted.</summary>
     /// <param name="series">The result.</param>
     /// <param name="measurement">The measurement of the lines; null for that of each series.</param>
@@ -55,12 +61,6 @@ internal sealed class LineText(IReadOnlyList<Column> columns)
             yield return TakeBatch();
         }
     }
-
-    // Labels from other protocols may hold what a line cannot. Written as they are, they would turn into other tags or lines.
-    private static (string Text, bool IsValid) CheckedKey(string measurement, IReadOnlyList<Label> tags) => (
-        SeriesKey(measurement, tags),
-        LineSyntax.IsMeasurement(measurement)
-            && tags.All(tag => tag.Value.Length == 0 || (LineSyntax.IsTagKey(tag.Name) && LineSyntax.IsTagValue(tag.Value))));
 
     private static string? TextOf(FieldValue value) => value.Type switch
     {

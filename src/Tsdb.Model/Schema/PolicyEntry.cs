@@ -10,6 +10,9 @@ namespace Tsdb.Model.Schema;
 /// <param name="Position">Orders the policies by creation.</param>
 internal sealed record PolicyEntry(string Name, long DurationNs, long ShardDurationNs, int Replication, bool IsDefault, bool IsBase, int Position) : SchemaEntry
 {
+    /// <summary>Names the series without a policy label once no policy has them.</summary>
+    public const string UnassignedName = "_unassigned";
+
     /// <summary>The only policy of a database that declares none.</summary>
     public static PolicyEntry Autogen { get; } = new("autogen", 0, 7 * 24 * 3600_000_000_000, 1, IsDefault: true, IsBase: true, Position: 0);
 

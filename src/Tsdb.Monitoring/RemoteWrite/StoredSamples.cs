@@ -31,7 +31,7 @@ internal sealed class StoredSamples(RemoteWriteContext context, EndpointStatisti
 
     /// <summary>Returns the part of a range before its first sample.</summary>
     public TimeRange GapAtStart(CoveredRange owed, CancellationToken cancellationToken) =>
-        FirstSample.GapAtStart([Tenant.Series, Tenant.TypedSeries], owed, cancellationToken);
+        FirstSample.GapBefore(FirstSample.In([Tenant.Series, Tenant.TypedSeries], owed, cancellationToken), owed.Range);
 
     /// <summary>Call for each range that becomes owed, whose samples may lie among those that were sent.</summary>
     public void OnOwed(CoveredRange owed)

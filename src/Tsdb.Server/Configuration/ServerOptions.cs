@@ -1,6 +1,7 @@
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Files;
@@ -47,6 +48,8 @@ internal sealed record ServerOptions : EndpointOptions
 
     /// <summary>The listener for line protocol over UDP; null if it is off.</summary>
     public UdpOptions? Udp { get; init; }
+
+    public ForwardOptions Forward { get; init; } = new();
 
     public required OtlpReceiverOptions Otlp { get; init; }
 
@@ -118,6 +121,7 @@ internal sealed record ServerOptions : EndpointOptions
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader, database),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
+            Forward = database.Forward.FindError() is { } error ? throw new SettingException(error) : database.Forward,
             Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
             Query = QueryOptions.Read(reader, database) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
             RateLimitStatus = reader.Get(TenantSettings.RateLimitStatus),

@@ -33,19 +33,10 @@ internal static class UdpSettings
         },
     };
 
-    public static Setting<string?> Token { get; } = new(
-        "Write:UdpToken", "TOKEN", "an access token, or none", "none",
+    public static Setting<string?> Token { get; } = SettingTypes.Secret(
+        "Write:UdpToken", "TOKEN", "an access token",
         "Access token for UDP writes, which also selects their tenant. Anyone who can reach the port writes with it. Without it, datagrams have the " +
-        "permissions of anonymous requests.")
-    {
-        Default = null,
-        IsSecret = true,
-        Parse = (string text, out string? value) =>
-        {
-            value = text == "none" ? null : text.Trim();
-            return value is not "";
-        },
-    };
+        "permissions of anonymous requests.");
 
     public static IReadOnlyList<Setting> All { get; } = [Listen, Database, Precision, Token];
 }

@@ -220,9 +220,12 @@ internal sealed partial class DatabaseHost(
         Durability = options.Write.Durability,
         LineProtocol = cluster.Options.Write.Lines with { StringFieldSkipped = field => LogStringFieldSkipped(logger, field.Field, field.Measurement) },
         Otlp = cluster.Options.Otlp.Translation,
-        Storage = cluster.Options.Storage is { Tier: { } tier } storage
-            ? storage with { Tier = tier with { Role = cluster.TierRole } }
-            : cluster.Options.Storage,
+        Storage = cluster.Options.Storage with
+        {
+            Tier = cluster.Options.Storage.Tier is { } tier ? tier with { Role = cluster.TierRole } : null,
+            OpeningHolds = options.Monitoring.ConfigPath is not null && options.Cluster.Listen is null ? 1 : 0, // for remote write; a node keeps its WAL anyway
+        },
+        Forward = options.Forward,
         Query = options.Query.Engine with { Memory = queryMemory, Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,

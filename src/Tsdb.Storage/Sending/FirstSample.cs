@@ -29,9 +29,7 @@ internal readonly record struct FirstSample(LabelSet Series, long TimeNs)
         }
     }
 
-    /// <summary>Returns the part of a range before its first sample, which may be empty or all of it.</summary>
-    public static TimeRange GapAtStart(IEnumerable<ISeriesSource> sources, CoveredRange covered, CancellationToken cancellationToken) =>
-        In(sources, covered, cancellationToken).Min(first => (long?)first.TimeNs) is { } firstNs
-            ? covered.Range with { MaxTimeNs = firstNs - 1 }
-            : covered.Range;
+    /// <summary>Returns the part of a range before the earliest of its first samples, which may be empty or all of it.</summary>
+    public static TimeRange GapBefore(IEnumerable<FirstSample> firsts, TimeRange range) =>
+        firsts.Min(first => (long?)first.TimeNs) is { } firstNs ? range with { MaxTimeNs = firstNs - 1 } : range;
 }

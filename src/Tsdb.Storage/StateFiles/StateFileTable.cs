@@ -113,6 +113,7 @@ internal static class StateFileTable
 
         new(ActiveQueryFile.Name, LossPolicy.Ignore, (bytes, path) => ActiveQueryFile.Check(bytes, path)),
         new(ReadsFile.Name, LossPolicy.Ignore, (bytes, path) => ReadsFile.Decode(bytes, path)) { IsNodeLocal = true },
+        new("FORWARD", LossPolicy.Ignore, CheckJson), // without it, everything is forwarded again
         new("LOCK", LossPolicy.Ignore) { IsNodeLocal = true },
         new("MOUNTED-wal", LossPolicy.Ignore) { IsNodeLocal = true },
         new("MOUNTED-wal-00*", LossPolicy.Ignore) { IsNodeLocal = true },

@@ -42,7 +42,7 @@ internal sealed class PolicyReader(StatementContext context)
             from label in _schema.ValuesOf(scope with { Policy = null }, SchemaNames.PolicyLabel, others).Distinct()
             where label.StartsWith(prefix, StringComparison.Ordinal)
             select PolicyEntry.Undeclared(scope.Owner, label[prefix.Length..]);
-        PolicyEntry orphans = PolicyEntry.Autogen with { Name = "_unassigned", IsDefault = false };
+        PolicyEntry orphans = PolicyEntry.Autogen with { Name = PolicyEntry.UnassignedName, IsDefault = false };
         return scope.Policies.Any(policy => policy.IsBase) || !HasData(scope, orphans) ? labeled : labeled.Append(orphans);
     }
 

@@ -78,12 +78,12 @@ public sealed partial class MonitoringFilesTests
         string instruments = Read("src/Tsdb.Storage/Telemetry/StorageMetrics.cs") + Read("src/Tsdb.Storage/Telemetry/WalMetrics.cs")
             + Read("src/Tsdb.Cluster/Groups/GroupHealth.cs") + Read("src/Tsdb.Cluster/Membership/ClusterMetrics.cs")
             + Read("src/Tsdb.Storage/Tiering/Store/TierMetrics.cs") + Read("src/Tsdb.Server/Transport/PemCertificate.cs");
-        string ofTenants = await ScrapeWithATenantAsync();
+        string optional = await ScrapeWithOptionalFeaturesAsync();
         instruments = string.Concat(instruments.Where(character => !char.IsWhiteSpace(character)));
         foreach (string metric in Captures(MetricName(), rules))
         {
             string declaration = metric.EndsWith("_total", StringComparison.Ordinal) ? $"Counter<long>(\"{metric[..^6]}\"" : $"Gauge(\"{metric}\"";
-            bool isKnown = instruments.Contains(declaration, StringComparison.Ordinal) || ofTenants.Contains($"\n{metric}{{", StringComparison.Ordinal);
+            bool isKnown = instruments.Contains(declaration, StringComparison.Ordinal) || Regex.IsMatch(optional, $"\n{metric}[{{ ]");
             Assert.That(isKnown || (await QueryAsync(metric)).Length > 0, $"Unknown metric {metric}.");
         }
     }
@@ -99,10 +99,10 @@ public sealed partial class MonitoringFilesTests
         Assert.That(exitCode, Is.Zero, output);
     }
 
-    private static async Task<string> ScrapeWithATenantAsync()
+    private static async Task<string> ScrapeWithOptionalFeaturesAsync()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}");
         (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
         string metrics = await server.Client.GetStringAsync("/metrics");
         Assert.That(metrics, Does.Match("""\ntenant_limit\{.*limit="series".*\} 10\b"""));

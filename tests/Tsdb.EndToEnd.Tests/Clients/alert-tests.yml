@@ -154,3 +154,24 @@ tests:
     promql_expr_test:
       - { <<: *firing, eval_time: 20m, exp_samples: [] }
       - { <<: *firing, eval_time: 40m, exp_samples: [{ labels: '{alertname="TsdbCertificateExpiring"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'forward_up{job="tsdb"}', values: 0x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbForwardingFails"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'forward_backlog_seconds{job="tsdb"}', values: 30000x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbForwardingBehind"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'forward_backlog_seconds{job="tsdb"}', values: 7200x20 }
+      - { series: 'forward_expiry_seconds{job="tsdb"}', values: 3600x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbForwardingBacklogExpires"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'forward_lost_ranges_total{job="tsdb"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbForwardingLostData"}', value: 1 }] }

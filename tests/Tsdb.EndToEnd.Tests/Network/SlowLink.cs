@@ -17,6 +17,7 @@ internal sealed class SlowLink : IDisposable
     private readonly double _bitsPerSecond;
     private readonly TimeSpan _delay;
     private readonly int _packetBytes;
+    private TaskCompletionSource _cut = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public SlowLink(int port, double bitsPerSecond, TimeSpan delay, int packetBytes = 1460)
     {
@@ -30,6 +31,9 @@ internal sealed class SlowLink : IDisposable
 
     /// <summary>The bytes of both directions so far.</summary>
     public long ForwardedBytes { get; private set; }
+
+    /// <summary>Closes all open connections.</summary>
+    public void Cut() => Interlocked.Exchange(ref _cut, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     public void Dispose() => _listener.Dispose();
 
@@ -47,7 +51,7 @@ internal sealed class SlowLink : IDisposable
         using var server = new TcpClient { NoDelay = true };
         client.NoDelay = true;
         await server.ConnectAsync(IPAddress.Loopback, _port);
-        await Task.WhenAny(ForwardAsync(client.GetStream(), server.GetStream(), 0), ForwardAsync(server.GetStream(), client.GetStream(), 1));
+        await Task.WhenAny(ForwardAsync(client.GetStream(), server.GetStream(), 0), ForwardAsync(server.GetStream(), client.GetStream(), 1), _cut.Task);
     }
 
     private async Task ForwardAsync(Stream from, Stream to, int direction)

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Server.Tests.Json;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Labels;

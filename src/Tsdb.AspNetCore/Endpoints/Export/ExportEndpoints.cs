@@ -9,6 +9,7 @@ using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;

@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
-using Tsdb.AspNetCore.Json;
 using Tsdb.Embedded;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;

@@ -5,6 +5,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 

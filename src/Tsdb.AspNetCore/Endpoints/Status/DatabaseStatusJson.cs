@@ -8,6 +8,7 @@ namespace Tsdb.AspNetCore.Endpoints.Status;
 [JsonSerializable(typeof(ActiveQuery[]), TypeInfoPropertyName = "ActiveQueries")]
 [JsonSerializable(typeof(BuildInfo))]
 [JsonSerializable(typeof(Cardinality))]
+[JsonSerializable(typeof(ForwardingProgress), TypeInfoPropertyName = "Forwarding")]
 [JsonSerializable(typeof(NameCount[]), TypeInfoPropertyName = "Counts")]
 [JsonSerializable(typeof(StorageStatus), TypeInfoPropertyName = "Storage")]
 internal sealed partial class DatabaseStatusJson : JsonSerializerContext;

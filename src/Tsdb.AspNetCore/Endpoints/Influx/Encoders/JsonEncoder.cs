@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;

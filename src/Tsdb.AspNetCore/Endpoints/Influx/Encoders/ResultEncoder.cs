@@ -1,4 +1,4 @@
-using Tsdb.AspNetCore.Json;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;

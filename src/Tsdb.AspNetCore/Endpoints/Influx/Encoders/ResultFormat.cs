@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Net.Http.Headers;
-using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.JsonWriting;
 using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;

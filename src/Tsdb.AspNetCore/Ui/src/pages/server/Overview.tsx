@@ -6,6 +6,7 @@ import { Card, DescriptionList, Tile } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
+import { Forwarding, type ForwardingStatus } from "./Forwarding";
 import { Tier } from "./Tier";
 
 const warningMetrics = {
@@ -22,12 +23,13 @@ const load = (signal: AbortSignal) =>
     get<Disk>("status/storage", signal),
     get<{ hostname: string; startTime: string; storageRetention: string }>("status/runtimeinfo", signal),
     get<{ applicationVersion: string }>("status/buildinfo", signal),
+    get<ForwardingStatus>("status/forwarding", signal),
   ]);
 
 export function Overview() {
   const { data, error, reload } = useRequest(load, [], { every: 5 * second });
   if (!data) return <ErrorNotice error={error} />;
-  const [metric, disk, runtime, build] = data;
+  const [metric, disk, runtime, build, forwarding] = data;
   const blockBytes = disk.tier ? disk.tier.localBytes + disk.tier.cacheBytes : metric("storage_block_bytes") + metric("storage_rollup_bytes");
   const bytes = (name: string) => formatBytes(metric(name));
   const count = (name: string) => formatCount(metric(name));
@@ -62,6 +64,7 @@ export function Overview() {
           {build.applicationVersion} on {runtime.hostname}
         </Tile>
       </div>
+      {forwarding.enabled && <Forwarding status={forwarding} />}
       {disk.tier && <Tier status={disk.tier} />}
       <Blocks disk={disk} onCompacted={reload} />
       <div class="cards small">

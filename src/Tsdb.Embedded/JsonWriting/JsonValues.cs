@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Unicode;
-using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Samples;
 using Tsdb.Query.Results;
 
-namespace Tsdb.AspNetCore.Endpoints.Export;
+namespace Tsdb.Embedded.JsonWriting;
 
 /// <summary>Writes doubles for JSON lines, including NaN and infinities, which JSON numbers cannot represent.</summary>
 /// <param name="IsLossless">Whether the payload of a NaN is kept.</param>

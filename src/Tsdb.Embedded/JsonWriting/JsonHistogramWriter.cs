@@ -1,9 +1,8 @@
 using System.Buffers.Text;
-using Tsdb.AspNetCore.Json;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Model.Histograms;
 
-namespace Tsdb.AspNetCore.Endpoints.Export;
+namespace Tsdb.Embedded.JsonWriting;
 
 /// <summary>Writes a native histogram as the JSON object that <see cref="JsonHistogram"/> reads, without the members that have their default.</summary>
 internal static class JsonHistogramWriter

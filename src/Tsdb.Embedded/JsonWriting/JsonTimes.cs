@@ -1,11 +1,10 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Runtime.Intrinsics;
-using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Formatting;
 using Tsdb.Model.Time;
 
-namespace Tsdb.AspNetCore.Endpoints.Export;
+namespace Tsdb.Embedded.JsonWriting;
 
 /// <summary>Writes timestamps as comma-separated milliseconds after an opening bracket. Used by one request.</summary>
 /// <remarks>

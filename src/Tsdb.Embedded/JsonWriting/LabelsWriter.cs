@@ -2,7 +2,7 @@ using System.Numerics;
 using System.Runtime.Intrinsics;
 using Tsdb.Model.Labels;
 
-namespace Tsdb.AspNetCore.Json;
+namespace Tsdb.Embedded.JsonWriting;
 
 /// <summary>Writes label sets as JSON objects.</summary>
 internal static class LabelsWriter

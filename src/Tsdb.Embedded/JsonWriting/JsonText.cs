@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Buffers.Text;
 using Tsdb.Query.Results;
 
-namespace Tsdb.AspNetCore.Json;
+namespace Tsdb.Embedded.JsonWriting;
 
 /// <summary>
 /// Writes UTF-8 JSON to a buffer writer; call <see cref="Commit"/> at the end. For speed it tracks no structure: callers write all punctuation, including
-/// commas. <see cref="JsonOutput"/> adds sending. Not thread-safe.
+/// commas. Not thread-safe.
 /// </summary>
 internal class JsonText(IBufferWriter<byte> memory)
 {

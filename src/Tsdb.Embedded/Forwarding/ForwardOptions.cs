@@ -1,0 +1,70 @@
+using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Embedded.Forwarding;
+
+/// <summary>The settings of forwarding, by which a central server gets an exact copy of the default tenant's data whenever the link allows.</summary>
+/// <remarks>After a change of <see cref="Url"/>, <see cref="Labels"/> or <see cref="Match"/>, all stored data is sent again.</remarks>
+public sealed record ForwardOptions
+{
+    /// <summary>The address of the server, such as <c>https://central:9201</c>; null (the default) for no forwarding.</summary>
+    public Uri? Url { get; init; }
+
+    /// <summary>An access token with the permission <c>write</c>, which also selects the tenant there; null for none.</summary>
+    public string? Token { get; init; }
+
+    /// <summary>Labels that are added to each series that lacks them, such as <c>site="a"</c>.</summary>
+    public LabelSet Labels { get; init; } = LabelSet.Empty;
+
+    /// <summary>Series selectors, such as <c>{db="plant"}</c>, of which one must match; empty (the default) for all series.</summary>
+    public IReadOnlyList<string> Match { get; init; } = [];
+
+    /// <summary>Sends the requests, as with a client certificate; null for the default. It must not follow redirects, and is not disposed.</summary>
+    public HttpMessageHandler? Handler { get; init; }
+
+    /// <summary>Describes the options without the token.</summary>
+    public override string ToString() => $"{nameof(ForwardOptions)} {{ Host = {Url?.Authority}, Labels = {Labels}, Match = [{string.Join(", ", Match)}] }}";
+
+    /// <summary>Says what is wrong with the options; null if nothing is. The text has neither the URL nor the token, which may be secret.</summary>
+    internal string? FindError()
+    {
+        if (Url is null)
+        {
+            return null;
+        }
+
+        if (!Url.IsAbsoluteUri || Url.Scheme is not ("http" or "https"))
+        {
+            return "Forward:Url must start with http:// or https://.";
+        }
+
+        if (Url.UserInfo.Length + Url.Query.Length + Url.Fragment.Length > 0)
+        {
+            return "Forward:Url must have no user, password or parameters: use Forward:Token, which also selects the tenant.";
+        }
+
+        if (Token is not null && (Token.Length == 0 || Token.AsSpan().ContainsAnyExceptInRange('!', '~')))
+        {
+            return "Forward:Token must not be empty, or have blanks or characters outside ASCII.";
+        }
+
+        return Labels.Where(label => !IsAddable(label)).Select(label => $"Forward:Labels cannot add {label.Name}: it is reserved, or cannot be a tag.")
+            .Concat(Match.Select(SelectorError)).FirstOrDefault(error => error is not null);
+    }
+
+    private static bool IsAddable(Label label) => label.Name != SchemaNames.DatabaseLabel && !label.Name.StartsWith("__", StringComparison.Ordinal)
+        && LineSyntax.IsTagKey(label.Name) && LineSyntax.IsTagValue(label.Value);
+
+    private static string? SelectorError(string text)
+    {
+        try
+        {
+            SettingSelector.Parse(text);
+            return null;
+        }
+        catch (FormatException error)
+        {
+            return $"Forward:Match is invalid: {error.Message}.";
+        }
+    }
+}

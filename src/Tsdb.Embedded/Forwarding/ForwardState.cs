@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
+using Tsdb.Model.Time;
+using Tsdb.Storage.Files;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Sending;
+
+namespace Tsdb.Embedded.Forwarding;
+
+/// <summary>Loads and saves the parts of forwarding that outlast a restart. Not thread-safe.</summary>
+internal sealed class ForwardState
+{
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+
+    private readonly IFileSystem _files;
+    private readonly string _path;
+    private readonly string _target;
+    private readonly TimeProvider _time;
+    private ForwardFile? _saved;
+    private long _savedAt;
+
+    /// <summary>Loads the state. Without a usable position, everything is owed.</summary>
+    public ForwardState(ForwardOptions options, ForwardedData data, WalSource wal, IFileSystem files, string directory, TimeProvider time, ILogger log)
+    {
+        (_files, _path, _target, _time) = (files, Path.Combine(directory, ForwardFile.Name), ForwardFile.TargetOf(options), time);
+        ForwardFile? file = Load(out string? reason);
+        reason ??= file!.Position.Wal is not null && SendProgress.Fits(wal, file.Position) ? null : "its position does not match the WAL";
+        SendPosition position = file?.Position ?? new SendPosition(null, Timestamps.FromDateTimeOffset(time.GetUtcNow()), Shards: null);
+        Progress = new SendProgress(wal, reason is null ? position : position with { Wal = null });
+        Report = new ForwardReport(new ForwardingStatus { Url = options.Url!, Loss = file?.Loss }, time, log);
+        Expiry = new ExpiryWatch(data, Report, time) { Watched = file?.Watched ?? [] };
+        _saved = reason is null ? file : null;
+        if (reason is not null)
+        {
+            Report.SendEverything(reason);
+        }
+    }
+
+    public SendProgress Progress { get; }
+
+    public ForwardReport Report { get; }
+
+    public ExpiryWatch Expiry { get; }
+
+    public void SaveIfDue()
+    {
+        if (_time.GetElapsedTime(_savedAt) >= SaveInterval)
+        {
+            Save();
+        }
+    }
+
+    public void Save()
+    {
+        var file = new ForwardFile(_target, Progress.Position, Expiry.Watched, Report.Status.Loss);
+        try
+        {
+            if (_saved?.IsEquivalentTo(file) != true)
+            {
+                _savedAt = _time.GetTimestamp();
+                _files.Replace(_path, file.Encode());
+                _saved = file;
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            Report.NotSaved(error.Message);
+        }
+
+        Progress.OnSaved(file.Position);
+    }
+
+    private ForwardFile? Load(out string? reason)
+    {
+        try
+        {
+            ForwardFile? file = _files.TryReadWhole(_path) is { } bytes ? ForwardFile.Decode(bytes, _path) : null;
+            reason = file is null ? "it has no saved position" : file.Target != _target ? "the target, the labels or the selectors have changed" : null;
+            return reason is null ? file : null;
+        }
+        catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
+        {
+            reason = $"its position cannot be read: {error.Message}";
+            return null;
+        }
+    }
+}

@@ -1,0 +1,13 @@
+namespace Tsdb.Embedded.Forwarding;
+
+/// <summary>A sample that waits to be sent.</summary>
+/// <param name="TimeNs">Its time.</param>
+/// <param name="Value">Its value, if it is a float.</param>
+/// <param name="Opaque">An encoded histogram, string or integer; null for a float.</param>
+internal readonly record struct ForwardedSample(long TimeNs, double Value, byte[]? Opaque)
+{
+    /// <summary>About the text of a field, with its share of the line.</summary>
+    public const int TextBytes = 32;
+
+    public int SizeBytes => TextBytes + (Opaque?.Length ?? 0);
+}

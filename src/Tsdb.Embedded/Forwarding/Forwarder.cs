@@ -1,0 +1,214 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Storage;
+using Tsdb.Storage.Replication;
+using Tsdb.Storage.Sending;
+using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Threads;
+
+namespace Tsdb.Embedded.Forwarding;
+
+/// <summary>Keeps a copy of the database on a central server. It alternates between the WAL and the backlog, with one request in flight. Thread-safe.</summary>
+internal sealed class Forwarder : IAsyncDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1); // the writes of this time share a request
+    private static readonly TimeSpan MaxDrain = TimeSpan.FromSeconds(5); // what is left is sent in the next run
+
+    private readonly StorageEngine _storage;
+    private readonly TimeProvider _time;
+    private readonly TargetClient _client;
+    private readonly TargetLink _link;
+    private readonly ForwardState _state;
+    private readonly LiveSender _live;
+    private readonly BacklogSender _backlog;
+    private readonly CancellationTokenSource _stopping = new(); // needs no disposal: it has no timer or wait handle
+    private readonly Lock _gate = new(); // guards the next two fields
+    private TaskCompletionSource? _requested; // by callers whose writes the next read will find
+    private TaskCompletionSource _wake = NewSignal();
+    private readonly List<TaskCompletionSource> _awaited = []; // by callers whose writes a read has begun to take
+    private readonly Task _loop;
+    private Task _sync = Task.CompletedTask;
+    private long _readAt;
+    private volatile bool _isDraining;
+
+    /// <summary>Starts forwarding, and ends the hold that the engine took for it.</summary>
+    public Forwarder(ForwardOptions options, StorageEngine storage, DatabaseResolver databases, string directory, bool storesStrings, StorageServices services)
+    {
+        (_storage, _time) = (storage, services.Time);
+        var data = new ForwardedData(storage, databases, options);
+        var log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Forwarding"));
+        _state = new ForwardState(options, data, storage.Log, services.Files, directory, _time, log);
+        storage.Log.EndOpeningHold();
+        _client = new TargetClient(options, _time);
+        _link = new TargetLink(_client, _state.Report, _time, services.Random);
+        _backlog = new BacklogSender(storage, data, _state, _link, _time);
+        _live = new LiveSender(storage.Log, data, _state, _link, _time) { StoresStrings = storesStrings, OnDeferred = _backlog.OnDeferred };
+        var loop = new BackgroundLoop("forwarding", TimeSpan.Zero, _time, new Backoff(Tick, TimeSpan.FromMinutes(1)));
+        using (ExecutionContext.SuppressFlow()) // the requests belong to no trace of the caller that opened the database
+        {
+            _loop = Task.Run(() => loop.RunAsync(RunRoundAsync, _state.Report.Restart, _stopping.Token));
+        }
+    }
+
+    public ForwardingStatus Status
+    {
+        get
+        {
+            SendPosition position = _state.Progress.Position;
+            bool isBehind = position.Wal is null || !position.Owed.IsEmpty || _live.HasNewWrites;
+            return _state.Report.Status with { OldestUnsentWrite = isBehind ? Timestamps.ToDateTimeOffset(position.SentBeforeNs) : null };
+        }
+    }
+
+    public void Observe(Meter meter)
+    {
+        meter.CreateObservableGauge("forward_up", () => Status.IsHealthy ? 1 : 0, description: "0 while the last request to the target has failed.");
+        meter.CreateObservableGauge("forward_backlog", () => Math.Max(0, -SecondsTo(Status.OldestUnsentWrite) ?? 0), "s", "Age of the oldest unsent write.");
+        meter.CreateObservableGauge("forward_expiry", () => SecondsTo(Status.ExpiresAt) ?? double.PositiveInfinity, "s", "Time until an unsent value expires.");
+        meter.CreateObservableCounter("forward_values", () => Status.SentValues, description: "Values that the target accepted.");
+        meter.CreateObservableCounter("forward_sent", () => Status.SentBytes, "By", "Compressed size of the requests that the target accepted.");
+        meter.CreateObservableCounter("forward_failures", () => _state.Report.Failures, description: "Requests that failed, and are repeated.");
+        meter.CreateObservableCounter("forward_lost_values", () => Status.Loss?.Values ?? 0, description: "Values that the target will not get.");
+        meter.CreateObservableCounter("forward_lost_ranges", () => Status.Loss?.Ranges ?? 0, description: "Times that unsent values expired or were deleted.");
+
+        double? SecondsTo(DateTimeOffset? time) => (time - _time.GetUtcNow())?.TotalSeconds;
+    }
+
+    /// <summary>Completes when no earlier write is left to send.</summary>
+    /// <exception cref="ObjectDisposedException">The database was closed first.</exception>
+    public async Task<ForwardingStatus> WaitAsync(CancellationToken cancellationToken)
+    {
+        await _storage.SyncAsync(cancellationToken).ConfigureAwait(false); // only durable writes are read
+        Task sent = Request();
+        await Task.WhenAny(sent, _loop).WaitAsync(cancellationToken).ConfigureAwait(false);
+        ObjectDisposedException.ThrowIf(!sent.IsCompleted, "Tsdb.Embedded.TimeSeriesDatabase");
+        return Status;
+    }
+
+    /// <summary>Sends what is left for at most 5 s, unless the target fails, and saves the rest as owed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _isDraining = true;
+        _storage.Log.AppendBarriers(); // lets the position leave the WAL that closing has flushed
+        await _storage.SyncAsync(CancellationToken.None).AsTask().WaitAsync(MaxDrain, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_state.Report.Status.IsHealthy)
+        {
+            await ((Task)Task.WhenAny(Request(), _loop)).WaitAsync(MaxDrain, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _loop.ConfigureAwait(false);
+        try
+        {
+            if (_state.Progress.Position.Wal is not null)
+            {
+                _live.Defer(CancellationToken.None);
+                _state.Expiry.Check(_state.Progress.Position.Owed, isReading: false, CancellationToken.None);
+            }
+        }
+        catch (Exception error) when (error is WalGoneException or TsdbException or IOException)
+        {
+            _state.Report.Restart(error); // the next run finds the same, and then owes everything
+        }
+
+        // The hold of the saved position stays until the engine has closed.
+        _state.Save();
+        _live.Dispose();
+        _client.Dispose();
+    }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Task Request()
+    {
+        lock (_gate)
+        {
+            _wake.TrySetResult();
+            return (_requested ??= NewSignal()).Task;
+        }
+    }
+
+    private async Task RunRoundAsync()
+    {
+        try
+        {
+            if (_state.Progress.Position.Wal is null)
+            {
+                await _backlog.OweEverythingAsync(_stopping.Token).ConfigureAwait(false);
+            }
+
+            await SendAsync(_stopping.Token).ConfigureAwait(false);
+        }
+        catch (WalGoneException gone)
+        {
+            _live.Reset();
+            _state.Progress.Update(position => position with { Wal = null });
+            _state.Report.SendEverything(gone.Message);
+            await _storage.FlushAsync(_stopping.Token).ConfigureAwait(false); // a reader would start before the unreadable part again
+        }
+        catch
+        {
+            _live.Reset(); // it may have lost what it had read
+            throw;
+        }
+    }
+
+    private async Task SendAsync(CancellationToken cancellationToken)
+    {
+        if (TakeRequest(out Task wake) || !_live.IsCaughtUp || _time.GetElapsedTime(_readAt) >= Tick || _state.Progress.Position.Owed.IsEmpty)
+        {
+            _readAt = _time.GetTimestamp();
+            _sync = _sync.IsCompleted ? SyncAsync() : _sync;
+            _live.Read(cancellationToken);
+        }
+
+        bool isSent = !_link.IsPaused
+            && (_backlog.IsPartlySent || await _live.TrySendAsync(cancellationToken).ConfigureAwait(false))
+            && await _backlog.TrySendAsync(cancellationToken).ConfigureAwait(false);
+        OwedRanges owed = _state.Progress.Position.Owed;
+        _state.Expiry.Check(owed, isReading: false, cancellationToken);
+        _state.SaveIfDue();
+        bool isIdle = _live.IsCaughtUp && owed.IsEmpty;
+        if (!isSent)
+        {
+            _backlog.StartWithRecent();
+        }
+
+        if (isIdle)
+        {
+            _awaited.ForEach(caller => caller.SetResult());
+            _awaited.Clear();
+        }
+
+        if (!isSent && _isDraining)
+        {
+            await _stopping.CancelAsync().ConfigureAwait(false);
+        }
+        else if (isIdle || !isSent)
+        {
+            await wake.WaitAsync(Tick, _time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private bool TakeRequest(out Task wake)
+    {
+        lock (_gate)
+        {
+            TaskCompletionSource? requested = _requested;
+            (_requested, _wake) = (null, _wake.Task.IsCompleted ? NewSignal() : _wake);
+            wake = _wake.Task;
+            if (requested is not null)
+            {
+                _awaited.Add(requested);
+            }
+
+            return requested is not null;
+        }
+    }
+
+    // A writer may never ask for an fsync.
+    private async Task SyncAsync() => await _storage.SyncAsync(_stopping.Token).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+}

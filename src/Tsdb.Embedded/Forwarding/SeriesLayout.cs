@@ -1,0 +1,107 @@
+using Tsdb.InfluxQL.Statements;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
+using Tsdb.Tables.Values;
+
+namespace Tsdb.Embedded.Forwarding;
+
+/// <summary>How a series is spelled in the lossless export format, according to one state of the catalog. Immutable.</summary>
+internal sealed class SeriesLayout
+{
+    private readonly DatabaseSchema _schema;
+    private readonly string _catalog;
+    private readonly (TimeRange Range, FieldType Type)[] _types = [];
+
+    public SeriesLayout(ForwardedSeries series, ForwardedData data)
+    {
+        LabelSet labels = series.Labels;
+        _catalog = data.DatabaseOf(labels);
+        _schema = data.Tenant.Schema.Read(_catalog);
+        Database = LineSyntax.IsContextName(_catalog) ? _catalog : ""; // any other name arrives as a label
+        Policy = labels[SchemaNames.PolicyLabel];
+        Label[] own = [.. labels.Where(label => label.Name != SchemaNames.PolicyLabel && (label.Name != SchemaNames.DatabaseLabel || Database.Length == 0))];
+        Label[] sent = [.. own.UnionBy(data.AddedLabels, label => label.Name)];
+        CommentLabels = LabelSet.Of([.. sent.Select(label => (label.Name, label.Value))]);
+        if (FieldOf(series, _schema) is not { } field)
+        {
+            return;
+        }
+
+        string? renamed = Database.Length == 0 ? null : _schema.DatabaseTags.GetValueOrDefault(field.Measurement)?.Label;
+        Label[] tags = [.. sent.Where(label => label.Name is not (LabelNames.MetricName or SchemaNames.FieldLabel))
+            .Select(label => label.Name == renamed ? label with { Name = SchemaNames.DatabaseLabel } : label).OrderBy(tag => tag.Name, StringComparer.Ordinal)];
+        if (LineText.CheckedKey(field.Measurement, tags) is (string key, true) && LineSyntax.IsKey(field.Name))
+        {
+            (RowKey, Field) = (key, field.Name);
+            FieldKey = System.Text.Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(field.Name)}=");
+            IsShadowed = !series.IsTyped && !field.OwnsMetricName;
+            HasIntegers = field.Types.Any(type => type.IsInteger);
+            _types = [.. field.FloatTypesOverTime(Policy).Select(part => (part.Range, part.Types.Aggregate(FieldType.None, FieldTypes.Combine)))];
+        }
+    }
+
+    /// <summary>The database that a comment names; empty for none.</summary>
+    public string Database { get; }
+
+    /// <summary>The value of the policy label.</summary>
+    public string Policy { get; }
+
+    /// <summary>The labels in a sample comment.</summary>
+    public LabelSet CommentLabels { get; }
+
+    /// <summary>The measurement and tags of its lines; null if it is no field, or no line can express it.</summary>
+    public string? RowKey { get; }
+
+    public string Field { get; } = "";
+
+    /// <summary>The field in a line, up to its value.</summary>
+    public byte[] FieldKey { get; } = [];
+
+    /// <summary>True for a number whose metric name another field owns.</summary>
+    public bool IsShadowed { get; }
+
+    /// <summary>True if a wide float may have an exact copy.</summary>
+    public bool HasIntegers { get; }
+
+    public bool IsCurrent(ForwardedData data) => ReferenceEquals(_schema, data.Tenant.Schema.Read(_catalog));
+
+    /// <summary>Returns the type of its floats at a time; none if the catalog has none.</summary>
+    public FieldType TypeAt(long timeNs)
+    {
+        foreach ((TimeRange range, FieldType type) in _types)
+        {
+            if (timeNs <= range.MaxTimeNs)
+            {
+                return type;
+            }
+        }
+
+        return FieldType.None;
+    }
+
+    /// <summary>Returns the lines that select its database and policy, and that define them where the target lacks them.</summary>
+    public string Heading()
+    {
+        // The first policy that a new database sees becomes its base policy, so that one is always named.
+        PolicyEntry[] policies = LineExport.InOrder(_schema.Policies);
+        string first = policies is [{ IsBase: true } found, ..] ? found.Name : PolicyEntry.UnassignedName;
+        string definitions = Database.Length > 0 && policies.Length > 1 ? LineExport.Define(Database, policies) : "";
+        return $"{definitions}{(Database.Length > 0 ? $"# CONTEXT-DATABASE:{Database}\n" : "")}# CONTEXT-RETENTION-POLICY:{first}\n"
+            + (Policy.Length > 0 ? $"# CONTEXT-RETENTION-POLICY:{Policy}\n" : "");
+    }
+
+    // A metric that no field owns stays a metric at the target. So does a series whose labels contradict the catalog.
+    private static FieldEntry? FieldOf(ForwardedSeries series, DatabaseSchema schema)
+    {
+        (string metric, string name) = (series.Labels.MetricName, series.Labels[SchemaNames.FieldLabel]);
+        if (name.Length == 0)
+        {
+            return schema.Owners.GetValueOrDefault(metric);
+        }
+
+        string measurement = SchemaNames.MeasurementOf(metric, name);
+        FieldEntry? listed = schema.FieldsOf(measurement).GetValueOrDefault(name);
+        return series.IsTyped ? listed ?? new FieldEntry(measurement, name, [], OwnsMetricName: false) : listed is { OwnsMetricName: false } ? listed : null;
+    }
+}

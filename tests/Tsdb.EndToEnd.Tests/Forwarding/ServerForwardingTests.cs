@@ -1,0 +1,197 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Tsdb.EndToEnd.Tests.Clients;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.EndToEnd.Tests.Forwarding;
+
+/// <summary>Forwards from one server process to another, through faults, and compares their exports.</summary>
+public sealed class ServerForwardingTests
+{
+    private TemporaryDirectory _directory = null!;
+    private Random _random = null!;
+
+    [SetUp]
+    public void CreateDirectory() => (_directory, _random) = (new TemporaryDirectory(), new Random(TestSize.Seed));
+
+    [TearDown]
+    public void DeleteDirectory() => _directory.Dispose();
+
+    [Test]
+    public async Task Forward_EveryKindOfValue_FromStorageAndFromTheWal_GivesIdenticalExports([Values] bool isReleasedTarget)
+    {
+        string? released = !isReleasedTarget ? null : Environment.GetEnvironmentVariable("TSDB_OLD_SERVER_DIR") is { Length: > 0 } directory
+            ? directory
+            : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of the previous release's server.");
+        await using ServerProcess target = await ServerProcess.StartAsync(
+            new ServerEnvironment([], _directory["socket"]) { ProgramDirectory = released }, _directory["target"]);
+        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
+        {
+            await WriteEveryKindAsync(earlier, Site.NowNs - (1000 * Site.IntervalNs));
+        }
+
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await Site.UntilSentAsync(source);
+        await Exports.AssertEqualAsync(source, target, atLeast: 300);
+
+        await WriteEveryKindAsync(source, Site.NowNs);
+        await Site.UntilSentAsync(source);
+        await Exports.AssertEqualAsync(source, target, atLeast: 600);
+        Assert.That(await SeriesAsync(target), Is.EqualTo(await SeriesAsync(source)), "the labels that PromQL sees");
+        Assert.That((await Site.StatusAsync(source)).TryGetProperty("loss", out _), Is.False, source.Output);
+    }
+
+    [Test]
+    public async Task Forward_OutageWithBackfillKillsARevokedTokenAndAFailover_GivesIdenticalExports()
+    {
+        (int hours, int kills, int devices) = (48, TestSize.Of(quick: 4, full: 10), TestSize.Of(quick: 2, full: Site.Devices));
+        await using var cluster = new ClusterHarness();
+        await cluster.StartAsync([1, 2, 3]);
+        await cluster.WaitUntilInSyncAsync();
+        int primary = await cluster.FindPrimaryAsync();
+        ServerProcess target = cluster.Servers[(primary % 3) + 1];
+        target.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(target, "boss", "read,write,admin"));
+        string token = await CreateTokenAsync(target, "first", "write");
+        Task<ServerProcess> StartAsync() => ServerProcess.StartAsync(
+            _directory["source"], "--forward-url", $"{target.Client.BaseAddress}", "--forward-token", token, "--storage-memtable-bytes", "4MiB");
+        ServerProcess source = await StartAsync();
+        try
+        {
+            long startNs = Site.NowNs - (hours * Site.RoundsPerHour * Site.IntervalNs);
+            await Site.WriteAsync(source, Site.Rounds(startNs, 10, _random, devices));
+            await Site.UntilSentAsync(source);
+            (await target.Client.DeleteAsync("/api/v1/admin/tokens?name=first")).EnsureSuccessStatusCode();
+            for (int hour = 0; hour < hours; hour++)
+            {
+                long timeNs = startNs + (hour * Site.RoundsPerHour * Site.IntervalNs);
+                await Site.WriteAsync(source, Site.Rounds(timeNs, Site.RoundsPerHour, _random, devices) + Site.Oddities(timeNs, _random));
+                await Site.WriteAsync(source, Site.Rounds(startNs - (_random.Next(1_000_000) * Site.IntervalNs), 5, _random, devices: 1));
+                await Site.WriteAsync(source, Site.Oddities(startNs, _random));
+                source = hour % (2 * hours / kills) == 5 ? await RestartAsync(source) : source;
+            }
+
+            await Site.UntilFailsAsync(source, "HTTP status 401");
+            Assert.That(source.Output + await Site.StatusAsync(source) + await source.Client.GetStringAsync("/api/v1/status/flags"), Does.Not.Contain(token));
+            token = await CreateTokenAsync(target, "second", "write");
+            for (int kill = 0; kill < kills / 2; kill++)
+            {
+                source = await RestartAsync(source);
+                await Site.WriteAsync(source, Site.Oddities(startNs, _random));
+                await Task.Delay(_random.Next(1500));
+                await (kill == 0 ? cluster.KillAsync(primary) : Task.CompletedTask);
+            }
+
+            await Site.UntilSentAsync(source);
+            await Exports.AssertEqualAsync(source, target, atLeast: hours * Site.RoundsPerHour * devices);
+            Assert.That((await Site.StatusAsync(source)).TryGetProperty("loss", out _), Is.False, source.Output);
+        }
+        finally
+        {
+            await source.DisposeAsync();
+        }
+
+        async Task<ServerProcess> RestartAsync(ServerProcess running)
+        {
+            Assert.That(running.Output, Does.Not.Contain("was deleted"), "a restart must find its WAL");
+            await running.KillAsync();
+            await running.DisposeAsync();
+            return await StartAsync();
+        }
+    }
+
+    [Test]
+    public async Task Forward_ThroughNginx_SurvivesALoginPageABadGatewayAndASizeLimit()
+    {
+        ClientProgram.Require("nginx");
+        (int port, int targetPort) = (PeerProcess.FreePort(), PeerProcess.FreePort());
+        await File.WriteAllTextAsync(_directory["nginx.conf"], $$"""
+            daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+            http {
+                access_log off; client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path f; uwsgi_temp_path u; scgi_temp_path s;
+                server {
+                    listen 127.0.0.1:{{port}}; client_max_body_size 2k;
+                    location = /ready { return 200; }
+                    location /tsdb/ {
+                        if (-f {{_directory["login"]}}) { return 200 "<html>Sign in</html>"; }
+                        proxy_pass http://127.0.0.1:{{targetPort}}/;
+                    }
+                }
+            }
+            """);
+        await File.WriteAllTextAsync(_directory["login"], "");
+        await using PeerProcess nginx = await PeerProcess.StartAsync(
+            ClientProgram.PathOf("nginx"), port, "/ready", "-p", _directory.Path, "-c", "nginx.conf", "-e", "stderr");
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"http://127.0.0.1:{port}/tsdb");
+
+        await Site.WriteAsync(source, Site.Rounds(Site.NowNs, 20, _random));
+        await Site.UntilFailsAsync(source, "HTTP status 200, but a write returns 204");
+        File.Delete(_directory["login"]);
+        await Site.UntilFailsAsync(source, "HTTP status 502");
+        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--listen", $"http://127.0.0.1:{targetPort}");
+        await Site.UntilSentAsync(source);
+
+        await Exports.AssertEqualAsync(source, target, atLeast: 2000);
+        Assert.That(nginx.Output, Does.Contain("too large body"));
+    }
+
+    [Test]
+    public async Task Forward_SourceDiskFull_KeepsSending()
+    {
+        Directory.CreateDirectory(_directory["disk"]);
+        using SmallDisk disk = SmallDisk.TryMount(_directory["disk"], 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
+        int port = PeerProcess.FreePort();
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["disk/data"], "--forward-url", $"http://127.0.0.1:{port}");
+        await Site.WriteAsync(source, Site.Rounds(Site.NowNs, 200, _random));
+        await Site.UntilFailsAsync(source, "refused");
+
+        disk.Fill();
+        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--listen", $"http://127.0.0.1:{port}");
+        await Site.UntilSentAsync(source);
+
+        await Exports.AssertEqualAsync(source, target, atLeast: 20_000);
+    }
+
+    [TestCase("--forward-url http://user:hunter2@127.0.0.1:1", "must have no user, password")]
+    [TestCase("--forward-url user:hunter2@central", "must start with http")]
+    [TestCase("--forward-url http://127.0.0.1:1 --forward-labels db=a", "cannot add db")]
+    [TestCase("--forward-url http://127.0.0.1:1 --forward-labels site", "site=a")]
+    [TestCase("--forward-url http://127.0.0.1:1 --forward-match rate(a[1m])", "not a series selector")]
+    [TestCase("--forward-url http://127.0.0.1:1 --cluster-listen 127.0.0.1:0 --follow 127.0.0.1:1", "member of a cluster or a standby")]
+    public async Task Start_InvalidSettings_SaysWhyWithoutThePassword(string arguments, string reason)
+    {
+        (int exitCode, string output) = await ServerProcess.RunAsync(["--data-dir", _directory["source"], .. arguments.Split(' ')]);
+
+        Assert.That(exitCode, Is.Not.Zero);
+        Assert.That(output, Does.Contain(reason).And.Not.Contain("hunter2"));
+    }
+
+    private static async Task<string> CreateTokenAsync(ServerProcess server, string name, string allow)
+    {
+        using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/tokens?name={name}&allow={allow}", null);
+        return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("data").GetProperty("secret").ToString();
+    }
+
+    private static async Task<string[]> SeriesAsync(ServerProcess server) =>
+    [
+        .. (await server.Client.GetFromJsonAsync<JsonElement>("/api/v1/series?match[]={__name__=~\".%2B\"}&start=0&end=4000000000")).GetProperty("data")
+            .EnumerateArray().Select(series => series.ToString()).Order(StringComparer.Ordinal),
+    ];
+
+    private async Task WriteEveryKindAsync(ServerProcess server, long timeNs)
+    {
+        using var statements = new FormUrlEncodedContent([new("q", "CREATE DATABASE shop WITH NAME raw; "
+            + "CREATE RETENTION POLICY years ON shop DURATION INF REPLICATION 1 DEFAULT")]);
+        (await server.Client.PostAsync("/query", statements)).EnsureSuccessStatusCode();
+        await Site.WriteAsync(server, Site.Rounds(timeNs, 3, _random) + Site.Oddities(timeNs, _random) + Site.Oddities(timeNs, _random));
+        await Site.WriteAsync(server, $"plain value=-0,tiny=5e-324,huge=1.7976931348623157e308,low=-9223372036854775808i {timeNs}\nold v=1 -1", "");
+        await Site.WriteAsync(server, $"a b_c=1 {timeNs}\na_b c=2i {timeNs}\nquery,db=orders,exported_db=x calls=1i {timeNs}", "db=shop");
+        await Site.WriteAsync(server, $"sp\\ ace\\,,t\\=g=v\\ \\,ü f\\ 1=\"\",both=1 {timeNs}\nsp\\ ace\\,,t\\=g=v\\ \\,ü both=\"s\" {timeNs}", "db=shop&rp=raw");
+        await Site.WriteAsync(server, $"prometheus up=1 {timeNs}\nlong text=\"{new string('x', 600_000)}\" {timeNs}", "db=my%20shop&rp=undeclared");
+        await Site.WriteAsync(server, $"long other=\"{new string('y', 600_000)}\" {timeNs}", "db=my%20shop&rp=undeclared");
+        await Site.WriteAsync(server, $"changes v=1i {timeNs - 86_400_000_000_000}\nchanges v=true {timeNs - 43_200_000_000_000}", $"db=types{timeNs}");
+        using var metrics = new StringContent($"scraped{{job=\"a\\nb\"}} 1.5 {timeNs / 1_000_000}\nscraped{{db=\"orders\"}} 2 {timeNs / 1_000_000}\n");
+        (await server.Client.PostAsync("/api/v1/import/prometheus", metrics)).EnsureSuccessStatusCode();
+    }
+}
