@@ -11,6 +11,7 @@ namespace Tsdb.Embedded.Forwarding;
 internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSeries>
 {
     private readonly List<ForwardedSeries> _series = [];
+    private SampleFootprint? _footprint; // set while it receives the samples
 
     /// <summary>The series that have been added to.</summary>
     public IReadOnlyList<ForwardedSeries> Series => _series;
@@ -55,11 +56,21 @@ internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSe
         return lastNs;
     }
 
-    /// <summary>Empties the batch into a footprint.</summary>
-    public void MoveTo(SampleFootprint footprint)
+    /// <summary>Empties the batch, and returns the footprint of its samples and of those that an action adds, which take no memory.</summary>
+    public List<CoveredRange> TakeFootprint(Action addMore)
     {
-        _series.ForEach(series => series.Samples!.ForEach(sample => footprint.Add(series.Labels, sample.TimeNs)));
-        Clear();
+        SampleFootprint footprint = _footprint = new SampleFootprint(OwedRanges.MaxValues);
+        try
+        {
+            _series.ForEach(series => series.Samples!.ForEach(sample => footprint.Add(series.Labels, sample.TimeNs)));
+            Clear();
+            addMore();
+            return footprint.ToRanges();
+        }
+        finally
+        {
+            _footprint = null;
+        }
     }
 
     public void Clear()
@@ -71,6 +82,12 @@ internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSe
 
     private void Add(ForwardedSeries series, ForwardedSample sample)
     {
+        if (_footprint is not null)
+        {
+            _footprint.Add(series.Labels, sample.TimeNs);
+            return;
+        }
+
         if (series.Samples is null)
         {
             series.Samples = [];

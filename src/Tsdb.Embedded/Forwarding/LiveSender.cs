@@ -12,7 +12,7 @@ internal sealed class LiveSender(WalSource wal, ForwardedData data, ForwardState
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(2); // of a backlog that exceeds one batch
 
-    private readonly ForwardBatch _batch = new(data);
+    private readonly ForwardBatch _batch = new(data) { MaxBytes = TargetLink.FirstRequestBytes };
     private readonly EncodedBatch _lines = new();
     private readonly BatchEncoder _encoder = new(data, state.Report);
     private WalSampleReader<ForwardedSeries>? _reader;
@@ -37,7 +37,12 @@ internal sealed class LiveSender(WalSource wal, ForwardedData data, ForwardState
     /// <exception cref="WalGoneException">The WAL cannot be read. Call <see cref="Reset"/>.</exception>
     public void Read(CancellationToken cancellationToken)
     {
-        _batch.MaxBytes = Math.Max(link.RequestBytes, TargetLink.FirstRequestBytes);
+        if (_reader?.IsBloated == true && IsCaughtUp)
+        {
+            Reset();
+        }
+
+        _batch.MaxBytes = link.IsFailing ? TargetLink.FirstRequestBytes : Math.Max(link.RequestBytes, TargetLink.FirstRequestBytes);
         ReadBatch(cancellationToken);
         TimeSpan lag = time.GetElapsedTime(_caughtUpAt);
         if (_batch.IsEmpty)
@@ -74,18 +79,8 @@ internal sealed class LiveSender(WalSource wal, ForwardedData data, ForwardState
     /// <exception cref="WalGoneException">As for <see cref="Read"/>.</exception>
     public void Defer(CancellationToken cancellationToken)
     {
-        var footprint = new SampleFootprint(OwedRanges.MaxValues);
-        _batch.MaxBytes = TargetLink.FirstRequestBytes;
-        do
-        {
-            _batch.MoveTo(footprint);
-            ReadBatch(cancellationToken);
-        }
-        while (_complete is null);
-
-        _batch.MoveTo(footprint);
-        List<CoveredRange> owed = footprint.ToRanges();
-        state.Progress.Defer(owed, _reader!.Positions, _complete.Value.TimeNs);
+        List<CoveredRange> owed = _batch.TakeFootprint(() => ReadBatch(cancellationToken));
+        state.Progress.Defer(owed, _reader!.Positions, _complete!.Value.TimeNs);
         owed.ForEach(range => OnDeferred(range.Range));
         Advance();
     }
@@ -102,11 +97,6 @@ internal sealed class LiveSender(WalSource wal, ForwardedData data, ForwardState
 
     private void ReadBatch(CancellationToken cancellationToken)
     {
-        if (_reader?.IsBloated == true && _batch.IsEmpty && _reader.BytesRead == _passedBytes)
-        {
-            Reset();
-        }
-
         _reader ??= new WalSampleReader<ForwardedSeries>(wal, state.Progress.Position.Wal!, _batch);
         (long, WalPosition[]) before = (Timestamps.FromDateTimeOffset(time.GetUtcNow()), wal.Ends);
         _complete = _reader.Read(cancellationToken) ? before : null;

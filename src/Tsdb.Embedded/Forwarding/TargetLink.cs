@@ -24,8 +24,10 @@ internal sealed class TargetLink(TargetClient client, ForwardReport report, Time
     /// <summary>The size of the next request, before compression.</summary>
     public int RequestBytes { get; private set; } = FirstRequestBytes;
 
+    public bool IsFailing => _failures > 0;
+
     /// <summary>True while the pause after a failure lasts.</summary>
-    public bool IsPaused => _failures > 0 && time.GetElapsedTime(_failedAt) < _pause;
+    public bool IsPaused => IsFailing && time.GetElapsedTime(_failedAt) < _pause;
 
     /// <summary>Sends the remaining lines of a batch. Returns false at the first failure.</summary>
     public async Task<bool> TrySendAsync(EncodedBatch batch, CancellationToken cancellationToken)

@@ -43,7 +43,7 @@ internal sealed partial record Example(string Page, int Index, string Code)
     /// <summary>True if it uses <c>db</c> as an <see cref="ITsdb"/>, which may be the library or the client.</summary>
     public bool ClaimsBoth => Code.Contains(ClientAsInterface, StringComparison.Ordinal) || (!IsAboutLibrary && !IsProgram && DatabaseUse().IsMatch(Code));
 
-    public bool NeedsServer => Code.Contains("TsdbClient", StringComparison.Ordinal) || Code.Contains("AddOtlpExporter", StringComparison.Ordinal);
+    public bool NeedsServer => ((string[])["TsdbClient", "AddOtlpExporter", "Forward"]).Any(name => Code.Contains(name, StringComparison.Ordinal));
 
     /// <summary>The comments after <c>Console.WriteLine</c>, without timestamps.</summary>
     public IEnumerable<string> ExpectedOutput => Output().Matches(Code).Select(match => match.Groups[1].Value.Split(" @ ")[0]);

@@ -65,6 +65,33 @@ public sealed class ExampleTests
         }
     }
 
+    [Test]
+    public async Task ForwardingGuide_WithItsTokens_ShowsTheRowAtTheCenter()
+    {
+        const string Page = "docs/operating/forwarding.md";
+        Clients.ClientProgram.Require("bash", "curl");
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess central = await ServerProcess.StartAsync(directory["central"]);
+        string url = central.Client.BaseAddress!.GetLeftPart(UriPartial.Authority);
+        (var shell, string[] blocks) = (new GuideShell(directory.Path, url), [.. PrintedCommands.Blocks(Page, "console")]);
+        await shell.RunAsync(blocks[0]);
+        Example program = Example.All.Single(example => example.Page == Page);
+        Environment.SetEnvironmentVariable("CENTRAL_TOKEN", await shell.ExecuteAsync("echo $CENTRAL_TOKEN"));
+        try
+        {
+            await using ITsdb unused = await TimeSeriesDatabase.OpenTemporaryAsync();
+            using var context = (ExampleContext)_assembly.CreateInstance($"{program.Namespace}.Program")!;
+            await context.RunAsync(program, unused, url);
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("CENTRAL_TOKEN", null);
+        }
+
+        (string actual, string printed) = await shell.RunAsync(blocks[1]);
+        Assert.That(actual, Is.EqualTo(printed).And.Not.Empty);
+    }
+
     // By default a read waits 5 s for earlier writes, which a new server on a busy machine may exceed.
     private static TsdbClient PatientClientOf(string url) => new(new TsdbClientOptions { Endpoints = [new Uri(url)], StallTimeout = Eventually.MaxWait });
 }
