@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
 # Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
-# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, pyarrow, actionlint and Helm;
-# without them, the affected checks are skipped.
+# for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, pyarrow, Mosquitto, nginx,
+# actionlint and Helm; without them, the affected checks are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
-entries=(weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm)
+entries=(weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm nginx:nginx mosquitto:mosquitto mosquitto_pub:mosquitto
+    mosquitto_passwd:mosquitto)
 [ "${TSDB_LONG:-}" != 1 ] || entries+=(etcd:etcd kube-apiserver:kubernetes-server)
 status=0
 for entry in "${entries[@]}"; do
     program=${entry%:*} package=${entry#*:}
     if ! command -v "$program" > /dev/null && [ ! -x "$target/usr/bin/$program" ] && command -v micromamba > /dev/null; then
         mkdir -p "$target/usr/bin"
-        micromamba create --yes --quiet --prefix "$target/$package" --channel conda-forge "$package" \
-            && ln -s "$target/$package/bin/$program" "$target/usr/bin/$program" || { echo "$package could not be installed."; status=1; }
+        [ -d "$target/$package/bin" ] || micromamba create --yes --quiet --prefix "$target/$package" --channel conda-forge "$package" || true
+        path=$target/$package/sbin/$program
+        [ -x "$path" ] || path=$target/$package/bin/$program
+        [ -x "$path" ] && ln -sf "$path" "$target/usr/bin/$program" || { echo "$package could not be installed."; status=1; }
     fi
 done
 

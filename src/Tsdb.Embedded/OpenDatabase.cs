@@ -238,7 +238,10 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Rejections.LogPending();
         await using (Storage.ConfigureAwait(false))
         {
-            await (Forwarder?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+            if (Forwarder is not null)
+            {
+                await Forwarder.DisposeAsync().ConfigureAwait(false);
+            }
         }
 
         Telemetry.Dispose();

@@ -43,6 +43,7 @@ using Tsdb.Server.Endpoints.Otlp;
 using Tsdb.Server.Endpoints.Status;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Monitoring;
+using Tsdb.Server.Mqtt;
 using Tsdb.Server.Push;
 using Tsdb.Server.Reads;
 using Tsdb.Server.Reloading;
@@ -194,9 +195,9 @@ internal static class ServerApplication
         }
 
         application.Use(application.Services.GetRequiredService<OtlpListener>().CapturePipeline);
-        if (application.Services.GetService<UdpListener>() is { } udp)
+        if (application.Services.GetService<InProcessWriter>() is { } writer)
         {
-            application.Use(udp.CapturePipeline);
+            application.Use(writer.CapturePipeline);
         }
 
         HeaderTimeoutObserver.Subscribe(application.Services.GetRequiredService<DiagnosticListener>());
@@ -273,6 +274,16 @@ internal static class ServerApplication
         services.AddHostedService<TagLearningService>();
         services.AddSingleton<OtlpListener>();
         services.AddHostedService(provider => provider.GetRequiredService<OtlpListener>());
+        if (options.Udp is not null || options.Mqtt is not null)
+        {
+            services.AddSingleton<InProcessWriter>();
+        }
+
+        if (options.Mqtt is { } mqtt)
+        {
+            services.AddSingleton(mqtt).AddSingleton<MqttReport>().AddSingleton<MessageWriter>().AddHostedService<MqttSubscriber>();
+        }
+
         if (options.Udp is { } udp)
         {
             services.AddSingleton(udp).AddSingleton<UdpOutcomes>().AddSingleton<UdpListener>();
@@ -289,7 +300,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
-            .AddEndpoint<ReloadEndpoint>()
+            .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttStatusEndpoint>()
             .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>();
         services.AddSingleton(ArrowFormats.Stream);
         if (options.Monitoring.HasRulesApi)

@@ -46,7 +46,7 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
             "Importing/Columnar/Decoding", "Importing/Columnar",
-            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables"],
+            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables", "Messages"],
         ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Rows", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [
@@ -83,6 +83,7 @@ public sealed class DirectoryLayeringTests
         [
             "Configuration", "Transport", "Access/Registering", "Tenants", "Reads",
             "Clustering/Forwarding", "Clustering", "Hosting", "Upgrade", "ContinuousQueries", "Push", "Ruler", "Monitoring", "Access/Guarding", "Reloading",
+            "Mqtt",
             "Endpoints/Documentation", "Endpoints/Otlp", "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3",
             "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Monitoring",
             "Telemetry", TypeUse.Root,

@@ -219,3 +219,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The central server will not get some values of {{ $labels.instance }}. Its Server page gives the range and the reason."
+
+      - alert: TsdbMqttDown
+        expr: avg_over_time(mqtt_up{job="tsdb"}[10m]) < 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not receive or cannot store MQTT messages, and the broker's queue is limited. Its Server page gives the reason."
+
+      - alert: TsdbMqttLostMessages
+        expr: >-
+          increase(mqtt_messages_dropped_total{job="tsdb"}[1h]) > 0 or increase(mqtt_sessions_lost_total{job="tsdb"}[1h]) > 0
+          or increase(mqtt_messages_invalid_total{job="tsdb"}[1h]) > 0 or increase(mqtt_lines_rejected_total{job="tsdb"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not stored some MQTT messages. Its Server page gives the counts and an example."

@@ -49,6 +49,9 @@ internal sealed record ServerOptions : EndpointOptions
     /// <summary>The listener for line protocol over UDP; null if it is off.</summary>
     public UdpOptions? Udp { get; init; }
 
+    /// <summary>The MQTT subscriber; null if it is off.</summary>
+    public MqttOptions? Mqtt { get; init; }
+
     public ForwardOptions Forward { get; init; } = new();
 
     public required OtlpReceiverOptions Otlp { get; init; }
@@ -121,6 +124,7 @@ internal sealed record ServerOptions : EndpointOptions
             Http = HttpOptions.Read(reader),
             Write = WriteOptions.Read(reader, database),
             Udp = UdpOptions.Read(reader, allowsNonLoopback),
+            Mqtt = MqttOptions.Read(reader),
             Forward = database.Forward.FindError() is { } error ? throw new SettingException(error) : database.Forward,
             Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
             Query = QueryOptions.Read(reader, database) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },

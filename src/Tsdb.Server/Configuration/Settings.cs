@@ -118,6 +118,7 @@ internal static class Settings
             WriteSettings.AddDatabaseLabel, TenantSettings.RateLimitStatus, .. IngestSettings.All, .. UdpSettings.All]),
         ("OpenTelemetry receiver", OtlpSettings.All),
         ("Scraping, rules and alerts", MonitoringSettings.All),
+        ("MQTT", MqttSettings.All),
         ("Forwarding", ForwardSettings.All),
         ("Queries", QuerySettings.All),
         ("InfluxQL", InfluxSettings.All),

@@ -48,4 +48,7 @@ internal enum StateKind : byte
 
     /// <summary>An alert that was announced, until its end is delivered.</summary>
     AnnouncedAlert = 22,
+
+    /// <summary>The client ID and the subscriptions of the session at the MQTT broker.</summary>
+    MqttSession = 23,
 }

@@ -175,3 +175,13 @@ tests:
       - { series: 'forward_lost_ranges_total{job="tsdb"}', values: 0x10 1x10 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbForwardingLostData"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'mqtt_up{job="tsdb"}', values: 0x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttDown"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'mqtt_sessions_lost_total{job="tsdb"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }

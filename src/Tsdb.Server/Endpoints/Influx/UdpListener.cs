@@ -5,6 +5,7 @@ using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Time;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
+using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Endpoints.Influx;
 
@@ -14,7 +15,7 @@ namespace Tsdb.Server.Endpoints.Influx;
 /// queue absorbs bursts, startup and failovers.
 /// </remarks>
 internal sealed partial class UdpListener(
-    UdpOptions udp, DatabaseHost host, IHttpContextFactory contexts, UdpOutcomes outcomes, TimeProvider time, ILogger<UdpListener> logger)
+    UdpOptions udp, DatabaseHost host, InProcessWriter writer, UdpOutcomes outcomes, TimeProvider time, ILogger<UdpListener> logger)
     : IHostedLifecycleService, IDisposable
 {
     /// <summary>The memory limit of the queue.</summary>
@@ -28,15 +29,11 @@ internal sealed partial class UdpListener(
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _aborted = new();
     private Socket? _socket;
-    private RequestDelegate? _pipeline; // set while the application is built
     private Task _work = Task.CompletedTask;
     private long _queuedBytes;
 
     /// <summary>The bound address; null before the start.</summary>
     public IPEndPoint? Address { get; private set; }
-
-    /// <summary>Captures the server's HTTP pipeline.</summary>
-    public RequestDelegate CapturePipeline(RequestDelegate pipeline) => _pipeline = pipeline;
 
     /// <summary>Binds the port.</summary>
     /// <exception cref="SettingException">The address cannot be used.</exception>
@@ -140,8 +137,7 @@ internal sealed partial class UdpListener(
             try
             {
                 _aborted.Token.ThrowIfCancellationRequested();
-                (int status, string error) = await datagram.WriteAsync(udp, contexts, _pipeline!, _aborted.Token);
-                outcomes.Responded(datagram.Sender, status, error);
+                outcomes.Responded(datagram.Sender, await writer.WriteAsync(datagram.ToWrite(udp), _aborted.Token));
             }
             catch (Exception error)
             {

@@ -1,8 +1,7 @@
 using System.Diagnostics.Metrics;
-using System.Globalization;
 using System.Net;
-using System.Text.RegularExpressions;
 using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Server.Endpoints.Influx;
@@ -40,27 +39,21 @@ internal sealed partial class UdpOutcomes
     }
 
     /// <summary>Records the response to a datagram's write.</summary>
-    public void Responded(IPAddress sender, int status, string error)
+    public void Responded(IPAddress sender, InProcessResponse response)
     {
-        if (status == StatusCodes.Status400BadRequest)
+        if (response.Status == StatusCodes.Status400BadRequest)
         {
-            // The response may come from another node, so only its message has the count.
-            Match count = RejectedLines().Match(error);
-            _linesRejected.Add(count.Success ? long.Parse(count.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : 1);
+            _linesRejected.Add(response.RejectedLines);
             if (_lineWarnings.IsDue())
             {
-                LogRejectedLines(_logger, sender, error);
+                LogRejectedLines(_logger, sender, response.Error);
             }
         }
-        else if (status != StatusCodes.Status204NoContent)
+        else if (!response.IsSuccess)
         {
-            bool isDenied = status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
-            Dropped(sender, isDenied ? $"{UdpSettings.Token.Key} must be a token that may write" : $"status {status}: {error.TrimEnd('.')}");
+            Dropped(sender, response.Describe(UdpSettings.Token));
         }
     }
-
-    [GeneratedRegex(@"\A[a-z ]+: ([0-9]{1,9}) of [0-9]+ lines")]
-    private static partial Regex RejectedLines();
 
     [LoggerMessage(1, LogLevel.Warning, "Dropped a UDP datagram from {Sender}: {Reason}. This is logged at most once a minute")]
     private static partial void LogDropped(ILogger logger, IPAddress sender, string reason);

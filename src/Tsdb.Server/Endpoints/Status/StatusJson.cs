@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Tsdb.Server.Mqtt;
 
 namespace Tsdb.Server.Endpoints.Status;
 
@@ -13,4 +14,5 @@ namespace Tsdb.Server.Endpoints.Status;
 [JsonSerializable(typeof(UnreadMetrics))]
 [JsonSerializable(typeof(NodeReads))]
 [JsonSerializable(typeof(HaStatus))]
+[JsonSerializable(typeof(MqttStatus))]
 internal sealed partial class StatusJson : JsonSerializerContext;

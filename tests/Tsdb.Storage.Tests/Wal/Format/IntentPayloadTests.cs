@@ -48,6 +48,6 @@ public sealed class IntentPayloadTests
     {
         byte[] body = IntentPayload.Encode([new WideSample(Series, 1, OpaqueValue.SignedTag, 7)]).Single();
 
-        Assert.That(Enumerable.Range(1, body.Length - 1).Select(length => new IntentPayload(default, default, 0, body[..length]).TryDecode()), Is.All.Null);
+        Assert.That(Enumerable.Range(1, body.Length - 1).Select(end => new IntentPayload(default, default, 0, body.AsMemory(0, end)).TryDecode()), Is.All.Null);
     }
 }

@@ -19,6 +19,15 @@ internal sealed class FieldWriter(char? decimalSeparator, bool prefersPoint)
     private const int MaxPlainBytes = 15; // a float holds so many digits exactly
     private const double ExactLimit = 1L << 53;
 
+    /// <remarks>"none" is also a state, as of an alarm, while Python writes a missing number as "None".</remarks>
+    public static bool HasValue(TableCell cell, ColumnRole role) => role == ColumnRole.String
+        ? cell.Text.Length > 0 || cell.Kind == CellKind.String
+        : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
+
+    /// <summary>Returns the role of a column, or that of strings for a code such as <c>007</c>.</summary>
+    public static ColumnRole RoleOf(TableCell cell, TableColumn column) =>
+        column.Role == ColumnRole.Field && CellValues.HasLeadingZero(cell) && !ColumnNames.IsReading(column.Key) ? ColumnRole.String : column.Role;
+
     /// <summary>Copies a float with only digits, a sign and a decimal separator, as most are. Returns false for any other cell.</summary>
     public bool TryWritePlain(TableCell cell, ColumnRole role, ArrayBufferWriter<byte> line)
     {

@@ -103,11 +103,6 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
 
     private static bool IsPossibleTime(ColumnSample sample) => sample.Shape == TimeShape.DateAndTime && !ColumnNames.IsOtherTime(sample.Key);
 
-    // "none" is also a state, as of an alarm, while Python writes a missing number as "None".
-    private static bool HasValue(TableCell cell, ColumnRole role) => role == ColumnRole.String
-        ? cell.Text.Length > 0 || cell.Kind == CellKind.String
-        : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
-
     private string DescribePossibleTime() => mapping.Columns.Samples.FirstOrDefault(IsPossibleTime) is { } sample
         ? $"; if {sample.Key} is their time, give it the role time"
         : "";
@@ -211,7 +206,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         foreach ((int index, TableColumn column, byte[] prefix) in shape.Fields)
         {
             TableCell cell = row.Cells[index];
-            if (!HasValue(cell, column.Role))
+            if (!FieldWriter.HasValue(cell, column.Role))
             {
                 continue;
             }
@@ -248,8 +243,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             }
         }
 
-        bool isCode = column.Role == ColumnRole.Field && CellValues.HasLeadingZero(cell) && !ColumnNames.IsReading(column.Key);
-        return _values.Write(cell, isCode ? ColumnRole.String : column.Role, _line);
+        return _values.Write(cell, FieldWriter.RoleOf(cell, column), _line);
     }
 
     // Beyond 64 fields the bits repeat, which at worst moves a row that could have merged.

@@ -215,6 +215,11 @@ internal sealed class ColumnMapping
         }
 
         ColumnRole own = sample.InferRole();
+        if (own == ColumnRole.Tag && !_request.InfersTags)
+        {
+            own = sample.Values.All(cell => cell.Kind == CellKind.Number) ? ColumnRole.Field : ColumnRole.String;
+        }
+
         ColumnRole? stored = _request.Stored.RoleOf(sample.Key, own);
         _columns[sample.Key] = new TableColumn(sample.Key, stored ?? own);
         return stored is not null;

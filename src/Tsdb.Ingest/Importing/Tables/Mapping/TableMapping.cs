@@ -24,10 +24,11 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
     /// <summary>True if the sample has all rows that are to be read.</summary>
     public bool IsAllSampled => Input is null;
 
-    private ITableInput? Input { get; init; }
-
-    private IReadOnlyDictionary<string, string> SavedOptions =>
+    /// <summary>The notation that the table remembers for this time column.</summary>
+    public IReadOnlyDictionary<string, string> SavedOptions =>
         (Request.Stored.Mapping.Time.SequenceEqual(Columns.TimeKeys) ? Request.Stored.Mapping : SavedMapping.Empty).Options;
+
+    private ITableInput? Input { get; init; }
 
     // A zone in a header holds only for its own file. So does a decimal point where no comma could have been one.
     private IEnumerable<KeyValuePair<string, string>> ShownOptions => ToParameters().Where(option => option.Key != ImportParameters.TimeZone

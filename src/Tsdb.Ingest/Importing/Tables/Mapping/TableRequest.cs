@@ -34,6 +34,9 @@ internal sealed record TableRequest(ImportRequest Import, string Measurement, Ta
     /// <summary>True to read only the first rows.</summary>
     public bool IsPreview { get; init; }
 
+    /// <summary>False if only the user or the table makes a column a tag.</summary>
+    public bool InfersTags { get; init; } = true;
+
     /// <summary>What <see cref="ImportRequest.ReserveMemory"/> charges during an import.</summary>
     public PassMemory Memory { get; init; } = new(reserve: null);
 

@@ -7,6 +7,7 @@ import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Blocks, type Disk } from "./Blocks";
 import { Forwarding, type ForwardingStatus } from "./Forwarding";
+import { Mqtt, type MqttStatus } from "./Mqtt";
 import { Tier } from "./Tier";
 
 const warningMetrics = {
@@ -24,12 +25,13 @@ const load = (signal: AbortSignal) =>
     get<{ hostname: string; startTime: string; storageRetention: string }>("status/runtimeinfo", signal),
     get<{ applicationVersion: string }>("status/buildinfo", signal),
     get<ForwardingStatus>("status/forwarding", signal),
+    get<MqttStatus>("status/mqtt", signal),
   ]);
 
 export function Overview() {
   const { data, error, reload } = useRequest(load, [], { every: 5 * second });
   if (!data) return <ErrorNotice error={error} />;
-  const [metric, disk, runtime, build, forwarding] = data;
+  const [metric, disk, runtime, build, forwarding, mqtt] = data;
   const blockBytes = disk.tier ? disk.tier.localBytes + disk.tier.cacheBytes : metric("storage_block_bytes") + metric("storage_rollup_bytes");
   const bytes = (name: string) => formatBytes(metric(name));
   const count = (name: string) => formatCount(metric(name));
@@ -65,6 +67,7 @@ export function Overview() {
         </Tile>
       </div>
       {forwarding.enabled && <Forwarding status={forwarding} />}
+      {mqtt.enabled && <Mqtt status={mqtt} />}
       {disk.tier && <Tier status={disk.tier} />}
       <Blocks disk={disk} onCompacted={reload} />
       <div class="cards small">

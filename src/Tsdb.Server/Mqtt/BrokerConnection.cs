@@ -1,0 +1,125 @@
+using MQTTnet;
+using MQTTnet.Exceptions;
+using MQTTnet.Formatter;
+using MQTTnet.Packets;
+using MQTTnet.Protocol;
+using Tsdb.Server.Configuration;
+
+namespace Tsdb.Server.Mqtt;
+
+/// <summary>One connection to the broker. It has its own client, since MQTTnet would acknowledge an earlier connection's message on the current one.</summary>
+internal sealed class BrokerConnection : IDisposable
+{
+    private const ushort ReceiveMaximum = 1000;
+
+    private static readonly TimeSpan SessionExpiry = TimeSpan.FromDays(7);
+    private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly IMqttClient _client = new MqttClientFactory().CreateMqttClient();
+    private readonly MqttOptions _options;
+
+    /// <param name="options">The settings.</param>
+    /// <param name="queue">Receives the messages, and is closed when the connection ends.</param>
+    public BrokerConnection(MqttOptions options, MessageQueue queue)
+    {
+        _options = options;
+        _client.ApplicationMessageReceivedAsync += queue.AddAsync;
+        _client.DisconnectedAsync += ended =>
+        {
+            EndReason = ended.Reason == MqttClientDisconnectReason.SessionTakenOver ? "another client has taken over the session"
+                : ended.Exception?.GetBaseException().Message.TrimEnd('.') ?? "the broker has closed the connection";
+            queue.Close();
+            return Task.CompletedTask;
+        };
+    }
+
+    /// <summary>Null while the connection lasts.</summary>
+    public string? EndReason { get; private set; }
+
+    /// <summary>Connects, and returns true if the broker has kept the session.</summary>
+    /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
+    public async Task<bool> ConnectAsync(string clientId, CancellationToken cancellationToken)
+    {
+        // A maximum packet size is not stated, because the broker would discard larger messages silently.
+        var options = new MqttClientOptions
+        {
+            ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = _options.Broker, StreamProvider = new BrokerDialer(_options.Tls) },
+            ProtocolVersion = _options.IsVersion5 ? MqttProtocolVersion.V500 : MqttProtocolVersion.V311,
+            ClientId = clientId,
+            Credentials = _options.Username is null ? null : new MqttClientCredentials(_options.Username, Utf8(_options.Password)),
+            CleanSession = false,
+            SessionExpiryInterval = _options.IsVersion5 ? (uint)SessionExpiry.TotalSeconds : 0,
+            ReceiveMaximum = _options.IsVersion5 ? ReceiveMaximum : default,
+            KeepAlivePeriod = KeepAlive,
+            Timeout = ResponseTimeout,
+        };
+
+        // MQTTnet applies its timeout only to calls without a token.
+        MqttClientConnectResult result = await _client.ConnectAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
+        string advice = result.ResultCode switch
+        {
+            MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>
+                $"; check {MqttSettings.Username.Key} and {MqttSettings.Password.Key}",
+            MqttClientConnectResultCode.UnsupportedProtocolVersion => $"; check {MqttSettings.Protocol.Key}",
+            _ => "",
+        };
+        return result.ResultCode == MqttClientConnectResultCode.Success
+            ? result.IsSessionPresent
+            : throw new MqttCommunicationException($"the broker has refused the connection ({result.ResultCode}){advice}");
+
+        static byte[]? Utf8(string? text) => text is null ? null : System.Text.Encoding.UTF8.GetBytes(text);
+    }
+
+    /// <summary>Subscribes with QoS 1 and without retained messages. Returns what the broker has not granted; null if nothing.</summary>
+    public async Task<string?> SubscribeAsync(string[] filters, CancellationToken cancellationToken)
+    {
+        var options = new MqttClientSubscribeOptions
+        {
+            TopicFilters =
+            [
+                .. filters.Select(filter => new MqttTopicFilter
+                {
+                    Topic = filter,
+                    QualityOfServiceLevel = MqttQualityOfServiceLevel.AtLeastOnce,
+                    RetainHandling = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default,
+                }),
+            ],
+        };
+        MqttClientSubscribeResult result = await _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
+        return result.Items.Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
+            .Select(item => $"the broker has not granted QoS 1 for {item.TopicFilter.Topic} ({item.ResultCode})").FirstOrDefault();
+    }
+
+    public Task UnsubscribeAsync(List<string> filters, CancellationToken cancellationToken) => filters is []
+        ? Task.CompletedTask
+        : _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = filters }, CancellationToken.None).WaitAsync(cancellationToken);
+
+    /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
+    public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (Delivery delivery in stored.TakeWhile(_ => _client.IsConnected))
+            {
+                await delivery.Received.AcknowledgeAsync(cancellationToken);
+            }
+        }
+        catch (Exception error) when (error is MqttCommunicationException or ObjectDisposedException || !_client.IsConnected)
+        {
+            // The client reports the end of the connection.
+        }
+    }
+
+    /// <summary>Ends the connection, once the broker has read all acknowledgments.</summary>
+    public async Task CloseAsync(CancellationToken cancellationToken)
+    {
+        if (_client.IsConnected)
+        {
+            await _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
+            await _client.DisconnectAsync(new MqttClientDisconnectOptions(), cancellationToken);
+        }
+    }
+
+    public void Dispose() => _client.Dispose();
+}

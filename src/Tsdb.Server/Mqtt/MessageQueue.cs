@@ -1,0 +1,90 @@
+using System.Threading.Channels;
+using MQTTnet;
+using MQTTnet.Protocol;
+using Tsdb.Model.Time;
+
+namespace Tsdb.Server.Mqtt;
+
+/// <summary>A message that has not been acknowledged.</summary>
+internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs)
+{
+    private const int OverheadBytes = 700;
+
+    public MqttApplicationMessage Message => Received.ApplicationMessage;
+
+    /// <summary>True if the broker has no copy.</summary>
+    public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
+
+    /// <summary>The approximate memory that it takes.</summary>
+    public long SizeBytes => Message.Payload.Length + (3L * Message.Topic.Length) + OverheadBytes;
+}
+
+/// <summary>The messages of one connection, from their receipt until they are stored. One writer and one reader.</summary>
+/// <remarks>
+/// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
+/// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue.
+/// </remarks>
+internal sealed class MessageQueue(MqttReport report, TimeProvider time)
+{
+    public const int MaxBytes = 32 << 20;
+
+    private const int MaxBatchBytes = 2 << 20;
+
+    private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly List<Delivery> _batch = [];
+    private long _bytes;
+
+    public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
+    public Task AddAsync(MqttApplicationMessageReceivedEventArgs received)
+    {
+        received.AutoAcknowledge = false;
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
+        bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
+        if (fits && _messages.Writer.TryWrite(delivery))
+        {
+            Interlocked.Add(ref _bytes, delivery.SizeBytes);
+        }
+        else if (delivery.IsUnrepeatable)
+        {
+            report.Dropped(1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
+        }
+        else
+        {
+            Close();
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public void Close() => _messages.Writer.TryComplete();
+
+    /// <summary>Releases the last batch, and waits for the next. It is empty once the queue is closed and drained.</summary>
+    public async Task<List<Delivery>> TakeAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
+        _batch.Clear();
+        await _messages.Reader.WaitToReadAsync(cancellationToken);
+        for (long bytes = 0; bytes < MaxBatchBytes && _messages.Reader.TryRead(out Delivery? next); bytes += next.SizeBytes)
+        {
+            _batch.Add(next);
+        }
+
+        return _batch;
+    }
+
+    /// <summary>Closes the queue, and counts the messages that are lost with it.</summary>
+    public void Abandon()
+    {
+        Close();
+        while (_messages.Reader.TryRead(out Delivery? next))
+        {
+            _batch.Add(next);
+        }
+
+        report.Dropped(_batch.Count(delivery => delivery.IsUnrepeatable), "they could not be stored before the subscriber stopped");
+        _batch.Clear();
+        Volatile.Write(ref _bytes, 0);
+    }
+}

@@ -1,0 +1,218 @@
+using System.Buffers;
+using System.Diagnostics.Metrics;
+using System.Text;
+using MQTTnet;
+using Tsdb.Ingest.Messages;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Transport;
+using Tsdb.Storage.Telemetry;
+
+namespace Tsdb.Server.Mqtt;
+
+/// <summary>Counts and logs what becomes of the connection and its messages, since publishers get no response. Safe for concurrent use.</summary>
+internal sealed partial class MqttReport
+{
+    private const int MaxPayloadBytes = 1 << 20;
+    private const int MaxExampleBytes = 1000;
+
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new(); // guards the fields below, and the patterns
+    private readonly Dictionary<string, LogThrottle> _warnings = [];
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private MqttStatus _status;
+    private MessageQueue? _queue;
+    private string? _connectionError;
+    private string? _writeError;
+
+    public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
+    {
+        (_time, _logger) = (time, logger);
+        _status = new MqttStatus(Enabled: true) { Broker = options.Url, Patterns = [.. options.Patterns.Select(one => new MqttPatternStatus(one.Text))] };
+        Meter meter = meters.Create("Tsdb.Mqtt");
+        meter.CreateObservableGauge(
+            "mqtt_up",
+            () => Read() is { Active: true } now ? new Measurement<int>[] { new(now is { Connected: true, Error: null } ? 1 : 0) } : [],
+            description: "1 if the subscriber is connected and can store messages. Only the primary has it.");
+        meter.CreateObservableGauge("mqtt_queued_bytes", () => Read().QueuedBytes, "By", "Memory of the messages that are not stored yet.");
+        Count("mqtt_messages_received", "Messages that match a pattern.", now => now.Patterns.Sum(one => one.Messages));
+        Count("mqtt_messages_unmatched", "Messages that match no pattern.", now => now.Unmatched);
+        Count("mqtt_messages_invalid", "Messages that are too large, unreadable or have an unreadable row.", now => now.Patterns.Sum(one => one.Invalid));
+        Count("mqtt_messages_retained", "Retained messages, which are not stored.", now => now.Patterns.Sum(one => one.Retained));
+        Count("mqtt_messages_dropped", "QoS 0 messages that were received but could not be kept.", now => now.Dropped);
+        Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
+        Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
+        Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
+        Count("mqtt_sessions_lost", "Connections at which the broker had lost the session.", now => now.SessionsLost);
+
+        void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
+    }
+
+    /// <inheritdoc cref="MqttStatus.Active"/>
+    public bool IsActive
+    {
+        get => Read().Active;
+        set => Change(now => now with { Active = value });
+    }
+
+    public bool IsConnected => Read().Connected;
+
+    public MqttStatus Read()
+    {
+        lock (_gate)
+        {
+            return _status with
+            {
+                Error = _status.Active ? _writeError ?? _connectionError : null,
+                QueuedBytes = _queue?.Bytes ?? 0,
+                Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
+            };
+        }
+    }
+
+    /// <param name="clientId">The ID of the session.</param>
+    /// <param name="queue">The queue of the connection.</param>
+    /// <param name="refusal">What the broker has not granted; null if nothing.</param>
+    public void Connected(string clientId, MessageQueue queue, string? refusal)
+    {
+        lock (_gate)
+        {
+            (_status, _queue, _connectionError, _writeError) = (_status with { Connected = true, ClientId = clientId }, queue, refusal, null);
+            LogConnected(_logger, _status.Broker, clientId);
+            Warn("A subscription is incomplete", refusal);
+        }
+    }
+
+    /// <param name="reason">Null if this server has ended the connection.</param>
+    public void Disconnected(string? reason)
+    {
+        lock (_gate)
+        {
+            (_status, _connectionError, _writeError) = (_status with { Connected = false }, reason, null);
+            Warn($"No connection to {_status.Broker}", reason);
+        }
+    }
+
+    public void SessionLost()
+    {
+        Change(now => now with { SessionsLost = now.SessionsLost + 1 });
+        Warn("Messages may be missing", "the broker has not kept the session since the last connection; it needs persistence");
+    }
+
+    public void Dropped(int count, string reason)
+    {
+        Change(now => now with { Dropped = now.Dropped + count });
+        Warn("Dropped QoS 0 messages", count > 0 ? reason : null);
+    }
+
+    public void CannotWrite(string reason)
+    {
+        lock (_gate)
+        {
+            _writeError = $"messages cannot be stored: {reason}";
+            Warn("Messages cannot be stored, and stay unacknowledged", reason);
+        }
+    }
+
+    /// <summary>Counts a message, and returns false if it is not to be stored.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="pattern">The index of its pattern; null for none.</param>
+    public bool Admit(MqttApplicationMessage message, int? pattern)
+    {
+        lock (_gate)
+        {
+            if (pattern is null)
+            {
+                _status = _status with { Unmatched = _status.Unmatched + 1, LastUnmatchedTopic = message.Topic };
+                Warn("Skipped a message", $"its topic {message.Topic} matches no pattern");
+                return false;
+            }
+
+            MqttPatternStatus status = _status.Patterns[pattern.Value];
+            status.Messages++;
+            status.Retained += message.Retain ? 1 : 0;
+            if (!message.Retain && message.Payload.Length > MaxPayloadBytes)
+            {
+                status.Invalid++;
+                Fail(status, message, "Skipped a message", $"it has {message.Payload.Length} bytes, and the limit is {MaxPayloadBytes}");
+            }
+
+            return !message.Retain && message.Payload.Length <= MaxPayloadBytes;
+        }
+    }
+
+    public void Converted(int pattern, MqttApplicationMessage message, MessageLines lines)
+    {
+        lock (_gate)
+        {
+            MqttPatternStatus status = _status.Patterns[pattern];
+            status.LastMessage = ExampleOf(message, Excerpt(new ReadOnlySequence<byte>(lines.Text.WrittenMemory)).TrimEnd('\n'));
+            status.Invalid += lines.Faults.Exists(fault => fault.Kind == MessageFault.Invalid) ? 1 : 0;
+            foreach ((MessageFault kind, string reason) in lines.Faults)
+            {
+                status.SkippedMembers += kind == MessageFault.SkippedMember ? 1 : 0;
+                status.ReplacedTimes += kind == MessageFault.ReplacedTime ? 1 : 0;
+                Fail(status, message, Describe(kind), reason);
+            }
+        }
+    }
+
+    /// <summary>Records a write that is not to be repeated.</summary>
+    public void Written(int pattern, InProcessResponse response)
+    {
+        lock (_gate)
+        {
+            _writeError = null;
+            if (!response.IsSuccess)
+            {
+                _status.Patterns[pattern].RejectedLines += response.RejectedLines;
+                Fail(_status.Patterns[pattern], message: null, "Lines were rejected", response.Error.TrimEnd('.'));
+            }
+        }
+    }
+
+    private static string Describe(MessageFault fault) => fault switch
+    {
+        MessageFault.SkippedMember => "Skipped a value",
+        MessageFault.ReplacedTime => "Used the time of receipt",
+        _ => "Skipped a row",
+    };
+
+    private static string Excerpt(ReadOnlySequence<byte> text) =>
+        System.Text.Encoding.UTF8.GetString(text.Slice(0, Math.Min(text.Length, MaxExampleBytes)));
+
+    [LoggerMessage(1, LogLevel.Information, "Connected to the MQTT broker {Broker} as {ClientId}")]
+    private static partial void LogConnected(ILogger logger, string? broker, string clientId);
+
+    [LoggerMessage(2, LogLevel.Warning, "MQTT: {Outcome}: {Reason}. This is logged at most once a minute")]
+    private static partial void LogWarning(ILogger logger, string outcome, string reason);
+
+    private void Fail(MqttPatternStatus status, MqttApplicationMessage? message, string outcome, string reason)
+    {
+        status.LastError = ExampleOf(message, $"{outcome}: {reason}");
+        Warn($"{outcome} for {status.Pattern}", reason);
+    }
+
+    private MqttExample ExampleOf(MqttApplicationMessage? message, string result) =>
+        new(_time.GetUtcNow().UtcDateTime, message?.Topic, message is null ? null : Excerpt(message.Payload), result);
+
+    private void Change(Func<MqttStatus, MqttStatus> change)
+    {
+        lock (_gate)
+        {
+            _status = change(_status);
+        }
+    }
+
+    private void Warn(string outcome, string? reason)
+    {
+        lock (_gate)
+        {
+            if (reason is not null && (_warnings.GetValueOrDefault(outcome) ?? (_warnings[outcome] = new LogThrottle(_time, LogInterval))).IsDue())
+            {
+                LogWarning(_logger, outcome, reason);
+            }
+        }
+    }
+}

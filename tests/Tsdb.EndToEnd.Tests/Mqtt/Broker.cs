@@ -1,0 +1,97 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Text;
+using Tsdb.EndToEnd.Tests.Clients;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Mqtt;
+
+/// <summary>Mosquitto on loopback, and its publisher.</summary>
+internal sealed class Broker(string directory, string configuration) : IAsyncDisposable
+{
+    private readonly StringBuilder _output = new();
+    private Process? _process;
+
+    /// <summary>The port for anonymous clients.</summary>
+    public int Port { get; } = PeerProcess.FreePort();
+
+    public string Url => $"mqtt://127.0.0.1:{Port}";
+
+    public string Output
+    {
+        get
+        {
+            lock (_output)
+            {
+                return _output.ToString();
+            }
+        }
+    }
+
+    /// <summary>Starts a broker with an unlimited queue, and further lines of configuration.</summary>
+    public static async Task<Broker> StartAsync(string directory, string configuration = "")
+    {
+        ClientProgram.Require("mosquitto", "mosquitto_pub");
+        var broker = new Broker(directory, configuration);
+        await broker.RestartAsync();
+        return broker;
+    }
+
+    /// <summary>Starts it anew, without its sessions.</summary>
+    public async Task RestartAsync()
+    {
+        await DisposeAsync();
+        string file = Path.Combine(directory, "mosquitto.conf");
+        string global = $"per_listener_settings true\nuser {Environment.UserName}\nmax_queued_messages 0";
+        await File.WriteAllTextAsync(file, $"{global}\nlistener {Port} 127.0.0.1\nallow_anonymous true\n{configuration}\n");
+        _process = Process.Start(new ProcessStartInfo(ClientProgram.PathOf("mosquitto"), ["-c", file]) { RedirectStandardError = true })!;
+        _process.ErrorDataReceived += (_, line) =>
+        {
+            lock (_output)
+            {
+                _output.AppendLine(line.Data);
+            }
+        };
+        _process.BeginErrorReadLine();
+        await Eventually.HoldsAsync(IsListeningAsync, Eventually.MaxWait, () => Output);
+    }
+
+    /// <summary>Publishes each line as a message, and returns once the broker has them.</summary>
+    public async Task PublishAsync(string topic, IEnumerable<string> messages, int qos = 1)
+    {
+        foreach (string[] part in messages.Chunk(10_000)) // mosquitto_pub ends early once its packet IDs wrap around
+        {
+            await RunPublisherAsync(System.Text.Encoding.UTF8.GetBytes(string.Concat(part.Select(message => message + "\n"))), "-t", topic, "-q", $"{qos}", "-l");
+        }
+    }
+
+    public Task PublishAsync(string topic, byte[] message, params string[] options) => RunPublisherAsync(message, ["-t", topic, "-q", "1", "-s", .. options]);
+
+    public async ValueTask DisposeAsync()
+    {
+        using Process? running = _process;
+        _process = null;
+        running?.Kill();
+        await (running?.WaitForExitAsync() ?? Task.CompletedTask);
+    }
+
+    private async Task RunPublisherAsync(byte[] input, params string[] arguments)
+    {
+        string[] address = ["-h", "127.0.0.1", "-p", $"{Port}"];
+        var start = new ProcessStartInfo(ClientProgram.PathOf("mosquitto_pub"), [.. address, .. arguments]) { RedirectStandardInput = true };
+        using Process publisher = Process.Start(start)!;
+        await publisher.StandardInput.BaseStream.WriteAsync(input);
+        publisher.StandardInput.Close();
+        await publisher.WaitForExitAsync().WaitAsync(Eventually.MaxWait);
+        Assert.That(publisher.ExitCode, Is.Zero, Output);
+    }
+
+    private async Task<bool> IsListeningAsync()
+    {
+        Assert.That(_process!.HasExited, Is.False, Output);
+        using var client = new TcpClient();
+        Task connecting = client.ConnectAsync("127.0.0.1", Port);
+        await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return connecting.IsCompletedSuccessfully;
+    }
+}

@@ -1,0 +1,123 @@
+using System.Text.Json;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Mqtt;
+
+/// <summary>What becomes of the messages of devices, through a real broker.</summary>
+public sealed class MqttPayloadTests
+{
+    private static readonly (string Topic, string Payload, string[] Rows)[] Messages =
+    [
+        ("zigbee2mqtt/Hall lamp", """{"state":"ON","brightness":254,"color":{"x":0.4},"power_on_behavior":"previous","update":null}""",
+            ["""zigbee2mqtt,device=Hall lamp brightness=254,color_x=0.4,power_on_behavior="previous",state="ON" now"""]),
+        ("zigbee2mqtt/door", """{"contact":true,"last_seen":null,"room":"hall"}""", ["""zigbee2mqtt,device=door contact=true,room="hall" now"""]),
+        ("zigbee2mqtt/door", """{"contact":false,"last_seen":"2023-11-14T22:13:20.5Z","room":"hall"}""",
+            ["""zigbee2mqtt,device=door contact=false,room="hall" 1700000000500"""]),
+        ("zigbee2mqtt/door", """{"device":"door","battery":90}""", ["zigbee2mqtt,device=door battery=90 now"]),
+        ("zigbee2mqtt/door", """{"device":"other","battery":91,"big":1e999}""", ["zigbee2mqtt,device=door battery=91 now"]),
+        ("tele/plug/SENSOR", """{"Time":"2023-11-14T23:13:20","ENERGY":{"Power":12,"Total":1.250}}""",
+            ["tele,device=plug energy_power=12,energy_total=1.25 now"]),
+        ("tele/zoned/SENSOR", """{"Time":"2023-11-14T23:13:20","ENERGY":{"Power":13}}""", ["zoned energy_power=13 1700000000000"]),
+        ("tele/zoned/SENSOR", """{"Time":"1970-01-01T01:00:05","ENERGY":{"Power":14}}""", ["zoned energy_power=14 now"]),
+        ("shelly/pump/status/switch:0", """{"id":0,"source":"timer","output":true,"aenergy":{"by_minute":[1],"minute_ts":1700000000}}""",
+            ["shelly,device=pump,topic=switch:0 aenergy_by_minute_0=1,aenergy_minute_ts=1700000000,id=0,output=true,source=\"timer\" now"]),
+        ("home/attic/temperature", "21.5", ["home,room=attic temperature=21.5 now"]),
+        ("home/attic/window", "open", ["""home,room=attic window="open" now"""]),
+        ("home/attic/note", "\"a b=1\"", ["""home,room=attic note="a b=1" now"""]),
+        ("home/attic/last_seen", "1700000000", ["home,room=attic last_seen=1700000000 now"]),
+        ("home/attic/power", """{"value":7,"unit":"W","ts":1700000000}""", ["""home,room=attic power=7,power_unit="W" 1700000000000"""]),
+        ("home/attic/power", """{"value":8,"unit":"W","ts":1700000000001}""", ["""home,room=attic power=8,power_unit="W" 1700000000001"""]),
+        ("any/level", "\uFEFF 5\r\n", ["level value=5 now"]),
+        ("any/batch", """[{"sensor":"a","v":1,"ts":1700000000},{"sensor":"b","v":2,"ts":1700000000}]""",
+            ["""batch sensor="a",v=1 1700000000000""", """batch sensor="b",v=2 1700000000000"""]),
+        ("lines/a", "# CONTEXT-DATABASE: other\ncpu,host=x load=1i 1700000000\r\ncpu,site=own load=2i\nlog text=\"a 1\nb\" 1700000000000",
+            ["cpu,host=x,site=a load=1 1700000000000", "cpu,site=own load=2 now", """log,site=a text="a 1\nb" 1700000000000"""]),
+    ];
+
+    private TemporaryDirectory _directory = null!;
+
+    [SetUp]
+    public void CreateDirectory() => _directory = new TemporaryDirectory();
+
+    [TearDown]
+    public void DeleteDirectory() => _directory.Dispose();
+
+    [Test]
+    public async Task Subscribe_PayloadsOfDevices_BecomeOneRowEach([Values("5", "3.1.1")] string protocol)
+    {
+        string[] topics =
+        [
+            "zigbee2mqtt/{device}?db=home", "tele/zoned/SENSOR?db=home&measurement=zoned&timezone=Europe/Berlin", "tele/{device}/SENSOR?db=home",
+            "shelly/{device}/status/+?db=home", "home/{room}/{field}?db=home", "any/{measurement}?db=home", "lines/{site}?db=home",
+        ];
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, topics, "--mqtt-protocol", protocol);
+
+        foreach ((string topic, string payload, _) in Messages)
+        {
+            await broker.PublishAsync(topic, System.Text.Encoding.UTF8.GetBytes(payload));
+        }
+
+        await Subscriber.UntilHandledAsync(server, Messages.Length);
+        Assert.That(await Subscriber.RowsAsync(server), Is.EquivalentTo(Messages.SelectMany(message => message.Rows)), server.Output);
+        Assert.That(await Subscriber.SumAsync(server, "skippedMembers"), Is.EqualTo(2));
+        Assert.That(await Subscriber.SumAsync(server, "replacedTimes"), Is.EqualTo(2));
+        Assert.That(await Subscriber.SumAsync(server, "invalid"), Is.Zero);
+        Assert.That(server.Output, Does.Contain("add ?timezone=ZONE to the pattern"));
+    }
+
+    [Test]
+    public async Task Subscribe_TableOfAnHttpPost_KeepsItsRoles_AndTheReverse()
+    {
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["{measurement}/json?db=home"]);
+
+        await PostAsync("posted", """{"sensor":"a","v":1}""");
+        await broker.PublishAsync("posted/json", ["""{"sensor":"b","v":2}"""]);
+        await broker.PublishAsync("published/json", ["""{"sensor":"c","v":3}"""]);
+        await Subscriber.UntilHandledAsync(server, 2);
+        await PostAsync("published", """{"sensor":"d","v":4}""");
+
+        string[] expected = ["posted,sensor=a v=1 now", "posted,sensor=b v=2 now", "published sensor=\"c\",v=3 now", "published sensor=\"d\",v=4 now"];
+        Assert.That(await Subscriber.RowsAsync(server), Is.EqualTo(expected));
+
+        async Task PostAsync(string measurement, string json)
+        {
+            using var body = new StringContent(json);
+            (await server.Client.PostAsync($"/api/v1/import/table?db=home&measurement={measurement}", body)).EnsureSuccessStatusCode();
+        }
+    }
+
+    [Test]
+    public async Task Subscribe_InvalidOversizedAndRetainedMessages_AreCounted_AndStopNoOther([Values("5", "3.1.1")] string protocol)
+    {
+        const int Count = 5000;
+        string[] invalid = ["{\"n\":", "m n=\"open", "[1,{]", "m n=1x", "m n=1 99999999999999999999", "{\"n\":\"\\ud800\"}", "m n=1\\"];
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await broker.PublishAsync("m/old", "{\"n\":1}"u8.ToArray(), "-r");
+        Task<ServerProcess> StartAsync() => Subscriber.StartAsync(
+            _directory["data"], broker, ["m/{device}?db=home"], "--mqtt-protocol", protocol, "--write-max-line-protocol-bytes", "64KiB");
+        await using (ServerProcess server = await StartAsync())
+        {
+            await broker.PublishAsync("m/a", [0xFF, 0xFE, 1]);
+            await broker.PublishAsync("m/a", System.Text.Encoding.UTF8.GetBytes(new string('1', (1 << 20) + 1)));
+            await broker.PublishAsync("m/a", Subscriber.Readings(0, Count).SelectMany((valid, i) => new[] { invalid[i % invalid.Length], valid }));
+            await broker.PublishAsync("m/live", "{\"n\":1}"u8.ToArray(), "-r");
+            await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m WHERE device = 'live'", 1);
+
+            Assert.That(await Subscriber.SumAsync(server, "invalid") + await Subscriber.SumAsync(server, "rejectedLines"), Is.EqualTo(Count + 2));
+            Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(protocol == "5" ? 0 : 1));
+            Assert.That(server.Output, Does.Contain("the limit is 1048576"));
+            await server.TerminateAsync();
+            Assert.That(await server.WaitForExitAsync(), Is.Zero);
+        }
+
+        await using ServerProcess restarted = await StartAsync();
+        await broker.PublishAsync("m/last", ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(restarted, "SELECT count(n) FROM m WHERE device = 'last'", 1);
+        Assert.That(await Subscriber.NumberAsync(restarted, "SELECT count(n) FROM m"), Is.EqualTo(Count + 2));
+        JsonElement pattern = (await Subscriber.StatusAsync(restarted)).GetProperty("patterns")[0];
+        Assert.That(pattern.GetProperty("lastMessage").GetProperty("result").ToString(), Does.StartWith("m,device=last n=1 1"));
+    }
+}

@@ -1,0 +1,22 @@
+using Tsdb.Server.Mqtt;
+using Tsdb.Testing.Files;
+
+namespace Tsdb.Server.Tests.Mqtt;
+
+public sealed class MqttSessionTests
+{
+    [Test]
+    public void GoldenFile_IsReadAndWrittenUnchanged()
+    {
+        byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", "mqtt-session-1.json"));
+
+        var session = MqttSession.Decode(golden);
+
+        Assert.That($"{session.ClientId} {string.Join(' ', session.Filters)}", Is.EqualTo("tsdb0123456789abcdef zigbee2mqtt/+ tele/#"));
+        Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
+    }
+
+    [Test]
+    public void Decode_LaterVersion_Throws() =>
+        Assert.That(() => MqttSession.Decode("""{"version":2,"clientId":"a","filters":[]}"""u8), Throws.TypeOf<InvalidDataException>());
+}
