@@ -41,6 +41,29 @@ public sealed class InfluxMigrationTests
     }
 
     [Test]
+    public async Task Import_SourceWithoutTheStatementsThatInfluxDb2Lacks_KeepsTheTypeOfEachShard()
+    {
+        const long HourNs = 3_600_000_000_000;
+        await QueryAsync(Source, "", "CREATE DATABASE second WITH SHARD DURATION 1h");
+        await WriteAsync(Source, "second", $"""
+            plain v=1i -9223372036854775806
+            plain v=2i 9223372036854775806
+            mixed v=1.5 -1
+            mixed v=2i 0
+            mixed v=3i {HourNs - 1}
+            mixed v="text" {HourNs}
+            mixed v=true {50 * WeekNs}
+            """);
+        using RawHttpServer proxy = _servers.Proxy(Task.FromResult, "SHOW SHARD GROUPS", "SHOW CONTINUOUS QUERIES");
+
+        string output = await _servers.ImportAsync(0, "", proxy.Address);
+
+        Assert.That(output, Does.Contain("7 values in 2 fields; all counts are equal").And.Contain("retention periods of its buckets"));
+        await _servers.AssertEqualAsync("second", "SELECT * FROM plain", "SHOW FIELD KEYS FROM plain", $"SELECT v::string FROM mixed WHERE time = {HourNs}");
+        Assert.That((await QueryAsync(Target, "second", "SHOW FIELD KEYS FROM mixed")).Text, Does.Contain("integer").And.Contain("float"));
+    }
+
+    [Test]
     public async Task Import_OddNamesTypesAndPolicies_CopiesAll()
     {
         const string Odd = "a \"b\"&ü";

@@ -59,9 +59,19 @@ internal sealed class MigrationHarness(TemporaryDirectory directory, PeerProcess
     }
 
     /// <summary>Starts a proxy of InfluxDB that passes each response with points through <paramref name="onPoints"/>.</summary>
-    public RawHttpServer Proxy(Func<byte[], Task<byte[]>> onPoints) => new(async exchange =>
+    /// <param name="onPoints">Returns the body to send.</param>
+    /// <param name="lacking">Statements that get the error of InfluxDB 2 for those that it lacks.</param>
+    public RawHttpServer Proxy(Func<byte[], Task<byte[]>> onPoints, params string[] lacking) => new(async exchange =>
     {
         string form = System.Text.Encoding.UTF8.GetString(exchange.Body);
+        if (Array.Find(lacking, statement => WebUtility.UrlDecode(form) == $"q={statement}") is { } lacked)
+        {
+            byte[] error = System.Text.Encoding.UTF8.GetBytes($"not implemented: {lacked}");
+            byte[] result = [0x81, 0xA7, .. "results"u8, 0x91, 0x81, 0xA5, .. "error"u8, 0xD9, (byte)error.Length, .. error];
+            await exchange.RespondAsync(HttpStatusCode.OK, result, header: "Content-Type: application/x-msgpack");
+            return;
+        }
+
         using var request = new HttpRequestMessage(HttpMethod.Post, exchange.Target);
         request.Content = new StringContent(form, null, "application/x-www-form-urlencoded");
         request.Headers.Accept.ParseAdd("application/x-msgpack");

@@ -55,7 +55,7 @@ internal sealed class DefinitionCopier(QueryClient source, QueryClient target, M
     public async Task<int> CopyContinuousQueriesAsync(IReadOnlyList<string> databases, bool hasAllPoints, CancellationToken cancellationToken)
     {
         int created = 0;
-        foreach (string statement in (await source.QueryAsync("SHOW CONTINUOUS QUERIES", cancellationToken))
+        foreach (string statement in (await source.QueryIfImplementedAsync("SHOW CONTINUOUS QUERIES", cancellationToken) ?? [])
             .Where(row => databases.Contains($"{row.Name}")).Select(row => $"{row.Values[1]}"))
         {
             if (!hasAllPoints)

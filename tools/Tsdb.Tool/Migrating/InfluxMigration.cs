@@ -5,7 +5,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Migrating;
 
-/// <summary>Copies a running InfluxDB 1.x: databases and policies, then points, and after a comparison the continuous queries.</summary>
+/// <summary>Copies a running InfluxDB 1 or 2: databases and policies, then points, and after a comparison the continuous queries.</summary>
 /// <param name="source">InfluxDB.</param>
 /// <param name="target">This server.</param>
 /// <param name="connect">Opens the target's write endpoint for a policy.</param>

@@ -25,6 +25,19 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
         }
     }
 
+    /// <summary>Like <see cref="QueryAsync"/>, but returns null for a statement that InfluxDB 2 lacks.</summary>
+    public async Task<List<(object? Name, object?[] Values)>?> QueryIfImplementedAsync(string statement, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await QueryAsync(statement, cancellationToken);
+        }
+        catch (HttpRequestException failure) when (failure.Message.EndsWith($"not implemented: {statement}", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
     /// <summary>Calls <paramref name="onRow"/> as the rows arrive. Times are in nanoseconds.</summary>
     /// <exception cref="HttpRequestException">The statement failed, or its response is incomplete.</exception>
     public async Task StreamAsync(string statement, Func<SeriesHeader, object?[], ValueTask> onRow, CancellationToken cancellationToken)
@@ -37,7 +50,7 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
         {
             var reader = new MessagePackReader(ReadAsync);
             error = response.Content.Headers.ContentType?.MediaType == MessagePack ? await new ResultReader(reader, onRow, log.Warn).ReadAsync()
-                : response.IsSuccessStatusCode ? "the response is not MessagePack, as that of InfluxDB 1.4 to 1.x is"
+                : response.IsSuccessStatusCode ? "the response is not MessagePack, as that of InfluxDB 1.4 to 2.x is"
                 : await ReadStartAsync();
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or TimeoutException)

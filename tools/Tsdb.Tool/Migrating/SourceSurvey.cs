@@ -9,7 +9,8 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
 {
     private const long FirstTimeNs = long.MinValue + 2, EndTimeNs = long.MaxValue; // InfluxDB's range; the end is exclusive
     private const long MaxSliceValues = 1_000_000; // seconds of work, which an interruption loses
-    private const long MinSliceNs = 3600 * Timestamps.NsPerSecond; // for each slice, InfluxDB decodes at least one block of every series
+    private const long HourNs = 3600 * Timestamps.NsPerSecond;
+    private const long MinSliceNs = HourNs; // for each slice, InfluxDB decodes at least one block of every series
     private const int Parts = 8; // fixed, so that a resumed run finds the same bounds in a source that has grown
 
     /// <summary>Checks the permissions, and returns the databases to copy.</summary>
@@ -17,7 +18,10 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
     {
         try
         {
-            await ListShardBoundsAsync(cancellationToken);
+            if (await ListShardBoundsAsync(cancellationToken) is null)
+            {
+                log.Warn("InfluxDB 2 reports neither the retention periods of its buckets nor its tasks in InfluxQL, so those are not copied.");
+            }
         }
         catch (HttpRequestException denied) when (denied.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
         {
@@ -34,19 +38,21 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
     public async Task VisitAsync(IEnumerable<string> databases, Func<Slice, long[], CancellationToken, Task> visit, CancellationToken cancellationToken)
     {
         (long startNs, long endNs) = (ToNs(options.Since ?? DateTimeOffset.MinValue), ToNs(options.Until ?? DateTimeOffset.MaxValue));
-        ILookup<(string, string), long> shardBounds = await ListShardBoundsAsync(cancellationToken);
+        ILookup<(string, string), long>? shardBounds = await ListShardBoundsAsync(cancellationToken);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = options.Connections, CancellationToken = cancellationToken };
         foreach (string database in databases)
         {
             foreach (Policy policy in await Policy.ListAsync(source, database, cancellationToken))
             {
                 // A field has one type in a shard. A query across shards rounds or omits the values of the other types.
-                long[] bounds = [.. shardBounds[(database, policy.Name)].Where(ns => ns > startNs && ns < endNs).Union([startNs, endNs]).Order()];
+                long[] bounds = [.. (shardBounds?[(database, policy.Name)] ?? []).Where(ns => ns > startNs && ns < endNs).Union([startNs, endNs]).Order()];
                 Slice[] measurements = await ListMeasurementsAsync(policy, cancellationToken);
                 IEnumerable<Slice> slices = from range in bounds.Zip(bounds.Skip(1))
                                             from measurement in measurements
                                             select measurement with { MinTimeNs = range.First, MaxTimeNs = range.Second - 1 };
-                await Parallel.ForEachAsync(slices, parallel, (slice, token) => DivideAsync(slice, visit, token));
+                await Parallel.ForEachAsync(slices, parallel, (slice, token) => shardBounds is null && slice.Fields.Any(types => types.Count() > 1)
+                    ? DivideIntoHoursAsync(slice, visit, token)
+                    : DivideAsync(slice, visit, token));
             }
         }
     }
@@ -72,10 +78,36 @@ internal sealed class SourceSurvey(QueryClient source, MigrationOptions options,
         }
     }
 
-    // The columns are id, database, retention_policy, start_time and end_time.
-    private async Task<ILookup<(string, string), long>> ListShardBoundsAsync(CancellationToken cancellationToken) =>
-        (await source.QueryAsync("SHOW SHARD GROUPS", cancellationToken))
-            .SelectMany(row => row.Values[3..5], (row, time) => (Policy: ($"{row.Values[1]}", $"{row.Values[2]}"), Time: $"{time}"))
+    // Where the shards are unknown, any full hour may be a bound.
+    private async ValueTask DivideIntoHoursAsync(Slice slice, Func<Slice, long[], CancellationToken, Task> visit, CancellationToken cancellationToken)
+    {
+        Int128 length = (Int128)slice.MaxTimeNs - slice.MinTimeNs;
+        long[] starts =
+        [
+            .. from part in Enumerable.Range(1, Parts)
+               let timeNs = slice.MinTimeNs + (length * part / Parts)
+               let hourNs = timeNs - (((timeNs % HourNs) + HourNs) % HourNs)
+               where hourNs > slice.MinTimeNs
+               group part by (long)hourNs into hour
+               select hour.Key,
+        ];
+        if (starts is [])
+        {
+            await DivideAsync(slice, visit, cancellationToken);
+        }
+        else if ((await slice.CountInSourceAsync(source, cancellationToken)).Sum() > 0)
+        {
+            foreach ((long startNs, long endNs) in starts.Prepend(slice.MinTimeNs).Zip(starts.Append(slice.MaxTimeNs + 1)))
+            {
+                await DivideIntoHoursAsync(slice with { MinTimeNs = startNs, MaxTimeNs = endNs - 1 }, visit, cancellationToken);
+            }
+        }
+    }
+
+    // Returns null for InfluxDB 2. The columns are id, database, retention_policy, start_time and end_time.
+    private async Task<ILookup<(string, string), long>?> ListShardBoundsAsync(CancellationToken cancellationToken) =>
+        (await source.QueryIfImplementedAsync("SHOW SHARD GROUPS", cancellationToken))
+            ?.SelectMany(row => row.Values[3..5], (row, time) => (Policy: ($"{row.Values[1]}", $"{row.Values[2]}"), Time: $"{time}"))
             .ToLookup(bound => bound.Policy, bound => ToNs(DateTimeOffset.Parse(bound.Time, CultureInfo.InvariantCulture)));
 
     private async Task<Slice[]> ListMeasurementsAsync(Policy policy, CancellationToken cancellationToken)
