@@ -35,7 +35,7 @@ internal sealed class ExpiryWatch(ForwardedData data, ForwardReport report, Time
         TimeRange[] lost = [.. Watched.Select(sample => LostFrom(sample, owed, cancellationToken)).Where(range => !range.IsEmpty)];
         if (lost.Length > 0)
         {
-            report.LoseRange(lost.Aggregate((a, b) => a.Hull(b)), "they expired or were deleted");
+            report.LoseRange(lost.Aggregate((a, b) => a.Hull(b)), "they expired or were deleted, as by a size limit");
         }
 
         _searchedAt = time.GetTimestamp();
@@ -56,7 +56,8 @@ internal sealed class ExpiryWatch(ForwardedData data, ForwardReport report, Time
             LabelMatcher[] matchers = [.. deletion.Matchers.Select(SeriesNamespace.InMain)];
             TimeRange lost = owed.Within(deletion.Range).Where(part => matchers.All(part.Series.MayMatch))
                 .Aggregate(TimeRange.None, (hull, part) => hull.Hull(part.Range));
-            if (!lost.IsEmpty && matchers.All(matcher => matcher.Name == space.Owner.Name ? matcher.Value == space.Owner.Value : space.Owns(matcher.NameUtf8.Span)))
+            if (!lost.IsEmpty
+                && matchers.All(matcher => matcher.Name == space.Owner.Name ? matcher.Value == space.Owner.Value : space.Owns(matcher.NameUtf8.Span)))
             {
                 report.LoseRange(lost, "a deletion covered that range");
             }

@@ -106,7 +106,8 @@ internal sealed partial class ForwardReport(ForwardingStatus status, TimeProvide
 
     private void Lose(long values, long ranges, TimeRange times, string reason)
     {
-        (DateTimeOffset from, DateTimeOffset to) = (Timestamps.ToDateTimeOffset(times.MinTimeNs), Timestamps.ToDateTimeOffset(times.MaxTimeNs));
+        DateTimeOffset from = Timestamps.ToDateTimeOffset(times.MinTimeNs);
+        DateTimeOffset to = Timestamps.ToDateTimeOffset(times.MaxTimeNs).AddTicks(times.MaxTimeNs % TimeSpan.NanosecondsPerTick > 0 ? 1 : 0);
         ForwardingLoss sum = _status.Loss ?? new ForwardingLoss(0, 0, from, to, "", default);
         _status = _status with
         {

@@ -24,11 +24,12 @@ internal sealed class ForwardState
     public ForwardState(ForwardOptions options, ForwardedData data, WalSource wal, IFileSystem files, string directory, TimeProvider time, ILogger log)
     {
         (_files, _path, _target, _time) = (files, Path.Combine(directory, ForwardFile.Name), ForwardFile.TargetOf(options), time);
-        ForwardFile? file = Load(out string? reason);
+        ForwardFile? loaded = Load(out string? reason);
+        ForwardFile? file = reason is null ? loaded : null;
         reason ??= file!.Position.Wal is not null && SendProgress.Fits(wal, file.Position) ? null : "its position does not match the WAL";
         SendPosition position = file?.Position ?? new SendPosition(null, Timestamps.FromDateTimeOffset(time.GetUtcNow()), Shards: null);
         Progress = new SendProgress(wal, reason is null ? position : position with { Wal = null });
-        Report = new ForwardReport(new ForwardingStatus { Url = options.Url!, Loss = file?.Loss }, time, log);
+        Report = new ForwardReport(new ForwardingStatus { Url = options.Url!, Loss = loaded?.Loss }, time, log); // a corrected URL restores nothing
         Expiry = new ExpiryWatch(data, Report, time) { Watched = file?.Watched ?? [] };
         _saved = reason is null ? file : null;
         if (reason is not null)
@@ -77,7 +78,7 @@ internal sealed class ForwardState
         {
             ForwardFile? file = _files.TryReadWhole(_path) is { } bytes ? ForwardFile.Decode(bytes, _path) : null;
             reason = file is null ? "it has no saved position" : file.Target != _target ? "the target, the labels or the selectors have changed" : null;
-            return reason is null ? file : null;
+            return file;
         }
         catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
         {

@@ -75,7 +75,8 @@ internal sealed class SliceReader(ForwardedData data)
                 (LabelSet Labels, bool) key = (LabelSet.FromTrusted(cursor.Labels), isTyped);
                 ForwardedSeries series = seen[key] = _known.GetValueOrDefault(key) ?? new ForwardedSeries(key.Labels, isTyped);
                 ReadFloats(series, cursor.Columns);
-                for (IHistogramReader? opaque = cursor.MayHaveHistograms ? cursor.Histograms : null; opaque?.MoveNext() == true && opaque.TimestampNs <= _endNs;)
+                IHistogramReader? opaque = cursor.MayHaveHistograms ? cursor.Histograms : null;
+                while (opaque?.MoveNext() == true && opaque.TimestampNs <= _endNs)
                 {
                     Batch.Add(series, opaque.TimestampNs, opaque.Encoded);
                     LimitSize();

@@ -8,6 +8,9 @@ namespace Tsdb.Embedded.Forwarding;
 /// <summary>Posts requests to the target, and interprets its responses. One request at a time.</summary>
 internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time) : IDisposable
 {
+    /// <summary>The request header that makes a server refuse the write if its settings would change the data.</summary>
+    public const string ExactHeader = "X-Tsdb-Exact";
+
     private const int MaxResponseBytes = 1 << 20;
     private const int MaxErrorLength = 300;
 
@@ -28,6 +31,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         var body = new WatchedBody(lines.Body, stall);
         using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = body };
         request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
+        request.Headers.Add(ExactHeader, "true");
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
         try
         {
@@ -72,7 +76,8 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
     {
         >= 200 and < 300 => ", but a write returns 204: a login page or another program may have answered",
         >= 300 and < 400 => ", a redirect, which is not followed: check Forward:Url",
-        401 or 403 => ": check Forward:Token",
+        401 => ": check Forward:Token",
+        403 => ": check Forward:Token, and that Forward:Url is the address of a server, not of a write endpoint",
         404 or 405 => ": Forward:Url must be the address of a server, without /write",
         _ => "",
     };

@@ -43,7 +43,7 @@ internal sealed class SendProgress : IDisposable
         }
     }
 
-    /// <summary>Releases the WAL before a position. Call it also if saving failed: a full disk needs the space, and a crash then only causes repetition.</summary>
+    /// <summary>Releases the WAL before a position. Call it also if saving failed: a full disk needs the space, and a crash only causes repetition.</summary>
     public void OnSaved(SendPosition saved)
     {
         lock (_gate)

@@ -8,7 +8,7 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Tables.Fields;
 
-/// <summary>Reads a wide integer again whose float and exact copy disagree. An overwrite can show in one of them while the read point hides the other.</summary>
+/// <summary>Reads a wide integer again whose float and exact copy disagree. An overwrite can show in one while the read point hides the other.</summary>
 internal static class OverwrittenInteger
 {
     /// <summary>Returns its old or its present value, which is none if it was deleted; null if it is stored without an exact copy.</summary>

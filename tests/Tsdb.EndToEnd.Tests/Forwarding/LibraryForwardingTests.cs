@@ -253,7 +253,8 @@ public sealed class LibraryForwardingTests
             Assert.That(db.ReadForwarding()!.Loss, Is.Null);
             await db.DeleteAsync("{device=\"d001\"}", _clock.Start.AddSeconds(50));
             await UntilAsync(db, status => status.Loss is not null);
-            Assert.That((db.ReadForwarding()!.Loss!.From, db.ReadForwarding()!.Loss!.To), Is.EqualTo((_clock.Start.AddSeconds(50), _clock.Start.AddSeconds(90))));
+            Assert.That(
+                (db.ReadForwarding()!.Loss!.From, db.ReadForwarding()!.Loss!.To), Is.EqualTo((_clock.Start.AddSeconds(50), _clock.Start.AddSeconds(90))));
         }
     }
 
@@ -267,7 +268,8 @@ public sealed class LibraryForwardingTests
         builder.Services.AddLogging().AddTimeSeriesDatabase(options => options.Forward = options.Forward with { Handler = _link });
         using IHost host = builder.Build();
         await host.StartAsync();
-        (TimeSeriesDatabase db, HealthCheckService health) = (host.Services.GetRequiredService<TimeSeriesDatabase>(), host.Services.GetRequiredService<HealthCheckService>());
+        TimeSeriesDatabase db = host.Services.GetRequiredService<TimeSeriesDatabase>();
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
 
         _link.IsDown = true;
         db.WriteRecord(new Press("p1", 7, DateTimeOffset.UnixEpoch), database: "plant");

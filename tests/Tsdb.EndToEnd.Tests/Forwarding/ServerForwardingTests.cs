@@ -153,6 +153,37 @@ public sealed class ServerForwardingTests
         await Exports.AssertEqualAsync(source, target, atLeast: 20_000);
     }
 
+    [TestCase("--write-store-strings", "Write:StoreStrings")]
+    [TestCase("--write-add-database-label", "Write:AddDatabaseLabel")]
+    public async Task Forward_TargetThatWouldChangeTheData_GetsNothingAndIsReported(string option, string setting)
+    {
+        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], option, "false");
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+
+        await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
+
+        await Site.UntilFailsAsync(source, $"An exact copy needs {setting}");
+        Assert.That(await SeriesAsync(target), Is.Empty);
+    }
+
+    [Test]
+    public async Task Forward_AfterAChangeOfTheUrl_StillReportsTheLosses()
+    {
+        await using (ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--storage-retention", "1d"))
+        await using (ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}"))
+        {
+            await Site.WriteAsync(source, "m v=1 1700000000000000123");
+            await Site.UntilAsync(source, status => status.TryGetProperty("loss", out _));
+            await source.TerminateAsync();
+            await source.WaitForExitAsync();
+        }
+
+        await using ServerProcess changed = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}");
+
+        JsonElement loss = (await Site.StatusAsync(changed)).GetProperty("loss");
+        Assert.That($"{loss.GetProperty("values")} {loss.GetProperty("to")}", Does.StartWith("1 2023-11-14T22:13:20.0000002"));
+    }
+
     [TestCase("--forward-url http://user:hunter2@127.0.0.1:1", "must have no user, password")]
     [TestCase("--forward-url user:hunter2@central", "must start with http")]
     [TestCase("--forward-url http://127.0.0.1:1 --forward-labels db=a", "cannot add db")]
@@ -187,7 +218,8 @@ public sealed class ServerForwardingTests
         await Site.WriteAsync(server, Site.Rounds(timeNs, 3, _random) + Site.Oddities(timeNs, _random) + Site.Oddities(timeNs, _random));
         await Site.WriteAsync(server, $"plain value=-0,tiny=5e-324,huge=1.7976931348623157e308,low=-9223372036854775808i {timeNs}\nold v=1 -1", "");
         await Site.WriteAsync(server, $"a b_c=1 {timeNs}\na_b c=2i {timeNs}\nquery,db=orders,exported_db=x calls=1i {timeNs}", "db=shop");
-        await Site.WriteAsync(server, $"sp\\ ace\\,,t\\=g=v\\ \\,ü f\\ 1=\"\",both=1 {timeNs}\nsp\\ ace\\,,t\\=g=v\\ \\,ü both=\"s\" {timeNs}", "db=shop&rp=raw");
+        await Site.WriteAsync(
+            server, $"sp\\ ace\\,,t\\=g=v\\ \\,ü f\\ 1=\"\",both=1 {timeNs}\nsp\\ ace\\,,t\\=g=v\\ \\,ü both=\"s\" {timeNs}", "db=shop&rp=raw");
         await Site.WriteAsync(server, $"prometheus up=1 {timeNs}\nlong text=\"{new string('x', 600_000)}\" {timeNs}", "db=my%20shop&rp=undeclared");
         await Site.WriteAsync(server, $"long other=\"{new string('y', 600_000)}\" {timeNs}", "db=my%20shop&rp=undeclared");
         await Site.WriteAsync(server, $"changes v=1i {timeNs - 86_400_000_000_000}\nchanges v=true {timeNs - 43_200_000_000_000}", $"db=types{timeNs}");

@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded.Configuration;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
@@ -42,6 +43,12 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         }
 
         ResolvedDatabase resolved = databases.Resolve(database);
+        if (context.Request.Headers.ContainsKey(TargetClient.ExactHeader) && (resolved.IsShared || !write.Lines.StoreStrings))
+        {
+            Setting needed = resolved.IsShared ? WriteSettings.AddDatabaseLabel : WriteSettings.StoreStrings;
+            throw new RequestException(StatusCodes.Status409Conflict, $"An exact copy needs {needed.Key} to be true on the target.");
+        }
+
         if (resolved.IsShared && database.Length > 0 && open.Options.AddDatabaseLabel is null)
         {
             WarnOfSecondDatabase(database);

@@ -213,10 +213,7 @@ internal sealed class Shard : IAsyncDisposable
             Appended = (Appended.Floats + columns.Count, Appended.Others + (columns.Histograms?.Count ?? 0));
             _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = EndWrite();
-            if (intent.Count > 0)
-            {
-                IntentEnd = columns.LogPosition;
-            }
+            IntentEnd = intent.Count > 0 ? columns.LogPosition : IntentEnd;
         }
     }
 
