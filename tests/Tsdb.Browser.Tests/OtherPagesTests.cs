@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Tsdb.Testing.Files;
@@ -44,6 +45,39 @@ public sealed class OtherPagesTests : WebPageTest
         await Page.RunAndWaitForResponseAsync(() => row.GetByRole(AriaRole.Button).ClickAsync(), response => response.Status == 204);
         await Expect(row).ToContainTextAsync("finished");
         await CheckAppearanceAsync("finished-query");
+    }
+
+    [Test]
+    public async Task Server_WithMqttAndForwarding_ShowsTheConnectionsAndTheBacklog()
+    {
+        if (!PeerProcess.TryFind("mosquitto", out string? mosquitto) || !PeerProcess.TryFind("mosquitto_pub", out string? publisher))
+        {
+            throw new IgnoreException("mosquitto and mosquitto_pub: not found. See tests/README.md for how to install them.");
+        }
+
+        using var directory = new TemporaryDirectory();
+        string port = $"{PeerProcess.FreePort()}";
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            directory["data"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}", "--mqtt-broker", $"mqtt://127.0.0.1:{port}",
+            "--mqtt-topics", "tele/{device}/SENSOR");
+        await OpenAsync(server.Client.BaseAddress!.AbsoluteUri + "?page=server");
+        await Expect(Field("MQTT")).ToContainTextAsync("refused");
+
+        using Process broker = Process.Start(new ProcessStartInfo(mosquitto, ["-p", port]) { RedirectStandardError = true })!;
+        try
+        {
+            await Expect(Field("MQTT")).ToContainTextAsync("ConnectionUp");
+            using var message = Process.Start(
+                publisher, ["-h", "127.0.0.1", "-p", port, "-t", "tele/plug/SENSOR", "-m", """{"Time":"2026-01-31T12:00:00","ENERGY":{"Power":12}}"""]);
+            await Expect(Field("MQTT")).ToContainTextAsync("tele,device=plug energy_power=12");
+            await Expect(Field("MQTT")).ToContainTextAsync("has no time zone");
+            await Expect(Field("Forwarding")).ToContainTextAsync("Forwarding fails, and is retried");
+            await CheckAppearanceAsync("mqtt-and-forwarding");
+        }
+        finally
+        {
+            broker.Kill();
+        }
     }
 
     [Test]

@@ -10,12 +10,13 @@ namespace Tsdb.Ingest.Messages;
 /// <summary>Adds tags and timestamps to a message in line protocol. Its fields are checked when they are written.</summary>
 internal static class LinePayload
 {
-    /// <summary>Returns true if the first line that is no comment starts with a series, a field key and what may be a value.</summary>
+    /// <summary>Returns true if the first line that is no comment starts with a series, a field key and what may be a value. <c>a=1 b=2</c> does not.</summary>
     public static bool IsLineProtocol(ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> line = TakeLine(ref payload);
         ReadOnlySpan<byte> fields = line[LengthUpTo(line, " "u8)..].TrimStart((byte)' ');
-        return fields[LengthUpTo(fields, " ="u8)..] is [(byte)'=', var first, ..] && "\"+-.0123456789tTfF"u8.Contains(first);
+        return line is [not ((byte)'"' or (byte)'{' or (byte)'['), ..] && !line[..LengthUpTo(line, ", "u8)].Contains((byte)'=')
+            && fields[LengthUpTo(fields, " ="u8)..] is [(byte)'=', var first, ..] && "\"+-.0123456789tTfF"u8.Contains(first);
     }
 
     /// <param name="payload">The lines.</param>

@@ -18,6 +18,8 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
 {
     private const long RefreshNs = 10 * Timestamps.NsPerSecond; // how soon a corrected mapping or a dropped table is noticed
     private const int MaxTables = 1000;
+    private const string EqualTimeAdvice =
+        "it has the tags and time of an earlier one; add ?columns=NAME:tag for a member that tells them apart, or ?columns=NAME:field for the time";
 
     private readonly Dictionary<string, MessageTable> _tables = [];
     private long _refreshedNs;
@@ -35,20 +37,22 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
         {
             output.Faults.Add((MessageFault.Invalid, invalid));
         }
-        else if (topic.Field is null && !MessageRows.IsJson(payload.Span) && payload.Span[0] != '"' && LinePayload.IsLineProtocol(payload.Span))
+        else if (topic.Field is null && !pattern.HasBareValues && LinePayload.IsLineProtocol(payload.Span))
         {
             LinePayload.Write(payload.Span, topic.Tags, pattern.Request.Import.Precision, output);
         }
         else
         {
             MessageTable table = await TableOfAsync(topic.Measurement, output.ReceivedNs, cancellationToken).ConfigureAwait(false);
-            List<TableRow> rows = MessageRows.Of(payload, topic.Field, table.Source);
-            RowPlacer? placer = rows.Count > 1 ? new RowPlacer(new RecentPoints(rows.Count), overwrites: false) : null;
+            List<TableRow> rows = pattern.HasBareValues ? MessageRows.OfValue(payload, topic.Field) : MessageRows.Of(payload, topic.Field, table.Source);
+            RowPlacer placer = rows.Count > 1 ? new RowPlacer(new RecentPoints(rows.Count), overwrites: false) : table.SingleRows;
             foreach (TableRow row in rows)
             {
                 (MessageShape? shape, string? fault) =
                     row.Cells.Length == 0 ? (null, row.Error?.Reason) : await table.ShapeOfAsync(row, cancellationToken).ConfigureAwait(false);
+                long overwritten = table.SingleRows.DifferentRows;
                 shape?.Write(row, topic.Tags, limits, placer, output);
+                output.Faults.AddRange(table.SingleRows.DifferentRows == overwritten ? [] : [(MessageFault.EqualTime, EqualTimeAdvice)]);
                 output.Faults.AddRange(fault is null ? [] : [(MessageFault.Invalid, fault)]);
             }
         }

@@ -18,6 +18,9 @@ internal enum MessageFault
 
     /// <summary>The time of a row cannot be read, so it has the time of receipt.</summary>
     ReplacedTime,
+
+    /// <summary>The row overwrites other values of a recent message.</summary>
+    EqualTime,
 }
 
 /// <summary>The line protocol of one message, with a timestamp in nanoseconds on every line, and its faults. Reused; not thread-safe.</summary>

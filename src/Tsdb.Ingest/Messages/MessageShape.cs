@@ -20,6 +20,7 @@ internal sealed class MessageShape
     private readonly FieldWriter _values;
     private readonly byte[] _measurement;
     private readonly int[] _undecided;
+    private readonly ulong _fieldBits;
     private readonly ArrayBufferWriter<byte> _value = new();
 
     /// <summary>Maps the columns of a row like those of a device's post.</summary>
@@ -45,6 +46,7 @@ internal sealed class MessageShape
         _cells = _mapping.Columns.ShapeOf(row);
         _values = new FieldWriter(_mapping.Notation.Options.DecimalSeparator, prefersPoint: true);
         _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(request.Measurement));
+        _fieldBits = _cells.Fields.Aggregate(0UL, (bits, field) => bits | (1UL << (int)(XxHash3.HashToUInt64(field.Prefix) % 64)));
         _undecided = [.. Learned.Columns.Index().Where(column => column.Item.Role is null).Select(column => column.Index)];
     }
 
@@ -57,9 +59,9 @@ internal sealed class MessageShape
     /// <param name="row">A row with these names.</param>
     /// <param name="tags">The tags of the topic.</param>
     /// <param name="limits">The limits of values.</param>
-    /// <param name="placer">Keeps the rows of one message from overwriting each other; null if it has only one.</param>
+    /// <param name="placer">Decides the time of a row with that of an earlier one.</param>
     /// <param name="output">Receives the line.</param>
-    public void Write(TableRow row, List<Label> tags, MessageLimits limits, RowPlacer? placer, MessageLines output)
+    public void Write(TableRow row, List<Label> tags, MessageLimits limits, RowPlacer placer, MessageLines output)
     {
         ArrayBufferWriter<byte> line = output.Line;
         line.ResetWrittenCount();
@@ -88,8 +90,8 @@ internal sealed class MessageShape
         if (line.WrittenCount > fieldsStart)
         {
             long timeNs = ReadTime(row, output);
-            var use = new PointUse(Fields: 1, XxHash3.HashToUInt64(line.WrittenSpan[fieldsStart..]));
-            output.EndLine(placer?.Place(XxHash3.HashToUInt64(line.WrittenSpan[..fieldsStart]), timeNs, use) ?? timeNs);
+            var use = new PointUse(_fieldBits, XxHash3.HashToUInt64(line.WrittenSpan[fieldsStart..]));
+            output.EndLine(placer.Place(XxHash3.HashToUInt64(line.WrittenSpan[..fieldsStart]), timeNs, use));
         }
         else if (_cells.Fields.Length == 0 && _cells.Tags.Length > 0)
         {
@@ -182,7 +184,7 @@ internal sealed class MessageShape
 
             string cause = isRead ? "is in 1970, so the device's clock is not set"
                 : reader.LacksZone ? "has no time zone; add ?timezone=ZONE to the pattern"
-                : "is not a valid time; add ?precision=UNIT or ?time_format=FORMAT to the pattern";
+                : "is not a valid time; check the options precision, time_format and timezone of the pattern";
             fault = $"\"{LineResults.Excerpt(text)}\" in {_mapping.Columns.TimeKeys[0]} {cause}";
         }
 

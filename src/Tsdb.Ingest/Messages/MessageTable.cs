@@ -1,7 +1,9 @@
 using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Collections;
 
 namespace Tsdb.Ingest.Messages;
 
@@ -11,11 +13,15 @@ namespace Tsdb.Ingest.Messages;
 internal sealed class MessageTable(IStoredTable table, TableRequest request)
 {
     private const int MaxRememberedCells = 20_000;
+    private const int RecentRows = 1000;
 
     private readonly Dictionary<string, MessageShape> _shapes = [];
     private int _rememberedCells;
 
     public SourceOptions Source { get; } = request.Source;
+
+    /// <summary>Notices when a message overwrites a recent one. Moving it instead would store a redelivery twice.</summary>
+    public RowPlacer SingleRows { get; } = new(new RecentPoints(RecentRows), overwrites: true);
 
     /// <summary>Returns the shape of a row, or else why it has none.</summary>
     public async ValueTask<(MessageShape? Shape, string? Fault)> ShapeOfAsync(TableRow row, CancellationToken cancellationToken)

@@ -17,6 +17,7 @@ internal sealed record TopicMatch(string Measurement, string? Field, List<Label>
 internal sealed class TopicPattern
 {
     private const string DatabaseOption = "db";
+    private const string PayloadOption = "payload";
     private const string MeasurementLevel = "{measurement}";
     private const string FieldLevel = "{field}";
     private const string WildcardTag = "topic";
@@ -24,7 +25,7 @@ internal sealed class TopicPattern
     private static readonly string[] OptionNames =
     [
         DatabaseOption, TableRequest.MeasurementParameter, TableRequest.ColumnsParameter, ImportParameters.TimeZone, ImportParameters.Precision,
-        ImportParameters.TimeFormat, ImportParameters.DateOrder, ImportParameters.DecimalSeparator, SourceOptions.RowsParameter,
+        ImportParameters.TimeFormat, ImportParameters.DateOrder, ImportParameters.DecimalSeparator, SourceOptions.RowsParameter, PayloadOption,
     ];
 
     private readonly string[] _levels;
@@ -58,6 +59,9 @@ internal sealed class TopicPattern
 
     /// <summary>Null for none.</summary>
     public string? Database => _options.GetValueOrDefault(DatabaseOption);
+
+    /// <summary>True if every payload is a bare value, even one that looks like JSON or line protocol.</summary>
+    public bool HasBareValues => _options.ContainsKey(PayloadOption);
 
     /// <summary>The options.</summary>
     public TableRequest Request { get; }
@@ -139,6 +143,7 @@ internal sealed class TopicPattern
 
         IEnumerable<string> names = _levels.Where(IsNamed).Concat(_levels.Any(level => level is "+" or "#") ? [$"{{{WildcardTag}}}"] : []);
         return _levels is [""] ? "it is empty"
+            : _options.GetValueOrDefault(PayloadOption) is not (null or "value") ? "payload can only be value"
             : _levels[0] is "$share" or "$queue" ? "shared subscriptions are not supported"
             : names.CountBy(name => name).Where(name => name.Value > 1).Select(name => $"several levels become {name.Key}").FirstOrDefault();
     }

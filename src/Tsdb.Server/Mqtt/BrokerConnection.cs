@@ -61,7 +61,8 @@ internal sealed class BrokerConnection : IDisposable
         {
             MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>
                 $"; check {MqttSettings.Username.Key} and {MqttSettings.Password.Key}",
-            MqttClientConnectResultCode.UnsupportedProtocolVersion => $"; check {MqttSettings.Protocol.Key}",
+            MqttClientConnectResultCode.UnsupportedProtocolVersion or (MqttClientConnectResultCode)1 => // the code of 3.1.1
+                $"; check {MqttSettings.Protocol.Key}",
             _ => "",
         };
         return result.ResultCode == MqttClientConnectResultCode.Success

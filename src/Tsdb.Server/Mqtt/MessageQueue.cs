@@ -6,7 +6,10 @@ using Tsdb.Model.Time;
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>A message that has not been acknowledged.</summary>
-internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs)
+/// <param name="Received">The message.</param>
+/// <param name="ReceivedNs">The time of its receipt.</param>
+/// <param name="IsReplay">True for a retained message that the broker has sent because of a subscription.</param>
+internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs, bool IsReplay)
 {
     private const int OverheadBytes = 700;
 
@@ -33,6 +36,13 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
     private long _bytes;
+    private long _addedAt = time.GetTimestamp();
+
+    /// <summary>Set before a subscription is sent. Until then, a retained message is from the session, since some brokers keep its flag there.</summary>
+    public bool HasSubscribed { private get; set; }
+
+    /// <summary>True if nothing waits, and nothing has arrived for a second.</summary>
+    public bool IsIdle => Bytes == 0 && time.GetElapsedTime(_addedAt) > TimeSpan.FromSeconds(1);
 
     public long Bytes => Volatile.Read(ref _bytes);
 
@@ -40,7 +50,8 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     public Task AddAsync(MqttApplicationMessageReceivedEventArgs received)
     {
         received.AutoAcknowledge = false;
-        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), received.ApplicationMessage.Retain && HasSubscribed);
+        _addedAt = time.GetTimestamp();
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
         {

@@ -43,7 +43,7 @@ internal sealed class MessageWriter
         foreach (Delivery delivery in batch)
         {
             (int pattern, TopicMatch? topic) = Match(delivery.Message.Topic);
-            if (_report.Admit(delivery.Message, topic is null ? null : pattern))
+            if (_report.Admit(delivery, topic is null ? null : pattern))
             {
                 await ConvertAsync(delivery, pattern, topic!, cancellationToken);
                 await (_pending[pattern].WrittenCount >= MaxRequestBytes ? FlushAsync(pattern, cancellationToken) : Task.CompletedTask);

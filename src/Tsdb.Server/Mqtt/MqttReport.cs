@@ -44,6 +44,7 @@ internal sealed partial class MqttReport
         Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
         Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
+        Count("mqtt_overwrites", "Messages that overwrote a recent one with the same tags and time.", now => now.Patterns.Sum(one => one.Overwrites));
         Count("mqtt_sessions_lost", "Connections at which the broker had lost the session.", now => now.SessionsLost);
 
         void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
@@ -78,8 +79,12 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            (_status, _queue, _connectionError, _writeError) = (_status with { Connected = true, ClientId = clientId }, queue, refusal, null);
-            LogConnected(_logger, _status.Broker, clientId);
+            if (!_status.Connected)
+            {
+                LogConnected(_logger, _status.Broker, clientId);
+            }
+
+            (_status, _queue, _connectionError) = (_status with { Connected = true, ClientId = clientId }, queue, refusal);
             Warn("A subscription is incomplete", refusal);
         }
     }
@@ -94,10 +99,10 @@ internal sealed partial class MqttReport
         }
     }
 
-    public void SessionLost()
+    public void SessionLost(string reason)
     {
         Change(now => now with { SessionsLost = now.SessionsLost + 1 });
-        Warn("Messages may be missing", "the broker has not kept the session since the last connection; it needs persistence");
+        Warn("Messages may be missing", reason);
     }
 
     public void Dropped(int count, string reason)
@@ -116,10 +121,11 @@ internal sealed partial class MqttReport
     }
 
     /// <summary>Counts a message, and returns false if it is not to be stored.</summary>
-    /// <param name="message">The message.</param>
+    /// <param name="delivery">The message.</param>
     /// <param name="pattern">The index of its pattern; null for none.</param>
-    public bool Admit(MqttApplicationMessage message, int? pattern)
+    public bool Admit(Delivery delivery, int? pattern)
     {
+        MqttApplicationMessage message = delivery.Message;
         lock (_gate)
         {
             if (pattern is null)
@@ -131,14 +137,14 @@ internal sealed partial class MqttReport
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
             status.Messages++;
-            status.Retained += message.Retain ? 1 : 0;
-            if (!message.Retain && message.Payload.Length > MaxPayloadBytes)
+            status.Retained += delivery.IsReplay ? 1 : 0;
+            if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)
             {
                 status.Invalid++;
                 Fail(status, message, "Skipped a message", $"it has {message.Payload.Length} bytes, and the limit is {MaxPayloadBytes}");
             }
 
-            return !message.Retain && message.Payload.Length <= MaxPayloadBytes;
+            return !delivery.IsReplay && message.Payload.Length <= MaxPayloadBytes;
         }
     }
 
@@ -153,6 +159,7 @@ internal sealed partial class MqttReport
             {
                 status.SkippedMembers += kind == MessageFault.SkippedMember ? 1 : 0;
                 status.ReplacedTimes += kind == MessageFault.ReplacedTime ? 1 : 0;
+                status.Overwrites += kind == MessageFault.EqualTime ? 1 : 0;
                 Fail(status, message, Describe(kind), reason);
             }
         }
@@ -176,6 +183,7 @@ internal sealed partial class MqttReport
     {
         MessageFault.SkippedMember => "Skipped a value",
         MessageFault.ReplacedTime => "Used the time of receipt",
+        MessageFault.EqualTime => "A message overwrote another",
         _ => "Skipped a row",
     };
 

@@ -3,6 +3,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Mqtt;
@@ -18,7 +19,9 @@ internal sealed class MqttSubscriber(
     private static readonly TimeSpan StableConnection = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RoleCheckInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxBacklogWait = TimeSpan.FromMinutes(5);
 
+    private readonly string[] _filters = TopicFilters.WithoutOverlaps(options.Patterns.Select(pattern => pattern.Filter));
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
     private int _shortConnections; // in a row
@@ -82,17 +85,35 @@ internal sealed class MqttSubscriber(
             aborted.CancelAfter(queue.Bytes > 0 || report.IsConnected ? DrainTimeout : TimeSpan.Zero);
         });
         Task roleWatch = AbortUnlessPrimaryAsync(aborted);
+        Task<string?>? storing = null;
         try
         {
             MqttSession session = await MqttSession.OpenAsync(state, options.ClientId, aborted.Token);
             bool isPresent = await connection.ConnectAsync(session.ClientId, aborted.Token);
-            if (!isPresent && session.Filters is not [])
+            if (!isPresent && (session.Filters is not [] || host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null))
             {
-                report.SessionLost();
+                report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
             }
 
-            report.Connected(session.ClientId, queue, await UpdateSubscriptionsAsync(connection, session, aborted.Token));
-            return await StoreAsync(connection, queue, aborted.Token);
+            storing = StoreAsync(connection, queue, aborted.Token);
+
+            // In 3.1.1, subscribing replays the retained messages, which the backlog must not be taken for. The session should have the filters already.
+            if (!options.IsVersion5 && isPresent && session.Filters.SequenceEqual(_filters))
+            {
+                report.Connected(session.ClientId, queue, refusal: null);
+                for (long start = time.GetTimestamp(); !queue.IsIdle && !storing.IsCompleted && time.GetElapsedTime(start) < MaxBacklogWait;)
+                {
+                    await Task.WhenAny(storing, Task.Delay(RoleCheckInterval, time, aborted.Token));
+                }
+            }
+
+            if (!storing.IsCompleted)
+            {
+                queue.HasSubscribed = true;
+                report.Connected(session.ClientId, queue, await UpdateSubscriptionsAsync(connection, session, aborted.Token));
+            }
+
+            return await storing;
         }
         catch (Exception error)
         {
@@ -102,20 +123,19 @@ internal sealed class MqttSubscriber(
         }
         finally
         {
-            queue.Abandon();
             await aborted.CancelAsync();
-            await roleWatch;
+            await Task.WhenAll(roleWatch, storing ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            queue.Abandon();
         }
     }
 
     // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
     private async Task<string?> UpdateSubscriptionsAsync(BrokerConnection connection, MqttSession session, CancellationToken cancellationToken)
     {
-        string[] filters = TopicFilters.WithoutOverlaps(options.Patterns.Select(pattern => pattern.Filter));
-        session = await session.WithAsync([.. filters.Union(session.Filters)], state, cancellationToken);
-        string? refusal = await connection.SubscribeAsync(filters, cancellationToken);
-        await connection.UnsubscribeAsync([.. session.Filters.Except(filters)], cancellationToken);
-        await session.WithAsync(filters, state, cancellationToken);
+        session = await session.WithAsync([.. _filters.Union(session.Filters)], state, cancellationToken);
+        string? refusal = await connection.SubscribeAsync(_filters, cancellationToken);
+        await connection.UnsubscribeAsync([.. session.Filters.Except(_filters)], cancellationToken);
+        await session.WithAsync(_filters, state, cancellationToken);
         return refusal;
     }
 

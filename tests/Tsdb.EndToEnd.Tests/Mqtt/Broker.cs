@@ -61,7 +61,8 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
     {
         foreach (string[] part in messages.Chunk(10_000)) // mosquitto_pub ends early once its packet IDs wrap around
         {
-            await RunPublisherAsync(System.Text.Encoding.UTF8.GetBytes(string.Concat(part.Select(message => message + "\n"))), "-t", topic, "-q", $"{qos}", "-l");
+            byte[] lines = System.Text.Encoding.UTF8.GetBytes(string.Concat(part.Select(message => message + "\n")));
+            await RunPublisherAsync(lines, "-t", topic, "-q", $"{qos}", "-l");
         }
     }
 

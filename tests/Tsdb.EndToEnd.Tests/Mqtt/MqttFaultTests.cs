@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.Testing.Files;
@@ -137,6 +139,60 @@ public sealed class MqttFaultTests
 
         await Subscriber.UntilNumberAsync(server, CountAll, 2);
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Subscribe_WithoutTheStateFile_ReportsTheGap()
+    {
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, [Topic]))
+        {
+            await first.TerminateAsync();
+            await first.WaitForExitAsync();
+        }
+
+        File.Delete(_directory["data/STATE"]);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic]);
+
+        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64(), Is.EqualTo(1), server.Output);
+    }
+
+    // Aedes does so, and Mosquitto does not, so this test speaks MQTT 3.1.1 itself.
+    [Test]
+    public async Task Subscribe_BrokerThatKeepsTheRetainFlagInTheSession_StoresTheBacklogButNotTheReplay()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            _directory["data"], "--mqtt-broker", $"mqtt://{listener.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
+        using (TcpClient first = await listener.AcceptTcpClientAsync())
+        {
+            await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
+            await GrantAsync(first.GetStream());
+            await Subscriber.UntilConnectedAsync(server);
+        }
+
+        using TcpClient second = await listener.AcceptTcpClientAsync();
+        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, .. Retained(1)]);
+        await GrantAsync(second.GetStream());
+        await second.GetStream().WriteAsync(Retained(2));
+
+        await Subscriber.UntilHandledAsync(server, 2);
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(1));
+
+        static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+
+        static async Task GrantAsync(NetworkStream stream)
+        {
+            (byte[] header, byte[] body) = (new byte[2], new byte[127]);
+            while (header[0] != 0x82)
+            {
+                await stream.ReadExactlyAsync(header).AsTask().WaitAsync(Eventually.MaxWait);
+                await stream.ReadExactlyAsync(body.AsMemory(0, header[1]));
+            }
+
+            await stream.WriteAsync((byte[])[0x90, 3, body[0], body[1], 1]);
+        }
     }
 
     [Test]

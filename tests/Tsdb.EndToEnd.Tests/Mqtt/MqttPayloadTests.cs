@@ -28,7 +28,14 @@ public sealed class MqttPayloadTests
         ("home/attic/last_seen", "1700000000", ["home,room=attic last_seen=1700000000 now"]),
         ("home/attic/power", """{"value":7,"unit":"W","ts":1700000000}""", ["""home,room=attic power=7,power_unit="W" 1700000000000"""]),
         ("home/attic/power", """{"value":8,"unit":"W","ts":1700000000001}""", ["""home,room=attic power=8,power_unit="W" 1700000000001"""]),
-        ("any/level", "\uFEFF 5\r\n", ["level value=5 now"]),
+        ("home/attic/level", "\uFEFF 5\r\n", ["home,room=attic level=5 now"]),
+        ("any/probe", """{"Serial":"28E5","t":nan,"note":"nan, inf"}""", ["""probe note="nan, inf",serial="28E5" now"""]),
+        ("any/text", "[INFO] started", ["""text value="[INFO] started" now"""]),
+        ("any/text", "temp=21.5 hum=40", ["""text value="temp=21.5 hum=40" now"""]),
+        ("state/a", "Error code=5", ["""state,topic=a value="Error code=5" now"""]),
+        ("any/twice", """{"ts":1700000000,"v":1}""", []),
+        ("any/twice", """{"ts":1700000000,"v":2}""", ["twice v=2 1700000000000"]),
+        ("any/twice", """{"ts":1700000000,"v":2}""", []),
         ("any/batch", """[{"sensor":"a","v":1,"ts":1700000000},{"sensor":"b","v":2,"ts":1700000000}]""",
             ["""batch sensor="a",v=1 1700000000000""", """batch sensor="b",v=2 1700000000000"""]),
         ("lines/a", "# CONTEXT-DATABASE: other\ncpu,host=x load=1i 1700000000\r\ncpu,site=own load=2i\nlog text=\"a 1\nb\" 1700000000000",
@@ -50,6 +57,7 @@ public sealed class MqttPayloadTests
         [
             "zigbee2mqtt/{device}?db=home", "tele/zoned/SENSOR?db=home&measurement=zoned&timezone=Europe/Berlin", "tele/{device}/SENSOR?db=home",
             "shelly/{device}/status/+?db=home", "home/{room}/{field}?db=home", "any/{measurement}?db=home", "lines/{site}?db=home",
+            "state/+?db=home&payload=value",
         ];
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, topics, "--mqtt-protocol", protocol);
@@ -63,6 +71,7 @@ public sealed class MqttPayloadTests
         Assert.That(await Subscriber.RowsAsync(server), Is.EquivalentTo(Messages.SelectMany(message => message.Rows)), server.Output);
         Assert.That(await Subscriber.SumAsync(server, "skippedMembers"), Is.EqualTo(2));
         Assert.That(await Subscriber.SumAsync(server, "replacedTimes"), Is.EqualTo(2));
+        Assert.That(await Subscriber.SumAsync(server, "overwrites"), Is.EqualTo(1));
         Assert.That(await Subscriber.SumAsync(server, "invalid"), Is.Zero);
         Assert.That(server.Output, Does.Contain("add ?timezone=ZONE to the pattern"));
     }
@@ -93,7 +102,7 @@ public sealed class MqttPayloadTests
     public async Task Subscribe_InvalidOversizedAndRetainedMessages_AreCounted_AndStopNoOther([Values("5", "3.1.1")] string protocol)
     {
         const int Count = 5000;
-        string[] invalid = ["{\"n\":", "m n=\"open", "[1,{]", "m n=1x", "m n=1 99999999999999999999", "{\"n\":\"\\ud800\"}", "m n=1\\"];
+        string[] invalid = ["{\"n\":", "m n=\"open", "[1,{]", "m n=1x", "m n=1 99999999999999999999", "{\"n\":\"\\ud800\"}", "m n=1\\", "{\"n\":nan"];
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await broker.PublishAsync("m/old", "{\"n\":1}"u8.ToArray(), "-r");
         Task<ServerProcess> StartAsync() => Subscriber.StartAsync(

@@ -215,9 +215,9 @@ internal sealed class ColumnMapping
         }
 
         ColumnRole own = sample.InferRole();
-        if (own == ColumnRole.Tag && !_request.InfersTags)
+        if (!_request.InfersTags && (own == ColumnRole.Tag || ColumnNames.IsIdentifier(sample.Key)))
         {
-            own = sample.Values.All(cell => cell.Kind == CellKind.Number) ? ColumnRole.Field : ColumnRole.String;
+            own = sample.Values.All(cell => cell.Kind == CellKind.Number) ? ColumnRole.Field : ColumnRole.String; // "28E5" is no number
         }
 
         ColumnRole? stored = _request.Stored.RoleOf(sample.Key, own);
