@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.Messages;
 using Tsdb.Monitoring.Http;
@@ -37,6 +38,13 @@ internal sealed class MqttOptions
             return patterns is [] || reader.IsSet(MqttSettings.Broker) ? null : throw Needs(MqttSettings.Topics, MqttSettings.Broker.Option);
         }
 
+        return Read(reader, broker, patterns);
+    }
+
+    // Not inlined, because JIT-compiling it loads Tsdb.Monitoring.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static MqttOptions Read(SettingReader reader, string broker, TopicPattern[] patterns)
+    {
         if (!Uri.TryCreate(broker, UriKind.Absolute, out Uri? url)
             || url is not { Scheme: "mqtt" or "mqtts", UserInfo: "", PathAndQuery: "/", Fragment: "", Host: not "" })
         {

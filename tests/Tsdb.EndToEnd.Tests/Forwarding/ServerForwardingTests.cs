@@ -107,7 +107,7 @@ public sealed class ServerForwardingTests
         ClientProgram.Require("nginx");
         (int port, int targetPort) = (PeerProcess.FreePort(), PeerProcess.FreePort());
         await File.WriteAllTextAsync(_directory["nginx.conf"], $$"""
-            daemon off; master_process off; pid nginx.pid; error_log stderr; events {}
+            daemon off; master_process off; user {{Environment.UserName}}; pid nginx.pid; error_log stderr; events {}
             http {
                 access_log off; client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path f; uwsgi_temp_path u; scgi_temp_path s;
                 server {

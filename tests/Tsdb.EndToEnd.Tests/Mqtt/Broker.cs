@@ -42,7 +42,7 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
     {
         await DisposeAsync();
         string file = Path.Combine(directory, "mosquitto.conf");
-        string global = $"per_listener_settings true\nuser {Environment.UserName}\nmax_queued_messages 0";
+        string global = $"user {Environment.UserName}\nmax_queued_messages 0";
         await File.WriteAllTextAsync(file, $"{global}\nlistener {Port} 127.0.0.1\nallow_anonymous true\n{configuration}\n");
         _process = Process.Start(new ProcessStartInfo(ClientProgram.PathOf("mosquitto"), ["-c", file]) { RedirectStandardError = true })!;
         _process.ErrorDataReceived += (_, line) =>

@@ -50,6 +50,20 @@ public sealed partial class EverySettingTests
         ["Write:UdpDatabase"] = "proxmox",
         ["Write:UdpPrecision"] = "s",
         ["Write:UdpToken"] = "word",
+        ["Forward:Url"] = "http://127.0.0.1:1",
+        ["Forward:Token"] = "word",
+        ["Forward:Labels"] = "site=a",
+        ["Forward:Match"] = "up",
+        ["Mqtt:Broker"] = "mqtt://127.0.0.1:1",
+        ["Mqtt:Topics"] = "a/{device}",
+        ["Mqtt:Username"] = "meter",
+        ["Mqtt:Password"] = "word",
+        ["Mqtt:TlsAuthority"] = "ca.pem",
+        ["Mqtt:TlsCertificate"] = "client.pem",
+        ["Mqtt:TlsKey"] = "key.pem",
+        ["Mqtt:ClientId"] = "second",
+        ["Mqtt:Protocol"] = "3.1.1",
+        ["Mqtt:Token"] = "word",
         ["Otlp:Listen"] = "127.0.0.1:1",
         ["Otlp:PromoteResourceAttributes"] = "host.name",
         ["Otlp:IgnoreResourceAttributes"] = "host.name",
@@ -76,6 +90,8 @@ public sealed partial class EverySettingTests
     // The first only relaxes the validation of another setting, the second is accepted for compatibility, and the rest need flags of Prometheus.
     private static readonly string[] WithoutOption = ["AllowAnonymous", "Query:WarmUp", "Prometheus:AlsoListen", "Prometheus:OpenAccess"];
 
+    private static readonly string[] Subscriber = ["--mqtt-broker", "mqtts://127.0.0.1:1", "--mqtt-topics", "a"];
+
     // The flags that a setting requires.
     private static readonly Dictionary<string, string[]> Prerequisites = new()
     {
@@ -84,6 +100,16 @@ public sealed partial class EverySettingTests
         ["Write:UdpDatabase"] = ["--write-udp-listen", "127.0.0.1:1"],
         ["Write:UdpPrecision"] = ["--write-udp-listen", "127.0.0.1:1"],
         ["Write:UdpToken"] = ["--write-udp-listen", "127.0.0.1:1"],
+        ["Mqtt:Broker"] = ["--mqtt-topics", "a"],
+        ["Mqtt:Topics"] = ["--mqtt-broker", "mqtt://127.0.0.1:1"],
+        ["Mqtt:Username"] = Subscriber,
+        ["Mqtt:Password"] = [.. Subscriber, "--mqtt-username", "meter"],
+        ["Mqtt:TlsAuthority"] = Subscriber,
+        ["Mqtt:TlsCertificate"] = Subscriber,
+        ["Mqtt:TlsKey"] = [.. Subscriber, "--mqtt-tls-certificate", "client.pem"],
+        ["Mqtt:ClientId"] = Subscriber,
+        ["Mqtt:Protocol"] = Subscriber,
+        ["Mqtt:Token"] = Subscriber,
         ["Storage:TierAfter"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierEndpoint"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierRegion"] = ["--storage-tier-url", "s3://bucket/tsdb"],
@@ -152,7 +178,7 @@ public sealed partial class EverySettingTests
     {
         string[] prerequisites = Prerequisites.GetValueOrDefault(setting.Key, []);
         ServerOptions seen = await ReadAsync([.. arguments, .. prerequisites], variables);
-        ServerOptions without = await ReadAsync(prerequisites);
+        ServerOptions without = await ReadAsync(setting.Key is "Mqtt:Broker" or "Mqtt:Topics" ? [] : prerequisites); // these two need each other
         Assert.That(seen.InEffect.Single(entry => entry.Setting == setting).Values, Is.EqualTo(new[] { example }));
         Assert.That(WithoutOption.Contains(setting.Key) || TextOf(seen) != TextOf(without), $"{setting.Key} is read but has no effect.");
     }
@@ -175,7 +201,8 @@ public sealed partial class EverySettingTests
         Query.QueryMemory memory => TextOf(memory.MaxBytes),
         IEnumerable items => string.Join(',', items.Cast<object?>().Select(TextOf)),
         ServerOptions or ClusterOptions or HttpOptions or WriteOptions or OtlpReceiverOptions or Ingest.Otlp.OtlpOptions or QueryOptions
-            or MonitoringOptions or Storage.StorageOptions or Query.QueryEngineOptions or InfluxQL.InfluxQLOptions => string.Join(
+            or MonitoringOptions or Storage.StorageOptions or Query.QueryEngineOptions or InfluxQL.InfluxQLOptions or MqttOptions
+            or Embedded.Forwarding.ForwardOptions => string.Join(
             ';',
             value.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
                 .Where(property => property.Name != nameof(ServerOptions.InEffect)).Select(property => TextOf(property.GetValue(value)))),

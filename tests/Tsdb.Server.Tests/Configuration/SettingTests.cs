@@ -21,7 +21,8 @@ public sealed class SettingTests
         Type[] lists = [typeof(Settings), typeof(AccessSettings), typeof(ProviderSettings), typeof(OtlpSettings),
             typeof(MemorySettings), typeof(PushSettings), typeof(IngestSettings), typeof(StreamSettings), typeof(TelemetrySettings), typeof(ShardingSettings),
             typeof(UdpSettings), typeof(MonitoringSettings), typeof(InfluxSettings), typeof(TierSettings), typeof(HttpSettings), typeof(WriteSettings),
-            typeof(QuerySettings), typeof(DashboardSettings), typeof(StorageSettings), typeof(OtlpTranslationSettings), typeof(TenantSettings)];
+            typeof(QuerySettings), typeof(DashboardSettings), typeof(StorageSettings), typeof(OtlpTranslationSettings), typeof(TenantSettings),
+            typeof(ForwardSettings), typeof(MqttSettings)];
         int declared = lists.SelectMany(list => list.GetProperties()).Count(property => typeof(Setting).IsAssignableFrom(property.PropertyType));
         Assert.That(Settings.All.Distinct().Count(), Is.EqualTo(declared));
     }

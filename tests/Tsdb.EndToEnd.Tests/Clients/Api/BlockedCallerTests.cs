@@ -10,6 +10,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 using Calls = System.Collections.Generic.Dictionary<string, System.Action>;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
@@ -48,6 +49,8 @@ public sealed class BlockedCallerTests
     {
         using var directory = new TemporaryDirectory();
         TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(directory["data"]);
+        await using ServerProcess target = await ServerProcess.StartAsync(directory["target"]);
+        var forwarding = new TimeSeriesDatabaseOptions { Forward = new() { Url = target.Client.BaseAddress } };
         Calls calls = new(CommonCalls(db).Concat(LibraryWrites(db)).Concat(LibraryReads(db)))
         {
             [nameof(db.CompactAsync)] = () => db.CompactAsync().Wait(),
@@ -55,6 +58,12 @@ public sealed class BlockedCallerTests
             [nameof(db.SnapshotAsync)] = () => db.SnapshotAsync().Wait(),
             [nameof(db.DeleteTenantAsync)] = () => db.DeleteTenantAsync(new TenantId(7)).Wait(),
             [nameof(RetentionExtensions.ApplyRetentionAsync)] = () => db.ApplyRetentionAsync().Wait(),
+            [nameof(ForwardingExtensions.WaitForwardedAsync)] = () =>
+            {
+                using TimeSeriesDatabase source = TimeSeriesDatabase.OpenAsync(directory["source"], forwarding).Result;
+                source.Write("forwarded", 1);
+                Assert.That(source.WaitForwardedAsync().Result.SentValues, Is.Positive);
+            },
             [nameof(db.StartAsync)] = () => db.StartAsync(CancellationToken.None).Wait(),
             [nameof(db.DisposeAsync)] = () => Wait(db.DisposeAsync()),
             [nameof(db.OpenAsync)] = () => TimeSeriesDatabase.OpenAsync(directory["data"]).Result.Dispose(),
