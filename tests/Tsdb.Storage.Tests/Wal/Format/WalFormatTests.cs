@@ -59,7 +59,7 @@ internal sealed class WalFormatTests
     {
         string document = FormatDocument.Text;
         string section = document[document.IndexOf("\n## WAL\n", StringComparison.Ordinal)..];
-        int start = section.IndexOf("```\n", StringComparison.Ordinal) + 4;
+        int start = section.IndexOf("```\n", section.IndexOf("\n### Example\n", StringComparison.Ordinal), StringComparison.Ordinal) + 4;
         string block = section[start..section.IndexOf("\n```", start, StringComparison.Ordinal)];
         return [.. block.Split('\n').SelectMany(line => line.Split("  ")[0].Split(' ')).Select(text => Convert.ToByte(text, 16))];
     }
