@@ -63,12 +63,14 @@ public sealed class WholeRowTests
         string condition = string.Join(" AND ", Enumerable.Range(0, fields).Select(field => $"f{field} > 5"));
         Dictionary<string, double> calls = [];
         double before = await node.MetricAsync("cluster_calls_total", "\"Read\"");
-        foreach (string statement in Statements)
+
+        // The metric also counts background reads, such as the one that learns tags 10 s after the start, so each statement has its lowest count.
+        foreach (string statement in Statements.Concat(Statements).Concat(Statements))
         {
             string query = Uri.EscapeDataString(statement.Replace("$all", condition, StringComparison.Ordinal));
             Assert.That(await node.SendAsync($"GET /query?db=d{fields}&q={query}"), Does.Contain("\"values\""));
             double after = await node.MetricAsync("cluster_calls_total", "\"Read\"");
-            calls[statement] = after - before;
+            calls[statement] = Math.Min(after - before, calls.GetValueOrDefault(statement, double.MaxValue));
             before = after;
         }
 
