@@ -17,7 +17,7 @@ internal sealed class BacklogSender(StorageEngine storage, ForwardedData data, F
     private readonly EncodedBatch _lines = new();
     private readonly BatchEncoder _encoder = new(data, state.Report);
     private TimeRange _slice = TimeRange.None; // that of the lines
-    private TimeRange? _recent; // sent before the rest; null to find it anew
+    private TimeRange? _recent; // sent before the rest; null to find it again
 
     /// <summary>True if a slice must be completed before any newer value is sent.</summary>
     public bool IsPartlySent => _lines.IsPartlySent;

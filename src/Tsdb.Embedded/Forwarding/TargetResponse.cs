@@ -4,7 +4,7 @@ namespace Tsdb.Embedded.Forwarding;
 /// <param name="Error">Why it must be repeated; null if the target has dealt with all its lines.</param>
 internal sealed record TargetResponse(string? Error)
 {
-    /// <summary>The values that the target has rejected for good; null for none.</summary>
+    /// <summary>The values that the target has rejected permanently; null for none.</summary>
     public (long Values, string Reason)? Rejection { get; init; }
 
     public bool IsTooLarge { get; init; }

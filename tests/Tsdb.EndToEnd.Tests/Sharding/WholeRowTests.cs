@@ -23,6 +23,8 @@ public sealed class WholeRowTests
         await using var cluster = new ClusterHarness();
         ServerProcess node = await StartTwoGroupsAsync(cluster);
 
+        // A new primary learns the tags of its tables within 10 s. With tables, those reads would be counted too.
+        await Task.Delay(TimeSpan.FromSeconds(15));
         Dictionary<string, double> ofTwo = await CountCallsAsync(node, fields: 2);
         Dictionary<string, double> ofTen = await CountCallsAsync(node, fields: 10);
 
@@ -63,14 +65,12 @@ public sealed class WholeRowTests
         string condition = string.Join(" AND ", Enumerable.Range(0, fields).Select(field => $"f{field} > 5"));
         Dictionary<string, double> calls = [];
         double before = await node.MetricAsync("cluster_calls_total", "\"Read\"");
-
-        // The metric also counts background reads, such as the one that learns tags 10 s after the start, so each statement has its lowest count.
-        foreach (string statement in Statements.Concat(Statements).Concat(Statements))
+        foreach (string statement in Statements)
         {
             string query = Uri.EscapeDataString(statement.Replace("$all", condition, StringComparison.Ordinal));
             Assert.That(await node.SendAsync($"GET /query?db=d{fields}&q={query}"), Does.Contain("\"values\""));
             double after = await node.MetricAsync("cluster_calls_total", "\"Read\"");
-            calls[statement] = Math.Min(after - before, calls.GetValueOrDefault(statement, double.MaxValue));
+            calls[statement] = after - before;
             before = after;
         }
 
