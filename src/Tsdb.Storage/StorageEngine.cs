@@ -275,7 +275,7 @@ public sealed class StorageEngine : IAsyncDisposable
     /// <summary>Rewrites existing samples for replicas that deleted them; see <see cref="SampleRewriter"/>.</summary>
     internal async Task<bool> TryRewriteAsync(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
-        var rewriter = new SampleRewriter(UnreplicatedAppender, Stored.Series.Retained, _deleter);
+        var rewriter = new SampleRewriter(UnreplicatedAppender, Stored.Appender.Gate, Stored.Series.Retained, _deleter);
         bool isComplete = await Task.Run(() => rewriter.TryRun(selector, range, cancellationToken), cancellationToken).ConfigureAwait(false);
         await SyncAsync(cancellationToken).ConfigureAwait(false);
         return isComplete;

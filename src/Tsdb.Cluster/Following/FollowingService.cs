@@ -125,10 +125,15 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
                 ReturnPart part = requestStream.Current;
                 RejectOldCaller(context, hasOldFormat: part.Catalog is not null || !replica.IsMember); // a standby calls Merge
                 StorageEngine storage = RequirePrimary().Database.Storage;
-                returned ??= new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)part.Shards)
+                returned ??= new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)part.Shards)
                 {
                     Shards = replica.ReturnableShards,
                 };
+                foreach (Records records in part.Preview)
+                {
+                    returned.Preview((int)records.Shard, records.Bytes.Span);
+                }
+
                 if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
                     Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
                 {

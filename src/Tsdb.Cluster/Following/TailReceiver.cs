@@ -61,12 +61,17 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
         Tombstone[] later = [];
         int deletionsSeen = 0;
-        var samples = new ReturnedSamples(storage.UnreplicatedAppender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
+        var samples = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
         while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
         {
             if (parts.Current.Catalog is not null)
             {
                 throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
+            }
+
+            foreach (Records records in parts.Current.Preview)
+            {
+                samples.Preview((int)records.Shard, records.Bytes.Span);
             }
 
             deletionsSeen += parts.Current.IsDeletion ? 1 : 0;

@@ -6,6 +6,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
+using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Tombstones;
@@ -15,32 +16,35 @@ namespace Tsdb.Storage.Replication;
 
 /// <summary>Merges the samples of another node's WAL tail into this database. Handles one feed from its start. Not thread-safe.</summary>
 /// <remarks>
-/// An existing sample takes precedence, unless it came from an earlier part of the same tail. If the two differ, it is rewritten, so that the other node
-/// converges on it when it replays this WAL.
+/// An existing sample takes precedence. If the two differ, it is rewritten, so that the other node converges on it when it replays this WAL. Only the last
+/// version of each sample in the tail is merged, so an interrupted merge leaves nothing that its repetition would have to replace.
 /// </remarks>
 internal sealed class ReturnedSamples
 {
-    private readonly IAppender _appender;
+    private readonly EngineAppender _appender;
     private readonly ISeriesSource _existing;
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
+    private readonly TailOverwrites _overwrites = new();
+    private readonly WalDecoder _previewDecoder;
     private readonly WalDecoder _decoder;
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
-    private readonly Dictionary<LabelSet, MergedTimes> _merged = [];
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
     private readonly Dictionary<long, byte[]> _opaque = [];
 
     /// <summary>Creates a merger for one feed.</summary>
-    /// <param name="appender">Receives the samples.</param>
+    /// <param name="appender">The appender of clients. Its replicas are not waited for.</param>
     /// <param name="existing">The existing samples.</param>
     /// <param name="deletions">Returns the deletions that follow the records; samples that they cover are skipped.</param>
     /// <param name="shardCount">The shard count of the other database.</param>
-    public ReturnedSamples(IAppender appender, ISeriesSource existing, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
+    public ReturnedSamples(EngineAppender appender, ISeriesSource existing, Func<IReadOnlyList<Tombstone>> deletions, int shardCount)
     {
         _appender = appender;
         _existing = existing;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
+        _previewDecoder = new WalDecoder(
+            Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor((series, timestampNs, _, _) => _overwrites.Add(series, timestampNs))));
         _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor(Collect) { State = State }));
     }
 
@@ -53,6 +57,10 @@ internal sealed class ReturnedSamples
     /// <summary>The number of samples merged so far that were missing.</summary>
     public long Count { get; private set; }
 
+    /// <summary>Reads a run of records without merging it. Call for the whole feed first, unless its sender is release 0.5.0, which sends it once.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
+    public void Preview(int shard, ReadOnlySpan<byte> records) => _previewDecoder.Read(shard, records);
+
     /// <summary>Merges the samples of a run of records, and waits until they are durable.</summary>
     /// <param name="shard">The source shard.</param>
     /// <param name="records">Whole records.</param>
@@ -63,6 +71,27 @@ internal sealed class ReturnedSamples
     {
         _samples.Clear();
         _decoder.Read(shard, records.Span);
+        if (_samples.Count == 0)
+        {
+            return;
+        }
+
+        int count = 0;
+        _appender.AppendDerived(RangeOf([.. _samples.Values.SelectMany(samples => samples)]), () =>
+        {
+            count = FillBatch(cancellationToken);
+            return _batch;
+        });
+        await _appender.Unreplicated.WaitAsync(_batch, Durability.Always, cancellationToken).ConfigureAwait(false);
+        Count += count;
+    }
+
+    private static TimeRange RangeOf(List<Entry> samples) => new(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
+
+    // Returns the number of samples that were missing.
+    private int FillBatch(CancellationToken cancellationToken)
+    {
+        _batch.Reset();
         int count = 0;
         ShardSet? shards = Shards();
         foreach ((LabelSet labels, List<Entry> samples) in _samples.Where(series => ShardFilter.Includes(shards, series.Key.Canonical)))
@@ -76,10 +105,7 @@ internal sealed class ReturnedSamples
             }
         }
 
-        _appender.Append(_batch);
-        await _appender.WaitAsync(_batch, Durability.Always, cancellationToken).ConfigureAwait(false);
-        _batch.Reset();
-        Count += count;
+        return count;
     }
 
     // Returns true if the sample was missing and is added.
@@ -123,39 +149,37 @@ internal sealed class ReturnedSamples
     {
         _floats.Clear();
         _opaque.Clear();
-        MergedTimes merged = CollectionsMarshal.GetValueRefOrAddDefault(_merged, labels, out _) ??= new MergedTimes();
-        TimeRange range = merged.Extend(new TimeRange(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs)));
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
-        using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, range), cancellationToken);
+        using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, RangeOf(samples)), cancellationToken);
         while (cursor.MoveNext())
         {
             if (cursor.Labels.SequenceEqual(labels.Canonical)) // series with additional labels match too
             {
-                Read(cursor, merged);
+                Read(cursor);
             }
         }
-
-        merged.OnRead(range);
     }
 
-    private void Read(ISeriesCursor cursor, MergedTimes merged)
+    private void Read(ISeriesCursor cursor)
     {
-        foreach (Sample sample in cursor.Columns.ReadSamples().Where(sample => !merged.IsMerged(sample.TimestampNs)))
+        foreach (Sample sample in cursor.Columns.ReadSamples())
         {
             _floats[sample.TimestampNs] = sample.Value;
         }
 
         while (cursor.Histograms.MoveNext())
         {
-            if (!merged.IsMerged(cursor.Histograms.TimestampNs))
-            {
-                _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
-            }
+            _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
         }
     }
 
     private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
+        if (_overwrites.IsOverwritten(series, timestampNs))
+        {
+            return;
+        }
+
         ref List<Entry>? ofSeries = ref CollectionsMarshal.GetValueRefOrAddDefault(_samples, series, out _);
         (ofSeries ??= []).Add(new Entry(timestampNs, value, encoded.IsEmpty ? null : encoded.ToArray()));
     }

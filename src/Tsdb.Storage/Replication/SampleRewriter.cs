@@ -5,14 +5,16 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
+using Tsdb.Storage.Head.Shards;
 
 namespace Tsdb.Storage.Replication;
 
 /// <summary>Appends existing samples to the WAL again, to restore them on replicas that deleted them. Safe for concurrent use.</summary>
 /// <param name="appender">Receives the samples.</param>
+/// <param name="clients">Blocks the writes of clients meanwhile, so that the rewrite cannot undo one.</param>
 /// <param name="existing">The existing samples.</param>
-/// <param name="deleter">Blocks deletions meanwhile, so that the rewrite cannot undo one.</param>
-internal sealed class SampleRewriter(IAppender appender, ISeriesSource existing, SampleDeleter deleter)
+/// <param name="deleter">Likewise blocks deletions.</param>
+internal sealed class SampleRewriter(IAppender appender, AppendGate clients, ISeriesSource existing, SampleDeleter deleter)
 {
     private const int MaxSamples = 1_000_000; // above this, a full resync is as fast
     private const int BatchSamples = 50_000;
@@ -22,7 +24,7 @@ internal sealed class SampleRewriter(IAppender appender, ISeriesSource existing,
     public bool TryRun(IReadOnlyList<LabelMatcher> selector, TimeRange range, CancellationToken cancellationToken)
     {
         bool isComplete = false;
-        deleter.Exclusively(() => isComplete = TryWrite(new SeriesSelection(selector, range), cancellationToken));
+        deleter.Exclusively(() => clients.Pause(() => isComplete = TryWrite(new SeriesSelection(selector, range), cancellationToken)));
         return isComplete;
     }
 

@@ -51,6 +51,22 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
+    public async Task FormerPrimary_OverwriteInItsTail_IsMerged()
+    {
+        TestServer second = await PromoteAfterAsync(async () =>
+        {
+            await First.Database.WriteLinesAsync("m s=\"old\" 1");
+            await First.DeleteAsync("cpu", 9, 9); // so that the two writes are sent in different parts
+            await First.Database.WriteLinesAsync("m s=\"new\" 1");
+        });
+
+        TestServer returned = await StartAsync("first", second.Address);
+
+        await AssertConvergedAsync(second, returned, 0, 1, 2, 3, 4, 5, 6, 7, 8);
+        Assert.That(new[] { second, returned }.Select(server => server.Database.DescribeValues()), Has.All.EqualTo("new"));
+    }
+
+    [Test]
     public async Task FormerPrimary_SamplesThatThePromotedNodeDeleted_StayDeleted()
     {
         TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));

@@ -7,6 +7,7 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Tests.Engine;
+using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -167,7 +168,7 @@ public sealed class FollowingTests
         await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
         now.Engine.Replicas = new TooFewReplicas(); // until the returning node is in sync
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
-        var returned = new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
+        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
 
         await ReturnAsync(feed, returned);
 
@@ -177,22 +178,55 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task ReturnedSamples_OverwrittenInALaterPartOfTheTail_HaveTheirLastValues()
+    public async Task ReturnedSamples_OverwrittenInALaterPartOfTheTail_HaveTheirLastValues([Range(0, 9)] int partsBeforeInterruption)
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
         await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
         await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
         await now.WriteAsync((cpu, 2, 7), (cpu, 4, 8));
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
-        var returned = new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => [], shardCount: 1);
-
+        List<byte[]> parts = [];
         foreach ((long timeNs, double value) in ((long, double)[])[(1, 1), (2, 1), (5, 1), (1, 2), (2, 2), (4, 2), (5, 2), (3, 2), (3, 3)])
         {
             await former.WriteAsync((cpu, timeNs, value));
-            await ReturnAsync(feed, returned);
+            parts.Add(feed.TryRead()!.Value.Records.Single().Bytes.ToArray());
+        }
+
+        foreach (int count in (int[])[partsBeforeInterruption, parts.Count])
+        {
+            var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => [], shardCount: 1);
+            parts.ForEach(part => returned.Preview(0, part));
+            foreach (byte[] part in parts.Take(count))
+            {
+                await returned.ApplyAsync(0, part, CancellationToken.None);
+            }
         }
 
         Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 2), new(2, 7), new(3, 3), new(4, 8), new(5, 2) }));
+    }
+
+    [Test]
+    public async Task ReturnedSamples_ClientWritesBetweenReadAndAppend_KeepTheClientsValues()
+    {
+        LabelSet cpu = LabelSet.OfMetric("cpu");
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
+        await former.WriteAsync((cpu, 1, 1), (cpu, 2, 1), (cpu, 3, 1));
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
+        await now.WriteAsync((cpu, 2, 7));
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
+        Task? client = null;
+
+        await ReturnAsync(feed, new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, WriteOnce, shardCount: 1));
+        await client!;
+
+        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 9), new(2, 9), new(3, 1) }));
+
+        // The deletions are requested after the existing samples were read.
+        Tombstone[] WriteOnce()
+        {
+            client ??= now.WriteAsync((cpu, 1, 9), (cpu, 2, 9));
+            return [];
+        }
     }
 
     [Test]
@@ -208,7 +242,7 @@ public sealed class FollowingTests
         await now.WriteAsync((cpu, 2, 2));
         using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
 
-        await ReturnAsync(feed, new ReturnedSamples(now.Engine.UnreplicatedAppender, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
+        await ReturnAsync(feed, new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
 
         Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(2, 2), new(9, 9) }));
         Assert.That(now.ReadAll()[other], Is.EqualTo(new Sample[] { new(1, 1) }));

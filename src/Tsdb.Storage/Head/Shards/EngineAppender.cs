@@ -1,4 +1,5 @@
 using Tsdb.Model.Placement;
+using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
 using Tsdb.Storage.Postings;
@@ -41,6 +42,9 @@ internal sealed class EngineAppender(
 
     /// <summary>Limits the series that clients create; null for no limit. Does not apply to replicated writes.</summary>
     public SeriesAdmission? Admission { get; init; }
+
+    /// <summary>Pauses the appends of this instance, but not those of <see cref="Unreplicated"/>.</summary>
+    public AppendGate Gate { get; } = new();
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
     public EngineAppender Unreplicated => new(shards, epochs, joint, wide, oldestAcceptedNs, admit, changes, filterSynthetic);
@@ -140,6 +144,7 @@ internal sealed class EngineAppender(
     {
         Replicas?.ThrowIfFull();
         BeginWrite();
+        Gate.Enter();
         try
         {
             Admit(batch);
@@ -148,10 +153,21 @@ internal sealed class EngineAppender(
         finally
         {
             changes.Record(batch); // also after a failure, since some shards may have applied their part
+            Gate.Leave();
             EndWrite();
         }
 
         batch.ClearSamples();
+    }
+
+    /// <summary>Appends, as <see cref="Unreplicated"/> does, a batch that depends on the samples in a range, so that it undoes no concurrent write.</summary>
+    /// <param name="range">The time range that <paramref name="build"/> reads.</param>
+    /// <param name="build">Returns the batch. If that range changes meanwhile, it is called again while other appends wait.</param>
+    public void AppendDerived(TimeRange range, Func<WriteBatch> build)
+    {
+        long mark = changes.Mark();
+        WriteBatch batch = build();
+        Gate.Pause(() => Unreplicated.Append(changes.Since(mark).Exists(range.Overlaps) ? build() : batch));
     }
 
     /// <inheritdoc/>
