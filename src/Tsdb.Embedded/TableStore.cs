@@ -6,6 +6,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
@@ -18,6 +19,8 @@ internal sealed class TableStore(OpenDatabase open) : ITableStore
     public ISeriesSource Series { get; } = RecordingSource.Of(open.Data.Series, open.Tenant.Id, open.Options);
 
     public ISeriesSource TypedSeries => open.Data.TypedSeries;
+
+    public bool WritesCopiesFirst => open.Data.Appender is IRoutingAppender && open.Options.LineProtocol.StoreStrings;
 
     public ISchemaCatalog Schema { get; private init; } = open.Data.Schema;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
 
@@ -75,6 +76,24 @@ internal sealed class PendingWrite : RoutedWrite
         RouteGeneration? generation = null;
         _operations.Add((series, RouteOf(series, table, ref generation), operation));
         SizeBytes += operation.Length;
+    }
+
+    /// <summary>Moves the exact copies of wide integers to a write of their own; null if there are none.</summary>
+    /// <remarks>The strings go with them, since a string and an integer can overwrite each other.</remarks>
+    public PendingWrite? TakeExactCopies()
+    {
+        if (!_histograms.Exists(sample => OpaqueValue.IsInteger(sample.Encoded)))
+        {
+            return null;
+        }
+
+        var copies = new PendingWrite();
+        copies.Tenants.UnionWith(Tenants);
+        copies._generations.AddRange(_generations);
+        copies._histograms.AddRange(_histograms.Where(sample => OpaqueValue.IsFieldValue(sample.Encoded)));
+        copies._histograms.ForEach(sample => copies.Include(sample.Route));
+        _histograms.RemoveAll(sample => OpaqueValue.IsFieldValue(sample.Encoded));
+        return copies;
     }
 
     /// <summary>Returns the labels of a pending series.</summary>
@@ -159,9 +178,11 @@ internal sealed class PendingWrite : RoutedWrite
         }
 
         Route route = generation[series];
-        _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
+        Include(route);
         return route;
     }
+
+    private void Include(Route route) => _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
 
     private void Keep(RouteGeneration generation)
     {

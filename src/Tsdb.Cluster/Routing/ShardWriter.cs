@@ -28,7 +28,65 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private uint _lastTag;
 
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
-    public async Task SendAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken)
+    /// <remarks>Exact copies are stored first, because a wide integer's float would read rounded without its copy, whereas a copy alone is invisible.</remarks>
+    public Task SendAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken) =>
+        pending.TakeExactCopies() is { } copies
+            ? SendCopiesFirstAsync(copies, pending, durability, cancellationToken)
+            : SendPartsAsync(pending, durability, cancellationToken);
+
+    /// <summary>Deletes samples in every group.</summary>
+    /// <param name="selectors">The selectors, with labels in stored form.</param>
+    /// <param name="range">The time range.</param>
+    /// <param name="cancellationToken">Cancels the calls.</param>
+    public Task DeleteAsync(IEnumerable<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) => SendAsync(
+        ShardSet.All, _ => new ShardWrite { Deletions = { selectors.Select(selector => Messages.ToMessage(selector, range)) } }, cancellationToken);
+
+    /// <summary>Sends each group a message without samples.</summary>
+    /// <param name="shards">The virtual shards.</param>
+    /// <param name="build">Returns the message for some of them.</param>
+    /// <param name="cancellationToken">Cancels the calls.</param>
+    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken) =>
+        new ShardFanOut(context, (group, part) => CallAsync(group, part, build(part), cancellationToken), cancellationToken).RunAsync(shards);
+
+    private static RoutedWrite ReportOf(ShardWriteReply reply)
+    {
+        var report = new RoutedWrite
+        {
+            RejectedSeries = reply.RejectedSeries,
+            RejectedFloats = reply.RejectedFloats,
+            RejectedHistograms = reply.RejectedHistograms,
+            RejectedDeferred = reply.RejectedDeferred,
+            DeferredSamples = reply.DeferredSamples,
+        };
+        report.Errors.AddRange(reply.Errors.Select(error => (error.Series, error.Reason)));
+        return report;
+    }
+
+    private async Task SendCopiesFirstAsync(PendingWrite copies, PendingWrite rest, Durability durability, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A copy that replaces another makes the value unreadable until its float follows, so none is sent while a group is known to be down.
+            await new ShardFanOut(context, CheckAsync, cancellationToken).RunAsync(rest.Shards).ConfigureAwait(false);
+            await SendPartsAsync(copies, durability, cancellationToken).ConfigureAwait(false);
+            await SendPartsAsync(rest, durability, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            foreach (PendingWrite unsent in (PendingWrite[])[copies, rest])
+            {
+                unsent.Reject(unsent.Shards);
+                unsent.Clear();
+            }
+
+            rest.Add(copies);
+        }
+
+        Task CheckAsync(GroupView group, ShardSet shards) =>
+            context.Health.FindOutage(group) is { } reason ? throw new GroupDownException(reason, isTransient: false) : Task.CompletedTask;
+    }
+
+    private async Task SendPartsAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken)
     {
         ShardSet unacknowledged = pending.Shards;
         try
@@ -60,34 +118,6 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
                 unacknowledged = unacknowledged.Except(shards);
             }
         }
-    }
-
-    /// <summary>Deletes samples in every group.</summary>
-    /// <param name="selectors">The selectors, with labels in stored form.</param>
-    /// <param name="range">The time range.</param>
-    /// <param name="cancellationToken">Cancels the calls.</param>
-    public Task DeleteAsync(IEnumerable<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) => SendAsync(
-        ShardSet.All, _ => new ShardWrite { Deletions = { selectors.Select(selector => Messages.ToMessage(selector, range)) } }, cancellationToken);
-
-    /// <summary>Sends each group a message without samples.</summary>
-    /// <param name="shards">The virtual shards.</param>
-    /// <param name="build">Returns the message for some of them.</param>
-    /// <param name="cancellationToken">Cancels the calls.</param>
-    public Task SendAsync(ShardSet shards, Func<ShardSet, ShardWrite> build, CancellationToken cancellationToken) =>
-        new ShardFanOut(context, (group, part) => CallAsync(group, part, build(part), cancellationToken), cancellationToken).RunAsync(shards);
-
-    private static RoutedWrite ReportOf(ShardWriteReply reply)
-    {
-        var report = new RoutedWrite
-        {
-            RejectedSeries = reply.RejectedSeries,
-            RejectedFloats = reply.RejectedFloats,
-            RejectedHistograms = reply.RejectedHistograms,
-            RejectedDeferred = reply.RejectedDeferred,
-            DeferredSamples = reply.DeferredSamples,
-        };
-        report.Errors.AddRange(reply.Errors.Select(error => (error.Series, error.Reason)));
-        return report;
     }
 
     // Returns null if the owner needs the labels.

@@ -18,6 +18,7 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
 {
     private StoredField? _notedNaN;
     private StoredField? _notedRounding;
+    private StoredField? _notedAmbiguity;
 
     /// <summary>Converts a column in place.</summary>
     /// <param name="field">The field.</param>
@@ -123,16 +124,25 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
         }
     }
 
-    // Once a field has shown to be stored without copies, its other values are not read twice.
+    // Once a field has shown to be stored without copies, or with ambiguous ones, its other values of that kind are not read twice.
     private FieldValue? Reread(StoredField field, int row, double number)
     {
-        if (ReferenceEquals(_notedRounding, field))
+        bool mayBeAmbiguous = context.Store.WritesCopiesFirst && exactAt(row).IsNumber;
+        if (ReferenceEquals(mayBeAmbiguous ? _notedAmbiguity : _notedRounding, field))
         {
-            return null;
+            return mayBeAmbiguous ? default(FieldValue) : null;
         }
 
         (LabelSet tags, long timeNs) = identify(row);
-        FieldValue? current = OverwrittenInteger.Reread(context, tags, field, timeNs, number);
+        FieldValue? current = OverwrittenInteger.Reread(context, tags, field, timeNs, number, out bool isAmbiguous);
+        if (isAmbiguous)
+        {
+            string problem = $"an overwrite of integers of 2^53 or more in {field.Entry.Name} is incomplete, first for {tags} at {timeNs} ns; write them again";
+            context.Notes.Warn(context.ToleratesCorruption ? $"some values are left out: {problem}" : throw new StatementException(problem));
+            _notedAmbiguity = field;
+            return default(FieldValue);
+        }
+
         if (current is null)
         {
             _notedRounding = field;

@@ -11,14 +11,21 @@ namespace Tsdb.Tables.Fields;
 /// <summary>Reads a wide integer again whose float and exact copy disagree. An overwrite can show in one while the read point hides the other.</summary>
 internal static class OverwrittenInteger
 {
-    /// <summary>Returns its old or its present value, which is none if it was deleted; null if it is stored without an exact copy.</summary>
+    private const int MaxPauses = 100;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Returns its old or its present value, which is none if it was deleted; null if no exact copy matches its float.</summary>
     /// <param name="context">The statement's context.</param>
     /// <param name="tags">The labels of its row.</param>
     /// <param name="field">Its field.</param>
     /// <param name="timeNs">Its time.</param>
     /// <param name="number">The float that was read.</param>
-    public static FieldValue? Reread(StatementContext context, LabelSet tags, StoredField field, long timeNs, double number)
+    /// <param name="isAmbiguous">True if the result is null because it is unknown whether the float or a copy is newer.</param>
+    public static FieldValue? Reread(StatementContext context, LabelSet tags, StoredField field, long timeNs, double number, out bool isAmbiguous)
     {
+        isAmbiguous = false;
+        int pauses = 0;
         (LabelSet floats, LabelSet copies) = (Join(tags, field), Join(tags, field with { IsTyped = true }));
         for ((double, FieldValue)? before = null; ;)
         {
@@ -38,7 +45,15 @@ internal static class OverwrittenInteger
 
             if (before == (value, copy))
             {
-                return null;
+                // Shard groups have no common read point that would wait for a float on its way.
+                bool mayFollow = copy.IsNumber && context.Store.WritesCopiesFirst;
+                if (!mayFollow || ++pauses > MaxPauses)
+                {
+                    isAmbiguous = mayFollow;
+                    return null;
+                }
+
+                context.Stop.WaitHandle.WaitOne(Pause);
             }
 
             before = (value, copy);

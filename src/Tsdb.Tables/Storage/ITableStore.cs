@@ -14,6 +14,9 @@ internal interface ITableStore
     /// <summary>The series of strings and wide integers, whose values are in the opaque column.</summary>
     ISeriesSource TypedSeries { get; }
 
+    /// <summary>True with shard groups, where a wide integer's exact copy is written before its float, and can therefore be the newer of the two.</summary>
+    bool WritesCopiesFirst { get; }
+
     ISchemaCatalog Schema { get; }
 
     /// <summary>True if <see cref="DatabaseResolver.Listed"/> includes each database that has written to shared series.</summary>
