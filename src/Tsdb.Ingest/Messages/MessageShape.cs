@@ -22,6 +22,7 @@ internal sealed class MessageShape
     private readonly int[] _undecided;
     private readonly ulong _fieldBits;
     private readonly ArrayBufferWriter<byte> _value = new();
+    private Func<CsvTimeReader>? _timeReaders;
 
     /// <summary>Maps the columns of a row like those of a device's post.</summary>
     /// <exception cref="RemoteWrite.MalformedMessageException">There are too many columns, or two have one name.</exception>
@@ -169,7 +170,8 @@ internal sealed class MessageShape
         string? fault = _mapping.Columns.Question is null ? null : "several members could be the time; add ?columns=NAME:time to the pattern";
         if (_mapping.Columns.TimeKeys.Count > 0)
         {
-            CsvTimeReader reader = _mapping.Notation.CreateTimeReader(); // it keeps the unit of its first number, which may differ by device
+            _timeReaders ??= _mapping.Notation.TimeReaders();
+            CsvTimeReader reader = _timeReaders(); // it keeps the unit of its first number, which may differ by device
             ReadOnlySpan<byte> text = _cells.TimeOf(row);
             bool isRead = reader.TryRead(text, out long timeNs);
             if (isRead && !TimestampUnit.IsNearEpoch(timeNs))

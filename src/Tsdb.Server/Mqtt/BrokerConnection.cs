@@ -18,12 +18,13 @@ internal sealed class BrokerConnection : IDisposable
 
     private readonly IMqttClient _client = new MqttClientFactory().CreateMqttClient();
     private readonly MqttOptions _options;
+    private readonly BrokerDialer _dialer;
 
     /// <param name="options">The settings.</param>
     /// <param name="queue">Receives the messages, and is closed when the connection ends.</param>
     public BrokerConnection(MqttOptions options, MessageQueue queue)
     {
-        _options = options;
+        (_options, _dialer) = (options, new BrokerDialer(options.Tls));
         _client.ApplicationMessageReceivedAsync += queue.AddAsync;
         _client.DisconnectedAsync += ended =>
         {
@@ -44,7 +45,7 @@ internal sealed class BrokerConnection : IDisposable
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions
         {
-            ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = _options.Broker, StreamProvider = new BrokerDialer(_options.Tls) },
+            ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = _options.Broker, StreamProvider = _dialer },
             ProtocolVersion = _options.IsVersion5 ? MqttProtocolVersion.V500 : MqttProtocolVersion.V311,
             ClientId = clientId,
             Credentials = _options.Username is null ? null : new MqttClientCredentials(_options.Username, Utf8(_options.Password)),
@@ -101,12 +102,15 @@ internal sealed class BrokerConnection : IDisposable
     {
         try
         {
+            _dialer.Stream!.Cork();
             foreach (Delivery delivery in stored.TakeWhile(_ => _client.IsConnected))
             {
                 await delivery.Received.AcknowledgeAsync(cancellationToken);
             }
+
+            await _dialer.Stream.UncorkAsync(cancellationToken);
         }
-        catch (Exception error) when (error is MqttCommunicationException or ObjectDisposedException || !_client.IsConnected)
+        catch (Exception error) when (error is MqttCommunicationException or IOException or ObjectDisposedException || !_client.IsConnected)
         {
             // The client reports the end of the connection.
         }

@@ -10,6 +10,9 @@ namespace Tsdb.Server.Mqtt;
 /// <param name="tls">Null for none.</param>
 internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
 {
+    /// <summary>The connection, below TLS; null until it is open.</summary>
+    public BrokerStream? Stream { get; private set; }
+
     /// <inheritdoc/>
     public async Task<Stream> ConnectAsync(EndPoint brokerEndPoint, CancellationToken cancellationToken)
     {
@@ -17,15 +20,15 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
         try
         {
             await socket.ConnectAsync(brokerEndPoint, cancellationToken);
-            var plain = new ReadAheadStream(socket);
+            Stream = new BrokerStream(socket);
             if (tls is null)
             {
-                return plain;
+                return Stream;
             }
 
             SslClientAuthenticationOptions options = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key))).Create();
             options.TargetHost = ((DnsEndPoint)brokerEndPoint).Host;
-            var secure = new SslStream(plain);
+            var secure = new SslStream(Stream);
             await secure.AuthenticateAsClientAsync(options, cancellationToken);
             return secure;
         }
@@ -37,20 +40,4 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
     }
 
     private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";
-
-    // MQTTnet reads each packet in three pieces. BufferedStream would not allow a write while a read is pending.
-    private sealed class ReadAheadStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
-    {
-        private readonly byte[] _buffer = new byte[32 << 10];
-        private Memory<byte> _unread;
-
-        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            _unread = _unread.IsEmpty ? _buffer.AsMemory(0, await base.ReadAsync(_buffer, cancellationToken)) : _unread;
-            int length = Math.Min(buffer.Length, _unread.Length);
-            _unread[..length].CopyTo(buffer);
-            _unread = _unread[length..];
-            return length;
-        }
-    }
 }

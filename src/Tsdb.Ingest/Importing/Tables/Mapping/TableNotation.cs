@@ -81,6 +81,9 @@ internal sealed class TableNotation
 
     public CsvTimeReader CreateTimeReader() => CreateTimeReader(Options);
 
+    /// <summary>Returns a function that creates readers for the present options, none of which remembers the unit that another has found.</summary>
+    public Func<CsvTimeReader> TimeReaders() => TimeReaders(Options);
+
     public IEnumerable<TableQuestion> Questions()
     {
         if (_invalidText is not null && _request.Encoding is null)
@@ -151,11 +154,17 @@ internal sealed class TableNotation
         return new TableQuestion(ImportParameters.TimeFormat, $"Line {_times[^1].Line}: {reader.Fault}.{uptime}", formats);
     }
 
-    private CsvTimeReader CreateTimeReader(CsvOptions options)
+    private CsvTimeReader CreateTimeReader(CsvOptions options) => TimeReaders(options)();
+
+    private Func<CsvTimeReader> TimeReaders(CsvOptions options)
     {
         var table = new CsvLayout((byte)',', [new CsvColumn(CsvColumnKind.Time, "", _timeIndex)], options.TimeFormat) { DateOrder = options.DateOrder };
-        var unit = new TimestampUnit();
-        unit.Begin(table.TimeFormat.Unit ?? _request.Precision, byDefault: null);
-        return new CsvTimeReader(table, _request with { Csv = options }, unit) { RequiresZone = true };
+        ImportRequest request = _request with { Csv = options };
+        return () =>
+        {
+            var unit = new TimestampUnit();
+            unit.Begin(table.TimeFormat.Unit ?? request.Precision, byDefault: null);
+            return new CsvTimeReader(table, request, unit) { RequiresZone = true };
+        };
     }
 }

@@ -14,6 +14,11 @@ internal sealed partial record JsonEnvelope(IEnumerable<List<JsonMember>> Rows, 
     /// <exception cref="TableQuestionException">Several of them hold rows.</exception>
     public static JsonEnvelope? Find(List<JsonMember> members, SourceOptions options)
     {
+        if (members.TrueForAll(member => member.IsScalar))
+        {
+            return null;
+        }
+
         JsonMember[] holders = [.. FindHolders(members, options)];
         JsonMember[] named = Array.FindAll(holders, holder => options.RowPaths.Contains(holder.Path));
         if ((named is [] ? holders : named) is not [var chosen])

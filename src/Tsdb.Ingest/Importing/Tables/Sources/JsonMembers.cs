@@ -15,6 +15,8 @@ internal readonly record struct JsonMember(string Path, JsonElement Value)
 
     public int Length => Value.ValueKind == JsonValueKind.Array ? Value.GetArrayLength() : -1;
 
+    public bool IsScalar => Value.ValueKind is not (JsonValueKind.Array or JsonValueKind.Object);
+
     public TimeShape Shape => Value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? TimeShapes.Of(ToCell().ToString()) : TimeShape.None;
 
     /// <summary>Whether it could be the time of a row.</summary>
@@ -57,9 +59,9 @@ internal static class JsonMembers
 
     /// <summary>Replaces short arrays by their elements.</summary>
     /// <inheritdoc cref="Of" path="/exception"/>
-    public static List<JsonMember> Expand(IEnumerable<JsonMember> members, Predicate<string> isColumn)
+    public static List<JsonMember> Expand(List<JsonMember> members, Predicate<string> isColumn)
     {
-        List<JsonMember> expanded = [];
+        List<JsonMember> expanded = new(members.Count);
         foreach (JsonMember member in members)
         {
             Add(member, expanded, array => array.Length <= MaxExpandedElements && !isColumn(array.Path));
@@ -76,6 +78,12 @@ internal static class JsonMembers
         if (into.Count == Csv.CsvColumns.MaxColumns || member.Path.Length > MaxNameLength)
         {
             throw new FormatException($"the object has over {Csv.CsvColumns.MaxColumns} members, or a name of over {MaxNameLength} characters");
+        }
+
+        if (member.IsScalar)
+        {
+            into.Add(member);
+            return;
         }
 
         string prefix = member.Path is "" ? "" : member.Path + ".";

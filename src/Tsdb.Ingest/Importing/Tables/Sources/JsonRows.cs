@@ -42,7 +42,8 @@ internal sealed class JsonRows(SourceOptions options)
     }
 
     // A whole table in one object has a time for each row number.
-    private static bool IsCellOfTable(string path) => path.Split('.') is [.., var column, "1"] && ColumnNames.SuggestsTime(ColumnNames.Normalize(column));
+    private static bool IsCellOfTable(string path) =>
+        path.EndsWith(".1", StringComparison.Ordinal) && path.Split('.') is [.., var column, _] && ColumnNames.SuggestsTime(ColumnNames.Normalize(column));
 
     private IEnumerable<TableRow> Read(JsonElement value, LineCounter lines)
     {
@@ -82,8 +83,8 @@ internal sealed class JsonRows(SourceOptions options)
         }
     }
 
-    private IEnumerable<(string Name, TableCell Cell)> CellsOf(List<JsonMember> members) =>
-        JsonMembers.Expand(members, options.IsColumn).Select(member => (member.Path, member.ToCell()));
+    private List<(string Name, TableCell Cell)> CellsOf(List<JsonMember> members) =>
+        JsonMembers.Expand(members, options.IsColumn).ConvertAll(member => (member.Path, member.ToCell()));
 
     private TableRow RowOf(List<JsonMember> members, List<(string Name, TableCell Cell)> around, LineCounter lines)
     {
@@ -92,11 +93,16 @@ internal sealed class JsonRows(SourceOptions options)
             throw new FormatException("the object holds many rows; send an object for each, as pandas writes with orient=\"records\"");
         }
 
-        List<(string Name, TableCell Cell)> own = [.. CellsOf(members)];
+        List<(string Name, TableCell Cell)> own = CellsOf(members);
         lines.MoveTo(members, isInEnvelope: around.Count > 0);
-        string[] names = [.. own.Select(one => one.Name), .. around.Select(one => NameOfOuter(one.Name))];
+        (var names, var cells) = (new string[own.Count + around.Count], new TableCell[own.Count + around.Count]);
+        for (int i = 0; i < names.Length; i++)
+        {
+            (names[i], cells[i]) = i < own.Count ? own[i] : (NameOfOuter(around[i - own.Count].Name), around[i - own.Count].Cell);
+        }
+
         _lastNames = names.SequenceEqual(_lastNames) ? _lastNames : names;
-        return new TableRow(lines.Line, _lastNames, [.. own.Concat(around).Select(one => one.Cell)]) { EnvelopeCells = around.Count };
+        return new TableRow(lines.Line, _lastNames, cells) { EnvelopeCells = around.Count };
 
         // Some row may lack its own member of that name, so the name must not depend on this one alone.
         string NameOfOuter(string name) =>
