@@ -1,4 +1,3 @@
-using Tsdb.Ingest.Messages;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
@@ -17,13 +16,10 @@ internal sealed class MqttSubscriber(
 
     private static readonly Backoff Reconnection = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan StableConnection = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RoleCheckInterval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MaxBacklogWait = TimeSpan.FromMinutes(5);
 
-    private readonly string[] _filters = TopicFilters.WithoutOverlaps(options.Patterns.Select(pattern => pattern.Filter));
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
+    private int _failures; // in a row
     private int _shortConnections; // in a row
 
     /// <summary>Starts, once the HTTP pipeline exists.</summary>
@@ -61,114 +57,39 @@ internal sealed class MqttSubscriber(
     private async Task RunAsync()
     {
         await host.WhenReady.WaitAsync(_stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        for (int failures = 0; host.IsReady && !_stopping.IsCancellationRequested;)
+        while (host.IsReady && !_stopping.IsCancellationRequested)
         {
             report.IsActive = cluster.AcceptsWrites;
-            long start = time.GetTimestamp();
-            string? failure = report.IsActive ? await TrySubscribeAsync() : null;
-            report.Disconnected(_stopping.IsCancellationRequested ? null : failure);
-            failures = failure is null ? 0 : time.GetElapsedTime(start) > StableConnection ? 1 : failures + 1;
-            await Task.Delay(report.IsActive ? Reconnection.After(failures) : RoleCheckInterval, time, _stopping.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan pause = report.IsActive ? await SubscribeAsync() : Subscription.RoleCheckInterval;
+            await Task.Delay(pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    // Returns why the connection has ended; null if this server has ended it.
-    private async Task<string?> TrySubscribeAsync()
-    {
-        var queue = new MessageQueue(report, time);
-        using var aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        using var connection = new BrokerConnection(options, queue);
-        await using CancellationTokenRegistration onStop = _stopping.Token.Register(() =>
-        {
-            queue.Close();
-            aborted.CancelAfter(queue.Bytes > 0 || report.IsConnected ? DrainTimeout : TimeSpan.Zero);
-        });
-        Task roleWatch = AbortUnlessPrimaryAsync(aborted);
-        Task<string?>? storing = null;
-        try
-        {
-            MqttSession session = await MqttSession.OpenAsync(state, options.ClientId, aborted.Token);
-            bool isPresent = await connection.ConnectAsync(session.ClientId, aborted.Token);
-            if (!isPresent && (session.Filters is not [] || host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null))
-            {
-                report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
-            }
-
-            storing = StoreAsync(connection, queue, aborted.Token);
-
-            // In 3.1.1, subscribing replays the retained messages, which the backlog must not be taken for. The session should have the filters already.
-            if (!options.IsVersion5 && isPresent && session.Filters.SequenceEqual(_filters))
-            {
-                report.Connected(session.ClientId, queue, refusal: null);
-                for (long start = time.GetTimestamp(); !queue.IsIdle && !storing.IsCompleted && time.GetElapsedTime(start) < MaxBacklogWait;)
-                {
-                    await Task.WhenAny(storing, Task.Delay(RoleCheckInterval, time, aborted.Token));
-                }
-            }
-
-            if (!storing.IsCompleted)
-            {
-                queue.HasSubscribed = true;
-                report.Connected(session.ClientId, queue, await UpdateSubscriptionsAsync(connection, session, aborted.Token));
-            }
-
-            return await storing;
-        }
-        catch (Exception error)
-        {
-            return aborted.IsCancellationRequested ? null
-                : error is OperationCanceledException ? "the broker does not respond"
-                : error.GetBaseException().Message.TrimEnd('.');
-        }
-        finally
-        {
-            await aborted.CancelAsync();
-            await Task.WhenAll(roleWatch, storing ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            queue.Abandon();
-        }
-    }
-
-    // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
-    private async Task<string?> UpdateSubscriptionsAsync(BrokerConnection connection, MqttSession session, CancellationToken cancellationToken)
-    {
-        session = await session.WithAsync([.. _filters.Union(session.Filters)], state, cancellationToken);
-        string? refusal = await connection.SubscribeAsync(_filters, cancellationToken);
-        await connection.UnsubscribeAsync([.. session.Filters.Except(_filters)], cancellationToken);
-        await session.WithAsync(_filters, state, cancellationToken);
-        return refusal;
-    }
-
-    private async Task<string?> StoreAsync(BrokerConnection connection, MessageQueue queue, CancellationToken cancellationToken)
+    // Returns the pause before the next connection.
+    private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        while (await queue.TakeAsync(cancellationToken) is [_, ..] batch)
+        using var subscription = new Subscription(options, state, writer, report, time)
         {
-            await writer.StoreAsync(batch, cancellationToken);
-            await connection.AcknowledgeAsync(batch, cancellationToken);
+            IsPrimary = () => cluster.AcceptsWrites,
+            MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
+        };
+        string? failure = await subscription.RunAsync(_stopping.Token);
+        bool wasStable = time.GetElapsedTime(start) >= StableConnection;
+        if (failure is null || wasStable)
+        {
+            (_failures, _shortConnections) = (0, 0);
         }
 
-        if (connection.EndReason is not { } reason)
-        {
-            await connection.CloseAsync(cancellationToken);
-            return null;
-        }
+        _failures += failure is null ? 0 : 1;
 
         // Not every broker says why it closes a connection.
-        _shortConnections = time.GetElapsedTime(start) < StableConnection ? _shortConnections + 1 : 0;
-        return _shortConnections < SuspiciousEnds
-            ? reason
-            : $"{reason}, repeatedly; if a second server has this client ID, as a restored copy does, give it another with {MqttSettings.ClientId.Option}";
-    }
-
-    // The next primary gets the unacknowledged messages. Writing them later from here would overwrite newer ones.
-    private async Task AbortUnlessPrimaryAsync(CancellationTokenSource aborted)
-    {
-        while (!aborted.IsCancellationRequested && cluster.AcceptsWrites)
+        if (subscription.WasEndedByBroker && !wasStable && ++_shortConnections >= SuspiciousEnds)
         {
-            await Task.Delay(RoleCheckInterval, time, aborted.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            failure += $", repeatedly; if a second server has this client ID, as a restored copy does, give it another with {MqttSettings.ClientId.Option}";
         }
 
-        await aborted.CancelAsync();
+        report.Disconnected(_stopping.IsCancellationRequested ? null : failure);
+        return Reconnection.After(_failures);
     }
 }
