@@ -13,7 +13,7 @@ internal sealed class SampleFootprint(int maxValues)
 
     private const int MaxBuckets = 4096; // beyond that they get wider
 
-    private readonly Dictionary<LabelSet, long> _lastBuckets = new(ReferenceEqualityComparer.Instance); // saves comparing labels for each sample
+    private readonly Dictionary<LabelSet, SeriesCover> _lastCovers = new(ReferenceEqualityComparer.Instance); // saves comparing labels for each sample
     private Dictionary<long, Bucket> _buckets = [];
     private long _bucketNs = 60 * Timestamps.NsPerSecond;
 
@@ -22,14 +22,16 @@ internal sealed class SampleFootprint(int maxValues)
         long key = timeNs / _bucketNs;
         if (!_buckets.TryGetValue(key, out Bucket? bucket))
         {
-            _buckets[key] = bucket = new Bucket { Series = SeriesCover.Of(series), Range = TimeRange.None };
+            // Adjacent buckets are joined in the end, so they can share a cover.
+            SeriesCover? adjacent = (_buckets.GetValueOrDefault(key - 1) ?? _buckets.GetValueOrDefault(key + 1))?.Series;
+            _buckets[key] = bucket = new Bucket { Series = adjacent ?? SeriesCover.Of(series), Range = TimeRange.None };
         }
 
         bucket.Range = bucket.Range.Hull(new TimeRange(timeNs, timeNs));
-        if (!_lastBuckets.TryGetValue(series, out long last) || last != key)
+        if (_lastCovers.GetValueOrDefault(series) != bucket.Series)
         {
-            _lastBuckets[series] = key;
             bucket.Series = bucket.Series.Includes(series) ? bucket.Series : bucket.Series.Union(SeriesCover.Of(series), maxValues);
+            _lastCovers[series] = bucket.Series;
         }
 
         if (_buckets.Count > MaxBuckets)
@@ -63,7 +65,6 @@ internal sealed class SampleFootprint(int maxValues)
     {
         const int factor = 8;
         _bucketNs *= factor;
-        _lastBuckets.Clear();
         _buckets = _buckets.GroupBy(entry => entry.Key / factor, entry => entry.Value).ToDictionary(
             group => group.Key,
             group => group.Aggregate((a, b) => new Bucket { Series = a.Series.Union(b.Series, maxValues), Range = a.Range.Hull(b.Range) }));
