@@ -15,7 +15,12 @@ internal static class ForwardSettings
         Default = null,
         Parse = (string text, out Uri? value) =>
         {
-            value = text == None ? null : Uri.TryCreate(text, UriKind.Absolute, out Uri? url) ? url : new Uri("invalid", UriKind.Relative);
+            value = null;
+            if (text != None && !Uri.TryCreate(text, UriKind.Absolute, out value))
+            {
+                value = new Uri("invalid", UriKind.Relative);
+            }
+
             return true;
         },
     };

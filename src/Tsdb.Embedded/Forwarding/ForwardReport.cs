@@ -109,10 +109,9 @@ internal sealed partial class ForwardReport(ForwardingStatus status, TimeProvide
         DateTimeOffset from = Timestamps.ToDateTimeOffset(times.MinTimeNs);
         DateTimeOffset to = Timestamps.ToDateTimeOffset(times.MaxTimeNs).AddTicks(times.MaxTimeNs % TimeSpan.NanosecondsPerTick > 0 ? 1 : 0);
         ForwardingLoss sum = _status.Loss ?? new ForwardingLoss(0, 0, from, to, "", default);
-        _status = _status with
-        {
-            Loss = new(sum.Values + values, sum.Ranges + ranges, from < sum.From ? from : sum.From, to > sum.To ? to : sum.To, reason, time.GetUtcNow()),
-        };
+        from = from < sum.From ? from : sum.From;
+        to = to > sum.To ? to : sum.To;
+        _status = _status with { Loss = new(sum.Values + values, sum.Ranges + ranges, from, to, reason, time.GetUtcNow()) };
     }
 
     [LoggerMessage(1, LogLevel.Warning, "Forwarding to {Url} failed, and is retried: {Reason}")]

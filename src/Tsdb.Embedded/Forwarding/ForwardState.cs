@@ -77,7 +77,12 @@ internal sealed class ForwardState
         try
         {
             ForwardFile? file = _files.TryReadWhole(_path) is { } bytes ? ForwardFile.Decode(bytes, _path) : null;
-            reason = file is null ? "it has no saved position" : file.Target != _target ? "the target, the labels or the selectors have changed" : null;
+            reason = file switch
+            {
+                null => "it has no saved position",
+                _ when file.Target != _target => "the target, the labels or the selectors have changed",
+                _ => null,
+            };
             return file;
         }
         catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)

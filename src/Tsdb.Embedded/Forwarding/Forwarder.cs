@@ -62,6 +62,9 @@ internal sealed class Forwarder : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="TargetClient.Id"/>
+    public string Id => _client.Id;
+
     public void Observe(Meter meter)
     {
         meter.CreateObservableGauge("forward_up", () => Status.IsHealthy ? 1 : 0, description: "0 while the last request to the target has failed.");

@@ -87,8 +87,9 @@ internal sealed class SeriesLayout
         PolicyEntry[] policies = LineExport.InOrder(_schema.Policies);
         string first = policies is [{ IsBase: true } found, ..] ? found.Name : PolicyEntry.UnassignedName;
         string definitions = Database.Length > 0 && policies.Length > 1 ? LineExport.Define(Database, policies) : "";
-        return $"{definitions}{(Database.Length > 0 ? $"# CONTEXT-DATABASE:{Database}\n" : "")}# CONTEXT-RETENTION-POLICY:{first}\n"
-            + (Policy.Length > 0 ? $"# CONTEXT-RETENTION-POLICY:{Policy}\n" : "");
+        string database = Database.Length > 0 ? $"# CONTEXT-DATABASE:{Database}\n" : "";
+        string policy = Policy.Length > 0 ? $"# CONTEXT-RETENTION-POLICY:{Policy}\n" : "";
+        return $"{definitions}{database}# CONTEXT-RETENTION-POLICY:{first}\n{policy}";
     }
 
     // A metric that no field owns stays a metric at the target. So does a series whose labels contradict the catalog.
@@ -102,6 +103,11 @@ internal sealed class SeriesLayout
 
         string measurement = SchemaNames.MeasurementOf(metric, name);
         FieldEntry? listed = schema.FieldsOf(measurement).GetValueOrDefault(name);
-        return series.IsTyped ? listed ?? new FieldEntry(measurement, name, [], OwnsMetricName: false) : listed is { OwnsMetricName: false } ? listed : null;
+        if (series.IsTyped)
+        {
+            return listed ?? new FieldEntry(measurement, name, [], OwnsMetricName: false);
+        }
+
+        return listed is { OwnsMetricName: false } ? listed : null;
     }
 }

@@ -8,7 +8,7 @@ namespace Tsdb.Embedded.Forwarding;
 /// <summary>Posts requests to the target, and interprets its responses. One request at a time.</summary>
 internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time) : IDisposable
 {
-    /// <summary>The request header that makes a server refuse the write if its settings would change the data.</summary>
+    /// <summary>The request header that makes a server refuse the write if its settings would change the data. It has the <see cref="Id"/>.</summary>
     public const string ExactHeader = "X-Tsdb-Exact";
 
     private const int MaxResponseBytes = 1 << 20;
@@ -23,6 +23,9 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         options.Handler ?? new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) },
         disposeHandler: options.Handler is null);
 
+    /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
+    public string Id { get; } = Guid.NewGuid().ToString("N");
+
     /// <summary>Sends a request. It fails when it makes no progress, however long it takes.</summary>
     public async Task<TargetResponse> PostAsync(ForwardRequest lines, CancellationToken cancellationToken)
     {
@@ -31,7 +34,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         var body = new WatchedBody(lines.Body, stall);
         using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = body };
         request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
-        request.Headers.Add(ExactHeader, "true");
+        request.Headers.Add(ExactHeader, Id);
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
         try
         {

@@ -102,9 +102,9 @@ public sealed partial class MonitoringFilesTests
     private static async Task<string> ScrapeWithOptionalFeaturesAsync()
     {
         using var directory = new TemporaryDirectory();
-        string nobody = $"127.0.0.1:{PeerProcess.FreePort()}";
+        string unused = $"127.0.0.1:{PeerProcess.FreePort()}";
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--forward-url", $"http://{nobody}", "--mqtt-broker", $"mqtt://{nobody}", "--mqtt-topics", "#");
+            directory["data"], "--forward-url", $"http://{unused}", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#");
         await Mqtt.Subscriber.UntilFailsAsync(server, "refused");
         (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
         string metrics = await server.Client.GetStringAsync("/metrics");

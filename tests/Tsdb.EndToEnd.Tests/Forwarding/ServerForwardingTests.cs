@@ -167,6 +167,19 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
+    public async Task Forward_ToItself_IsRefusedAndReported()
+    {
+        string url = $"http://127.0.0.1:{PeerProcess.FreePort()}";
+        await using ServerProcess source =
+            await ServerProcess.StartAsync(_directory["source"], "--listen", url, "--forward-url", url, "--forward-labels", "site=a");
+
+        await Site.WriteAsync(source, "m v=1");
+
+        await Site.UntilFailsAsync(source, "The target is the source itself");
+        Assert.That(await SeriesAsync(source), Has.Exactly(1).Items);
+    }
+
+    [Test]
     public async Task Forward_AfterAChangeOfTheUrl_StillReportsTheLosses()
     {
         await using (ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--storage-retention", "1d"))

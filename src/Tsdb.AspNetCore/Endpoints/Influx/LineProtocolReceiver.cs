@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport.Requests;
@@ -43,10 +44,9 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         }
 
         ResolvedDatabase resolved = databases.Resolve(database);
-        if (context.Request.Headers.ContainsKey(TargetClient.ExactHeader) && (resolved.IsShared || !write.Lines.StoreStrings))
+        if (context.Request.Headers.TryGetValue(TargetClient.ExactHeader, out StringValues sender))
         {
-            Setting needed = resolved.IsShared ? WriteSettings.AddDatabaseLabel : WriteSettings.StoreStrings;
-            throw new RequestException(StatusCodes.Status409Conflict, $"An exact copy needs {needed.Key} to be true on the target.");
+            CheckForwarded(isOwn: sender == open.Open.Forwarder?.Id, resolved, write);
         }
 
         if (resolved.IsShared && database.Length > 0 && open.Options.AddDatabaseLabel is null)
@@ -86,6 +86,20 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         }
 
         return report;
+    }
+
+    private static void CheckForwarded(bool isOwn, ResolvedDatabase database, WriteOptions write)
+    {
+        if (isOwn)
+        {
+            throw new RequestException(StatusCodes.Status409Conflict, $"The target is the source itself: check {ForwardSettings.Url.Key}.");
+        }
+
+        if (database.IsShared || !write.Lines.StoreStrings)
+        {
+            Setting needed = database.IsShared ? WriteSettings.AddDatabaseLabel : WriteSettings.StoreStrings;
+            throw new RequestException(StatusCodes.Status409Conflict, $"An exact copy needs {needed.Key} to be true on the target.");
+        }
     }
 
     private static bool IsFlag(HttpRequest request, string name, string value) =>
