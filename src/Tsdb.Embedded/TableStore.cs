@@ -20,7 +20,9 @@ internal sealed class TableStore(OpenDatabase open) : ITableStore
 
     public ISeriesSource TypedSeries => open.Data.TypedSeries;
 
-    public bool WritesCopiesFirst => open.Data.Appender is IRoutingAppender && open.Options.LineProtocol.StoreStrings;
+    public bool WritesCopies => open.Options.LineProtocol.StoreStrings;
+
+    public bool WritesCopiesFirst => WritesCopies && open.Data.Appender is IRoutingAppender;
 
     public ISchemaCatalog Schema { get; private init; } = open.Data.Schema;
 

@@ -16,9 +16,8 @@ namespace Tsdb.Tables.Fields;
 /// <param name="context">Is notified of what is left out.</param>
 internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
 {
+    private readonly UnmatchedIntegers _unmatched = new(identify, context);
     private StoredField? _notedNaN;
-    private StoredField? _notedRounding;
-    private StoredField? _notedAmbiguity;
 
     /// <summary>Converts a column in place.</summary>
     /// <param name="field">The field.</param>
@@ -107,7 +106,8 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
             return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
         }
 
-        if (Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType.IsInteger && Reread(field, row, number) is { } current)
+        if (Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType.IsInteger
+            && _unmatched.Resolve(field, row, number, hasCopy: exactAt(row).IsNumber) is { } current)
         {
             return current.IsNull || wanted == FieldType.Float64 ? current : FieldTypes.Cast(current, wanted);
         }
@@ -122,34 +122,6 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
             _notedNaN = field;
             context.Notes.NoteOmitted($"the NaN samples of {field.Entry.MetricName}, which PromQL reads");
         }
-    }
-
-    // Once a field has shown to be stored without copies, or with ambiguous ones, its other values of that kind are not read twice.
-    private FieldValue? Reread(StoredField field, int row, double number)
-    {
-        bool mayBeAmbiguous = context.Store.WritesCopiesFirst && exactAt(row).IsNumber;
-        if (ReferenceEquals(mayBeAmbiguous ? _notedAmbiguity : _notedRounding, field))
-        {
-            return mayBeAmbiguous ? default(FieldValue) : null;
-        }
-
-        (LabelSet tags, long timeNs) = identify(row);
-        FieldValue? current = OverwrittenInteger.Reread(context, tags, field, timeNs, number, out bool isAmbiguous);
-        if (isAmbiguous)
-        {
-            string problem = $"an overwrite of integers of 2^53 or more in {field.Entry.Name} is incomplete, first for {tags} at {timeNs} ns; write them again";
-            context.Notes.Warn(context.ToleratesCorruption ? $"some values are left out: {problem}" : throw new StatementException(problem));
-            _notedAmbiguity = field;
-            return default(FieldValue);
-        }
-
-        if (current is null)
-        {
-            _notedRounding = field;
-            context.Notes.Advise($"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, or StoreStrings was off");
-        }
-
-        return current;
     }
 
     // An exact copy that does not round to the float is outdated.

@@ -14,7 +14,10 @@ internal interface ITableStore
     /// <summary>The series of strings and wide integers, whose values are in the opaque column.</summary>
     ISeriesSource TypedSeries { get; }
 
-    /// <summary>True with shard groups, where a wide integer's exact copy is written before its float, and can therefore be the newer of the two.</summary>
+    /// <summary>True if wide integers are written with exact copies.</summary>
+    bool WritesCopies { get; }
+
+    /// <summary>True if they are, and with shard groups: a copy is then written before its float, and can be the newer of the two.</summary>
     bool WritesCopiesFirst { get; }
 
     ISchemaCatalog Schema { get; }

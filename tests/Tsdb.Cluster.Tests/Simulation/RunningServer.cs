@@ -74,7 +74,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
     }
 
     /// <summary>Serves a request over all shard groups, on a thread that may block; null if a client would get a 503.</summary>
-    public async Task<T?> TryRouteAsync<T>(Func<TimeSeriesDatabase, Task<T?>> request)
+    public async Task<T?> TryRouteAsync<T>(Func<TimeSeriesDatabase, Task<T?>> request, bool allowsPartial = false)
         where T : class
     {
         await _requests.WaitAsync();
@@ -82,7 +82,7 @@ internal sealed class RunningServer(Port port, ClusterMember member, TimeSeriesD
         {
             T? result = _isClosed || !member.Router.CanRoute
                 ? null
-                : await await DedicatedThread.RunAsync(() => request(member.Router.DatabaseOf(database!.Tenant, allowsPartial: false)));
+                : await await DedicatedThread.RunAsync(() => request(member.Router.DatabaseOf(database!.Tenant, allowsPartial)));
             return port.IsDead ? null : result;
         }
         catch (Exception error) when (error is UnavailableException || port is { IsDead: true } or { Services: null })

@@ -65,10 +65,21 @@ public sealed class WideIntegerTests
         Assert.That(Read(timeNs: 1), Is.EqualTo(($"{Repeat(First, Hosts - acknowledged)} {Repeat(Second, acknowledged)}", "")));
     }
 
+    [Test]
+    public void PartialRead_WithoutTheGroupOfSomeCopies_LeavesTheirValuesOut()
+    {
+        _cluster.RunUntil(() => _cluster.Servers[0].Running!.Member.Router.Health.ListOutages().Length > 0, "the group is not found down");
+
+        (string values, string warnings) = Read(timeNs: 1, allowsPartial: true);
+
+        Assert.That(values.Split(' ').Distinct(), Is.EqualTo([$"{First}"]));
+        Assert.That(warnings, Does.Contain("in n cannot be read").And.Not.Contain("rounded"));
+    }
+
     private static string Repeat(long value, int count) => string.Join(' ', Enumerable.Repeat(value, count));
 
     // Each host has a request of its own. Returns the number that were acknowledged.
-    private int Write(long value, long timeNs) => Route(async database => await Task.WhenAll(Enumerable.Range(0, Hosts).Select(async host =>
+    private int Write(long value, long timeNs) => Route(allowsPartial: false, database => Task.WhenAll(Enumerable.Range(0, Hosts).Select(async host =>
     {
         try
         {
@@ -81,7 +92,7 @@ public sealed class WideIntegerTests
         }
     }))).Count(isAcknowledged => isAcknowledged);
 
-    private (string Values, string Warnings) Read(long timeNs) => Route(async database =>
+    private (string Values, string Warnings) Read(long timeNs, bool allowsPartial = false) => Route(allowsPartial, async database =>
     {
         using InfluxResult result = await database.QueryInfluxQLAsync($"SELECT n FROM m WHERE time = {timeNs}", new InfluxQueryParameters { Database = "db" });
         InfluxStatementResult statement = result.Statements[0];
@@ -89,6 +100,7 @@ public sealed class WideIntegerTests
         return Tuple.Create(string.Join(' ', values.Order(StringComparer.Ordinal)), string.Concat(statement.Warnings.Concat(statement.Hints)));
     }).ToValueTuple();
 
-    private T Route<T>(Func<TimeSeriesDatabase, Task<T>> request)
-        where T : class => _cluster.RunUntil(_cluster.Servers[0].Running!.TryRouteAsync<T>(async database => await request(database)), "a request hangs")!;
+    private T Route<T>(bool allowsPartial, Func<TimeSeriesDatabase, Task<T>> request)
+        where T : class =>
+        _cluster.RunUntil(_cluster.Servers[0].Running!.TryRouteAsync<T>(async database => await request(database), allowsPartial), "a request hangs")!;
 }
