@@ -87,6 +87,8 @@ internal sealed partial class ForwardReport(ForwardingStatus status, TimeProvide
 
     public void SendEverything(string reason) => LogEverything(log, Url, reason);
 
+    public void CloseWithBacklog(DateTimeOffset since) => LogBacklogLeft(log, Url, since);
+
     public void NotSaved(string reason)
     {
         if (_unsaved.IsDue())
@@ -137,4 +139,7 @@ internal sealed partial class ForwardReport(ForwardingStatus status, TimeProvide
 
     [LoggerMessage(8, LogLevel.Error, "Forwarding to {Url} stopped, and resumes at its last position")]
     private static partial void LogRestarting(ILogger logger, Exception error, Uri url);
+
+    [LoggerMessage(9, LogLevel.Warning, "Writes since {Since:u} have not been forwarded to {Url} yet, and are sent in the next run")]
+    private static partial void LogBacklogLeft(ILogger logger, Uri url, DateTimeOffset since);
 }

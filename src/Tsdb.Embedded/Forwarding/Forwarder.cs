@@ -86,8 +86,7 @@ internal sealed class Forwarder : IAsyncDisposable
         await _storage.SyncAsync(cancellationToken).ConfigureAwait(false); // only durable writes are read
         Task sent = Request();
         await Task.WhenAny(sent, _loop).WaitAsync(cancellationToken).ConfigureAwait(false);
-        ObjectDisposedException.ThrowIf(!sent.IsCompleted, "Tsdb.Embedded.TimeSeriesDatabase");
-        return Status;
+        return sent.IsCompleted ? Status : throw new ObjectDisposedException("Tsdb.Embedded.TimeSeriesDatabase");
     }
 
     /// <summary>Sends what is left for at most 5 s, unless the target fails, and saves the rest as owed.</summary>
@@ -114,6 +113,11 @@ internal sealed class Forwarder : IAsyncDisposable
         catch (Exception error) when (error is WalGoneException or TsdbException or IOException)
         {
             _state.Report.Restart(error); // the next run finds the same, and then owes everything
+        }
+
+        if (Status.OldestUnsentWrite is { } since)
+        {
+            _state.Report.CloseWithBacklog(since);
         }
 
         // The hold of the saved position stays until the engine has closed.

@@ -8,7 +8,8 @@ namespace Tsdb.Embedded.Forwarding;
 /// <summary>Posts requests to the target, and interprets its responses. One request at a time.</summary>
 internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time) : IDisposable
 {
-    /// <summary>The request header that makes a server refuse the write if its settings would change the data. It has the <see cref="Id"/>.</summary>
+    /// <summary>The request header that makes a server refuse the write if its settings would change the data.</summary>
+    /// <remarks>It has the <see cref="Id"/>. The server repeats it in its response, except for release 0.5.0.</remarks>
     public const string ExactHeader = "X-Tsdb-Exact";
 
     private const int MaxResponseBytes = 1 << 20;
@@ -16,7 +17,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
 
     private static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(30);
 
-    private readonly Uri _url = new($"{options.Url!.AbsoluteUri.TrimEnd('/')}/write?precision=ns&durability=always");
+    private readonly string _url = $"{options.Url!.AbsoluteUri.TrimEnd('/')}/write?precision=ns";
 
     // Connections are renewed, so that a changed DNS record is noticed.
     private readonly HttpMessageInvoker _client = new(
@@ -32,13 +33,16 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         using var stall = new CancellationTokenSource(MaxStall, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stall.Token, cancellationToken);
         var body = new WatchedBody(lines.Body, stall);
-        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = body };
-        request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
-        request.Headers.Add(ExactHeader, Id);
-        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
+        using HttpRequestMessage request = RequestOf("always", body);
         try
         {
             using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
+            if (response.StatusCode == HttpStatusCode.NoContent && !response.Headers.Contains(ExactHeader)
+                && !await IsEarlierReleaseAsync(either.Token).ConfigureAwait(false))
+            {
+                return new TargetResponse("HTTP status 204, but not from a TsdbServer: check Forward:Url, and any proxy");
+            }
+
             using JsonDocument? json = await ReadJsonAsync(response, either.Token).ConfigureAwait(false);
             return Interpret(lines, response.StatusCode, json?.RootElement);
         }
@@ -48,7 +52,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         }
         catch (Exception error) when (error is HttpRequestException or IOException)
         {
-            return new TargetResponse(Safe(error.GetBaseException().Message)) { WasInterrupted = body.HasStarted };
+            return new TargetResponse(Safe(error.GetBaseException().Message) + AdviceFor(error)) { WasInterrupted = body.HasStarted };
         }
     }
 
@@ -84,6 +88,32 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         404 or 405 => ": Forward:Url must be the address of a server, without /write",
         _ => "",
     };
+
+    private string AdviceFor(Exception error) => (error as HttpRequestException)?.HttpRequestError switch
+    {
+        HttpRequestError.SecureConnectionError => "; the target must speak TLS, with a certificate that this system trusts and that has the host of Forward:Url",
+        HttpRequestError.ResponseEnded when options.Url!.Scheme == Uri.UriSchemeHttp => "; if the target speaks TLS, Forward:Url must start with https://",
+        _ => "",
+    };
+
+    private HttpRequestMessage RequestOf(string durability, HttpContent? body)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}&durability={durability}") { Content = body };
+        request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
+        request.Headers.Add(ExactHeader, Id);
+        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
+        return request;
+    }
+
+    // Unlike a proxy that answers by itself, or another database, it rejects an unknown durability.
+    private async Task<bool> IsEarlierReleaseAsync(CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = RequestOf("probe", body: null);
+        using HttpResponseMessage response = await _client.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        using JsonDocument? json = await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false);
+        return response.StatusCode == HttpStatusCode.BadRequest
+            && Member(json?.RootElement, "error", JsonValueKind.String)?.GetString()?.Contains("durability", StringComparison.Ordinal) == true;
+    }
 
     private TargetResponse Interpret(ForwardRequest lines, HttpStatusCode status, JsonElement? json)
     {

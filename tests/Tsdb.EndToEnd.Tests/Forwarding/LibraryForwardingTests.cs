@@ -88,6 +88,22 @@ public sealed class LibraryForwardingTests
     }
 
     [Test]
+    public async Task Close_DuringAnOutage_WarnsAndEndsTheWait()
+    {
+        _link.IsDown = true;
+        Task waiting;
+        await using (TimeSeriesDatabase db = await OpenAsync(Options))
+        {
+            Write(db, "m v=1 1");
+            waiting = db.WaitForwardedAsync();
+            await UntilAsync(db, status => !status.IsHealthy);
+        }
+
+        await Assert.ThatAsync(() => waiting, Throws.TypeOf<ObjectDisposedException>().With.Message.Contains(nameof(TimeSeriesDatabase)));
+        Assert.That(Log, Does.Contain("are sent in the next run"));
+    }
+
+    [Test]
     public async Task Forward_PowerLossAfterAFlush_ResumesWithoutSendingEverything()
     {
         var disk = new InMemoryFileSystem();

@@ -102,7 +102,7 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
-    public async Task Forward_ThroughNginx_SurvivesALoginPageABadGatewayAndASizeLimit()
+    public async Task Forward_ThroughNginx_SurvivesALoginPageAFalseSuccessABadGatewayAndASizeLimit()
     {
         ClientProgram.Require("nginx");
         (int port, int targetPort) = (PeerProcess.FreePort(), PeerProcess.FreePort());
@@ -115,6 +115,7 @@ public sealed class ServerForwardingTests
                     location = /ready { return 200; }
                     location /tsdb/ {
                         if (-f {{_directory["login"]}}) { return 200 "<html>Sign in</html>"; }
+                        if (-f {{_directory["sink"]}}) { return 204; }
                         proxy_pass http://127.0.0.1:{{targetPort}}/;
                     }
                 }
@@ -127,7 +128,9 @@ public sealed class ServerForwardingTests
 
         await Site.WriteAsync(source, Site.Rounds(Site.NowNs, 20, _random));
         await Site.UntilFailsAsync(source, "HTTP status 200, but a write returns 204");
-        File.Delete(_directory["login"]);
+        File.Move(_directory["login"], _directory["sink"]);
+        await Site.UntilFailsAsync(source, "HTTP status 204, but not from a TsdbServer");
+        File.Delete(_directory["sink"]);
         await Site.UntilFailsAsync(source, "HTTP status 502");
         await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--listen", $"http://127.0.0.1:{targetPort}");
         await Site.UntilSentAsync(source);
@@ -164,6 +167,19 @@ public sealed class ServerForwardingTests
 
         await Site.UntilFailsAsync(source, $"An exact copy needs {setting}");
         Assert.That(await SeriesAsync(target), Is.Empty);
+    }
+
+    [Test]
+    public async Task Forward_ThroughAReplicaOfATargetWithoutStrings_IsRefused()
+    {
+        await using var cluster = new ClusterHarness();
+        await cluster.StartAsync(1, "--write-store-strings", "false");
+        ServerProcess replica = await cluster.StartAsync(2, "--write-store-strings", "false");
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{replica.Client.BaseAddress}");
+
+        await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
+
+        await Site.UntilFailsAsync(source, "An exact copy needs Write:StoreStrings");
     }
 
     [Test]

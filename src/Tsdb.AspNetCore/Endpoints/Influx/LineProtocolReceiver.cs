@@ -46,6 +46,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         ResolvedDatabase resolved = databases.Resolve(database);
         if (context.Request.Headers.TryGetValue(TargetClient.ExactHeader, out StringValues sender))
         {
+            context.Response.Headers[TargetClient.ExactHeader] = sender;
             CheckForwarded(isOwn: sender == open.Open.Forwarder?.Id, resolved, write);
         }
 

@@ -6,6 +6,7 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Forwarding;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Server.Transport;
 
 namespace Tsdb.Server.Clustering.Forwarding;
@@ -19,6 +20,7 @@ internal static class RequestHead
     [
         "Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "tracestate",
         "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader, .. DatabaseHeaders.Names, DatabaseHeaders.Policy, DatabaseHeaders.TableType,
+        TargetClient.ExactHeader,
     ];
 
     /// <summary>Returns true unless the request declares that it has no body.</summary>
