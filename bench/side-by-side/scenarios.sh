@@ -7,7 +7,7 @@ server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
 scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh replicas shards shards-series shards-fleet scrape scrape-large rules"
-scenarios+=" token many flood watch vehicles orders plant vibration"
+scenarios+=" token many flood watch mqtt vehicles orders plant vibration"
 servers="ours vm prometheus influxdb duckdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -15,7 +15,7 @@ series_hosts=100000 remote_points=120 otlp_points=360 json_points=50000 churn_ho
 fleet_hosts=200 fleet_scrapes=120 large_hosts=2000 large_scrapes=12 pod_scrapes=20 refresh_hosts=10 refresh_days=7 groups=4 shard_points=5000
 node_connections=16 scrape_targets=200 watch_seconds=60 rule_count=1000 warm_up_seconds=0 scale=1 idle_seconds=300 death_seconds=30 watchers=10000
 
-for file in lib data queries first long last irregular shapes rows everyday death churn json-lines fleet shards replicas scrape tenants watch \
+for file in lib data queries first long last irregular shapes rows everyday death churn json-lines fleet shards replicas scrape tenants watch mqtt \
     servers/{tsdbserver,victoriametrics,prometheus,influxdb,duckdb}; do
     # shellcheck source=/dev/null
     source "$here/$file.sh"
@@ -128,6 +128,7 @@ measure_scenario() {
         shards*) measure_shards; return ;;
         token | many | flood) measure_tenants; return ;;
         watch) measure_watch; return ;;
+        mqtt) measure_mqtt; return ;;
     esac
     for server in $found; do
         if [[ $scenario =~ ^(vehicles|orders|plant|vibration)$ ]]; then
