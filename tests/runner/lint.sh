@@ -33,6 +33,6 @@ check_page() {
     [ -x "$page/node_modules/.bin/tsc" ] || { echo "Skipping the web UI's type check, lint and unit tests: run 'npm ci' in $page."; return; }
     run npm run check --prefix "$page"
     run "$page/node_modules/.bin/biome" lint --error-on-warnings src/Tsdb.AspNetCore/wwwroot/app.js src/Tsdb.AspNetCore/wwwroot/style.css \
-        tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/{,Influx3}Node/program.mjs
+        tests/Tsdb.Browser.Tests/watch.js tests/Tsdb.EndToEnd.Tests/Clients/{,Influx3,Aedes}Node/program.mjs
     run env NO_COLOR=1 npm test --prefix "$page"
 }

@@ -19,7 +19,7 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
     private const long RefreshNs = 10 * Timestamps.NsPerSecond; // how soon a corrected mapping or a dropped table is noticed
     private const int MaxTables = 1000;
     private const string EqualTimeAdvice =
-        "it has the tags and time of an earlier one; add ?columns=NAME:tag for a member that tells them apart, or ?columns=NAME:field for the time";
+        "it has the tags and time of an earlier one; add ?columns=NAME:tag:NEW_NAME for a member that tells them apart, or ?columns=NAME:field for the time";
 
     private readonly Dictionary<string, MessageTable> _tables = [];
     private long _refreshedNs;

@@ -125,6 +125,10 @@ internal sealed class MessageShape
         return false;
     }
 
+    // A program prints an exponent with a sign or after a fraction, so the string "260112E4" is an address or a code.
+    private static bool IsHexadecimal(TableCell cell, TableColumn column) =>
+        column.Role == ColumnRole.Field && cell.Kind == CellKind.Text && cell.Text.ContainsAny("eE"u8) && !cell.Text.ContainsAnyExcept("0123456789eE"u8);
+
     private static void Skip(TableCell cell, TableColumn column, string fault, MessageLines output) =>
         output.Faults.Add((MessageFault.SkippedMember, $"\"{LineResults.Excerpt(cell.Text)}\" in {column.Key} {fault}"));
 
@@ -162,7 +166,7 @@ internal sealed class MessageShape
         cell = column.TakesNumbers ? CellValues.WithoutSymbol(cell, column.Role, out _) : cell;
         return cell.Text.Length > limits.MaxStringBytes
             ? $"is longer than Write:MaxStringBytes, {limits.MaxStringBytes} bytes"
-            : _values.Write(cell, FieldWriter.RoleOf(cell, column), _value);
+            : _values.Write(cell, IsHexadecimal(cell, column) ? ColumnRole.String : FieldWriter.RoleOf(cell, column), _value);
     }
 
     private long ReadTime(TableRow row, MessageLines output)

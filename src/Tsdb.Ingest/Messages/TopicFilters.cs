@@ -22,6 +22,9 @@ internal static class TopicFilters
         return [.. disjoint.Select(levels => string.Join('/', levels))];
     }
 
+    /// <summary>Returns true if a topic can match both filters. A topic is a filter that matches only itself.</summary>
+    public static bool Overlap(string one, string other) => Overlap(one.Split('/'), other.Split('/'));
+
     // A wildcard does not match a first level that starts with $.
     private static bool Overlap(string[] one, string[] other) => one[0].StartsWith('$') == other[0].StartsWith('$') && RestsOverlap(one, other);
 

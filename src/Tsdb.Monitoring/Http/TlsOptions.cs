@@ -12,8 +12,11 @@ internal sealed class TlsOptions
     private readonly X509Certificate2Collection _trusted = [];
     private readonly SslStreamCertificateContext? _client;
 
+    /// <param name="config">The configuration.</param>
+    /// <param name="pem">The contents of its files.</param>
+    /// <param name="origin">The settings that an error names.</param>
     /// <exception cref="HttpRequestException">A certificate or the key is invalid.</exception>
-    public TlsOptions(TlsConfig config, (string Ca, string Certificate, string Key) pem)
+    public TlsOptions(TlsConfig config, (string Ca, string Certificate, string Key) pem, string origin = "tls_config")
     {
         _config = config;
         try
@@ -23,7 +26,7 @@ internal sealed class TlsOptions
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new HttpRequestException($"cannot load the certificates of tls_config: {error.Message}");
+            throw new HttpRequestException($"cannot load the certificates of {origin}: {error.Message}");
         }
 
         if (config.Ca is not null && _trusted.Count == 0)

@@ -56,8 +56,7 @@ internal sealed class BrokerConnection : IDisposable
             Timeout = ResponseTimeout,
         };
 
-        // MQTTnet applies its timeout only to calls without a token.
-        MqttClientConnectResult result = await _client.ConnectAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
+        MqttClientConnectResult result = await ConnectAsync(options, cancellationToken);
         string advice = result.ResultCode switch
         {
             MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>
@@ -127,4 +126,20 @@ internal sealed class BrokerConnection : IDisposable
     }
 
     public void Dispose() => _client.Dispose();
+
+    private async Task<MqttClientConnectResult> ConnectAsync(MqttClientOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // MQTTnet applies its timeout only to calls without a token.
+            return await _client.ConnectAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
+        }
+        catch (MqttCommunicationException error) when (_options.Tls is not null && _dialer.Stream is not null)
+        {
+            // A broker that rejects the client's certificate only ends the connection.
+            throw new MqttCommunicationException(
+                $"{error.GetBaseException().Message.TrimEnd('.')}; check {MqttSettings.TlsAuthority.Key}, and whether the broker needs another "
+                + MqttSettings.TlsCertificate.Key);
+        }
+    }
 }

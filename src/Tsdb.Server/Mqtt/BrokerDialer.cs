@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using MQTTnet.Channel;
 using Tsdb.Monitoring.Http;
+using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -26,7 +27,8 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
                 return Stream;
             }
 
-            SslClientAuthenticationOptions options = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key))).Create();
+            string origin = $"{MqttSettings.TlsAuthority.Key}, {MqttSettings.TlsCertificate.Key} or {MqttSettings.TlsKey.Key}";
+            SslClientAuthenticationOptions options = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key)), origin).Create();
             options.TargetHost = ((DnsEndPoint)brokerEndPoint).Host;
             var secure = new SslStream(Stream);
             await secure.AuthenticateAsClientAsync(options, cancellationToken);

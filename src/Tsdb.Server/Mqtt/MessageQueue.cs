@@ -27,7 +27,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
 /// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue.
 /// </remarks>
-internal sealed class MessageQueue(MqttReport report, TimeProvider time)
+internal sealed class MessageQueue(RetainedReplays replays, MqttReport report, TimeProvider time)
 {
     public const int MaxBytes = 32 << 20;
 
@@ -36,22 +36,20 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
     private long _bytes;
-    private long _addedAt = time.GetTimestamp();
-
-    /// <summary>Set before a subscription is sent. Until then, a retained message is from the session, since some brokers keep its flag there.</summary>
-    public bool HasSubscribed { private get; set; }
-
-    /// <summary>True if nothing waits, and nothing has arrived for a second.</summary>
-    public bool IsIdle => Bytes == 0 && time.GetElapsedTime(_addedAt) > TimeSpan.FromSeconds(1);
+    private long _count;
 
     public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>The number of messages that have arrived.</summary>
+    public long Count => Volatile.Read(ref _count);
 
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public Task AddAsync(MqttApplicationMessageReceivedEventArgs received)
     {
         received.AutoAcknowledge = false;
-        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), received.ApplicationMessage.Retain && HasSubscribed);
-        _addedAt = time.GetTimestamp();
+        bool isReplay = replays.IsReplay(received.ApplicationMessage.Topic, received.ApplicationMessage.Retain);
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), isReplay);
+        Interlocked.Increment(ref _count);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
         {

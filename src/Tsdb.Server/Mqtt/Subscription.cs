@@ -10,6 +10,7 @@ internal sealed class Subscription : IDisposable
     public static readonly TimeSpan RoleCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BacklogSilence = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxBacklogWait = TimeSpan.FromMinutes(5);
 
     private readonly MqttOptions _options;
@@ -18,6 +19,7 @@ internal sealed class Subscription : IDisposable
     private readonly MqttReport _report;
     private readonly TimeProvider _time;
     private readonly string[] _filters;
+    private readonly RetainedReplays _replays;
     private readonly MessageQueue _queue;
     private readonly BrokerConnection _connection;
     private readonly CancellationTokenSource _aborted;
@@ -27,7 +29,8 @@ internal sealed class Subscription : IDisposable
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _filters = TopicFilters.WithoutOverlaps(options.Patterns.Select(pattern => pattern.Filter));
-        _queue = new MessageQueue(report, time);
+        _replays = new RetainedReplays(_filters);
+        _queue = new MessageQueue(_replays, report, time);
         _connection = new BrokerConnection(options, _queue);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
     }
@@ -49,7 +52,7 @@ internal sealed class Subscription : IDisposable
         Task roleWatch = AbortUnlessPrimaryAsync();
         try
         {
-            await SubscribeAsync();
+            await StartAsync();
             await _storing;
             return WasEndedByBroker ? _connection.EndReason : null;
         }
@@ -81,7 +84,7 @@ internal sealed class Subscription : IDisposable
         _aborted.CancelAfter(_queue.Bytes > 0 || _report.IsConnected ? DrainTimeout : TimeSpan.Zero);
     }
 
-    private async Task SubscribeAsync()
+    private async Task StartAsync()
     {
         MqttSession session = await MqttSession.OpenAsync(_state, _options.ClientId, _aborted.Token);
         bool isPresent = await _connection.ConnectAsync(session.ClientId, _aborted.Token);
@@ -91,38 +94,58 @@ internal sealed class Subscription : IDisposable
         }
 
         _storing = StoreAsync();
-
-        // In 3.1.1, subscribing replays the retained messages, which the backlog must not be taken for. The session should have the filters already.
-        if (!_options.IsVersion5 && isPresent && session.Filters.SequenceEqual(_filters))
-        {
-            _report.Connected(session.ClientId, _queue, refusal: null);
-            await WaitForBacklogAsync();
-        }
-
-        if (!_storing.IsCompleted)
-        {
-            _queue.HasSubscribed = true;
-            _report.Connected(session.ClientId, _queue, await UpdateFiltersAsync(session));
-        }
+        await UpdateFiltersAsync(session, isPresent);
     }
 
-    private async Task WaitForBacklogAsync()
+    private async Task UpdateFiltersAsync(MqttSession session, bool isPresent)
+    {
+        // In 3.1.1, subscribing replays the retained messages, which a backlog must not be taken for. So the filters that may have one are put off.
+        string[] earlier = isPresent && !_options.IsVersion5 ? session.Filters : [];
+        string[] later = Array.FindAll(_filters, filter => earlier.Any(other => TopicFilters.Overlap(filter, other)));
+
+        // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
+        session = await session.WithAsync([.. _filters.Union(session.Filters)], _state, _aborted.Token);
+        string[] removed = [.. session.Filters.Except(_filters)];
+        string? refusal = await SubscribeAsync([.. _filters.Except(later)]);
+        if (later.Length > 0)
+        {
+            _report.Connected(session.ClientId, _queue, refusal);
+            if (!await TryAwaitBacklogAsync())
+            {
+                return;
+            }
+
+            // A connection may have ended before its subscription. A message shows that it has not, unless another filter has brought it.
+            string[] unproven = Array.FindAll(
+                later, filter => _replays.Silent.Contains(filter) || removed.Any(other => TopicFilters.Overlap(filter, other)));
+            refusal = await SubscribeAsync(unproven) ?? refusal;
+        }
+
+        await _connection.UnsubscribeAsync([.. removed], _aborted.Token);
+        await session.WithAsync(_filters, _state, _aborted.Token);
+        _report.Connected(session.ClientId, _queue, refusal);
+    }
+
+    // Returns what the broker has not granted; null if nothing.
+    private async Task<string?> SubscribeAsync(string[] filters)
+    {
+        _replays.Expect(filters);
+        return filters is [] ? null : await _connection.SubscribeAsync(filters, _aborted.Token);
+    }
+
+    // Returns false if the connection has ended first.
+    private async Task<bool> TryAwaitBacklogAsync()
     {
         long start = _time.GetTimestamp();
-        while (!_queue.IsIdle && !_storing.IsCompleted && _time.GetElapsedTime(start) < MaxBacklogWait)
+        long count;
+        do
         {
-            await Task.WhenAny(_storing, Task.Delay(RoleCheckInterval, _time, _aborted.Token));
+            count = _queue.Bytes > 0 ? -1 : _queue.Count; // the broker may be waiting for acknowledgments
+            await Task.WhenAny(_storing, Task.Delay(BacklogSilence, _time, _aborted.Token));
         }
-    }
+        while (count != _queue.Count && !_storing.IsCompleted && _time.GetElapsedTime(start) < MaxBacklogWait);
 
-    // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
-    private async Task<string?> UpdateFiltersAsync(MqttSession session)
-    {
-        session = await session.WithAsync([.. _filters.Union(session.Filters)], _state, _aborted.Token);
-        string? refusal = await _connection.SubscribeAsync(_filters, _aborted.Token);
-        await _connection.UnsubscribeAsync([.. session.Filters.Except(_filters)], _aborted.Token);
-        await session.WithAsync(_filters, _state, _aborted.Token);
-        return refusal;
+        return !_storing.IsCompleted;
     }
 
     private async Task StoreAsync()

@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>Mosquitto on loopback, and its publisher.</summary>
+/// <summary>Mosquitto or Aedes on loopback, and Mosquitto's publisher.</summary>
 internal sealed class Broker(string directory, string configuration) : IAsyncDisposable
 {
     private readonly StringBuilder _output = new();
@@ -37,32 +37,33 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         return broker;
     }
 
-    /// <summary>Starts it anew, without its sessions.</summary>
+    /// <summary>Starts Aedes, which speaks only MQTT 3.1.1.</summary>
+    public static async Task<Broker> StartAedesAsync(string directory)
+    {
+        ClientProgram.Require("node", "npm", "mosquitto_pub");
+        await ClientProgram.InstallNodeAsync("AedesNode", directory);
+        var broker = new Broker(directory, "");
+        await broker.LaunchAsync("node", Path.Combine(directory, "program.mjs"), $"{broker.Port}");
+        return broker;
+    }
+
+    /// <summary>Starts Mosquitto anew, without its sessions.</summary>
     public async Task RestartAsync()
     {
         await DisposeAsync();
         string file = Path.Combine(directory, "mosquitto.conf");
         string global = $"user {Environment.UserName}\nmax_queued_messages 0";
         await File.WriteAllTextAsync(file, $"{global}\nlistener {Port} 127.0.0.1\nallow_anonymous true\n{configuration}\n");
-        _process = Process.Start(new ProcessStartInfo(ClientProgram.PathOf("mosquitto"), ["-c", file]) { RedirectStandardError = true })!;
-        _process.ErrorDataReceived += (_, line) =>
-        {
-            lock (_output)
-            {
-                _output.AppendLine(line.Data);
-            }
-        };
-        _process.BeginErrorReadLine();
-        await Eventually.HoldsAsync(IsListeningAsync, Eventually.MaxWait, () => Output);
+        await LaunchAsync("mosquitto", "-c", file);
     }
 
     /// <summary>Publishes each line as a message, and returns once the broker has them.</summary>
-    public async Task PublishAsync(string topic, IEnumerable<string> messages, int qos = 1)
+    public async Task PublishAsync(string topic, IEnumerable<string> messages, int qos = 1, bool retains = false)
     {
         foreach (string[] part in messages.Chunk(10_000)) // mosquitto_pub ends early once its packet IDs wrap around
         {
             byte[] lines = System.Text.Encoding.UTF8.GetBytes(string.Concat(part.Select(message => message + "\n")));
-            await RunPublisherAsync(lines, "-t", topic, "-q", $"{qos}", "-l");
+            await RunPublisherAsync(lines, ["-t", topic, "-q", $"{qos}", "-l", .. retains ? ["-r"] : Array.Empty<string>()]);
         }
     }
 
@@ -74,6 +75,20 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         _process = null;
         running?.Kill();
         await (running?.WaitForExitAsync() ?? Task.CompletedTask);
+    }
+
+    private async Task LaunchAsync(string program, params string[] arguments)
+    {
+        _process = Process.Start(new ProcessStartInfo(ClientProgram.PathOf(program), arguments) { RedirectStandardError = true })!;
+        _process.ErrorDataReceived += (_, line) =>
+        {
+            lock (_output)
+            {
+                _output.AppendLine(line.Data);
+            }
+        };
+        _process.BeginErrorReadLine();
+        await Eventually.HoldsAsync(IsListeningAsync, Eventually.MaxWait, () => Output);
     }
 
     private async Task RunPublisherAsync(byte[] input, params string[] arguments)

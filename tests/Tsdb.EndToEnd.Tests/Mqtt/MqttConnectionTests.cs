@@ -38,6 +38,8 @@ public sealed class MqttConnectionTests
     [TestCase("--mqtt-tls-authority cert.pem --mqtt-tls-certificate cert.pem --mqtt-tls-key key.pem --mqtt-password hunter2", null)]
     [TestCase("--mqtt-tls-authority cert.pem --mqtt-tls-certificate cert.pem --mqtt-tls-key key.pem --mqtt-password hunter22", "check Mqtt:Username")]
     [TestCase("--mqtt-password hunter2", "is not trusted")]
+    [TestCase("--mqtt-tls-authority cert.pem --mqtt-password hunter2", "needs another Mqtt:TlsCertificate")]
+    [TestCase("--mqtt-tls-authority cert.pem --mqtt-tls-certificate cert.pem --mqtt-password hunter2", "or Mqtt:TlsKey")]
     [TestCase("--mqtt-tls-authority absent.pem --mqtt-password hunter2", "absent.pem")]
     public async Task Connect_WithTlsAndCredentials_SucceedsOrSaysWhy(string arguments, string? error)
     {

@@ -157,9 +157,29 @@ public sealed class MqttFaultTests
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64(), Is.EqualTo(1), server.Output);
     }
 
-    // Aedes does so, and Mosquitto does not, so this test speaks MQTT 3.1.1 itself.
     [Test]
-    public async Task Subscribe_BrokerThatKeepsTheRetainFlagInTheSession_StoresTheBacklogButNotTheReplay()
+    public async Task Restart_WithAnAddedPatternOnAedes_StoresTheRetainedBacklogButNoReplay()
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
+        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1"))
+        {
+            await first.TerminateAsync();
+            await first.WaitForExitAsync();
+        }
+
+        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 1500), retains: true);
+        await broker.PublishAsync("added/a", ["{\"n\":1}"], retains: true);
+        await using ServerProcess server =
+            await Subscriber.StartAsync(_directory["data"], broker, [Topic, "added/{device}?db=home&measurement=m"], "--mqtt-protocol", "3.1.1");
+
+        await Subscriber.UntilHandledAsync(server, 1501);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((1500, 1)));
+    }
+
+    // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
+    [TestCase(false, Description = "The session has lost the filter, which is subscribed again, and replays a message")]
+    [TestCase(true, Description = "A backlog with the retain flag starts late")]
+    public async Task Reconnect_WithAPresentSession_TellsTheBacklogFromAReplay(bool hasBacklog)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -173,12 +193,12 @@ public sealed class MqttFaultTests
         }
 
         using TcpClient second = await listener.AcceptTcpClientAsync();
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, .. Retained(1)]);
-        await GrantAsync(second.GetStream());
-        await second.GetStream().WriteAsync(Retained(2));
+        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0]);
+        await (hasBacklog ? Task.Delay(TimeSpan.FromSeconds(3)) : GrantAsync(second.GetStream()));
+        await second.GetStream().WriteAsync(Retained(1));
 
-        await Subscriber.UntilHandledAsync(server, 2);
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(1));
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT count(value) FROM m"), Is.EqualTo(hasBacklog ? 1 : 0));
 
         static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
 

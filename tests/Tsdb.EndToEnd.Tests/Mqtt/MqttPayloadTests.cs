@@ -30,6 +30,7 @@ public sealed class MqttPayloadTests
         ("home/attic/power", """{"value":8,"unit":"W","ts":1700000000001}""", ["""home,room=attic power=8,power_unit="W" 1700000000001"""]),
         ("home/attic/level", "\uFEFF 5\r\n", ["home,room=attic level=5 now"]),
         ("any/probe", """{"Serial":"28E5","t":nan,"note":"nan, inf"}""", ["""probe note="nan, inf",serial="28E5" now"""]),
+        ("any/radio", """{"dev_addr":"26011234","code":"1e10","power":"1e+3"}""", ["""radio code="1e10",dev_addr="26011234",power=1000 now"""]),
         ("any/text", "[INFO] started", ["""text value="[INFO] started" now"""]),
         ("any/text", "temp=21.5 hum=40", ["""text value="temp=21.5 hum=40" now"""]),
         ("state/a", "Error code=5", ["""state,topic=a value="Error code=5" now"""]),

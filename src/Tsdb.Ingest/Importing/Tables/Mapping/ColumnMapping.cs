@@ -215,7 +215,7 @@ internal sealed class ColumnMapping
         }
 
         ColumnRole own = sample.InferRole();
-        if (!_request.InfersTags && (own == ColumnRole.Tag || ColumnNames.IsIdentifier(sample.Key)))
+        if (!_request.InfersTags && (own == ColumnRole.Tag || ColumnNames.IsIdentifier(sample.Key) || ColumnNames.IsAddress(sample.Key)))
         {
             own = sample.Values.All(cell => cell.Kind == CellKind.Number) ? ColumnRole.Field : ColumnRole.String; // "28E5" is no number
         }

@@ -46,6 +46,9 @@ internal static partial class ColumnNames
     /// <summary>Whether even a whole number under this name identifies something.</summary>
     public static bool IsIdentifier(string key) => IsOrigin(key) || (Identifier().IsMatch(key) && !IsText(key));
 
+    /// <summary>Whether the name means the address of a device, which is often hexadecimal.</summary>
+    public static bool IsAddress(string key) => Address().IsMatch(key);
+
     /// <summary>Whether the name means a reading, even if its values are words.</summary>
     public static bool IsReading(string key) => Reading().IsMatch(key);
 
@@ -111,6 +114,9 @@ internal static partial class ColumnNames
 
     [GeneratedRegex(@"(^|_)(id|serial|serial_number|zip|mac|imei)\z")]
     private static partial Regex Identifier();
+
+    [GeneratedRegex(@"(^|_)(dev_?)?(addr(ess)?|eui)\z")]
+    private static partial Regex Address();
 
     [GeneratedRegex(
         @"(^|_)(state|status|value|reading|result|mode|action|event|error|alarm|conditions?|weather|direction|wind(_?dir)?)\z|^(temp|temperature|humidity)\z")]

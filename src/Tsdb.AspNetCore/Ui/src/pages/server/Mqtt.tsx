@@ -15,6 +15,7 @@ interface Pattern {
   pattern: string;
   messages: number;
   invalid: number;
+  retained: number;
   rejectedLines: number;
   skippedMembers: number;
   replacedTimes: number;
@@ -88,6 +89,7 @@ export function Mqtt({ status }: { status: MqttStatus }) {
           ["Pattern", (row) => <code>{row.pattern}</code>, "main"],
           ["Messages", (row) => formatCount(row.messages), "number"],
           ["Invalid", (row) => formatCount(row.invalid), "number"],
+          ["Replayed", (row) => formatCount(row.retained), "number"],
           ["Rejected lines", (row) => formatCount(row.rejectedLines), "number"],
           ["Skipped values", (row) => formatCount(row.skippedMembers), "number"],
           ["Unreadable times", (row) => formatCount(row.replacedTimes), "number"],
