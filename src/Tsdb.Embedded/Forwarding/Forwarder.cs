@@ -41,7 +41,7 @@ internal sealed class Forwarder : IAsyncDisposable
         var log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Forwarding"));
         _state = new ForwardState(options, data, storage.Log, services.Files, directory, _time, log);
         storage.Log.EndOpeningHold();
-        _client = new TargetClient(options, _time);
+        _client = new TargetClient(options, _time, services.Random);
         _link = new TargetLink(_client, _state.Report, _time, services.Random);
         _backlog = new BacklogSender(storage, data, _state, _link, _time);
         _live = new LiveSender(storage.Log, data, _state, _link, _time) { StoresStrings = storesStrings, OnDeferred = _backlog.OnDeferred };

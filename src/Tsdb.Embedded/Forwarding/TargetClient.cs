@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace Tsdb.Embedded.Forwarding;
 
 /// <summary>Posts requests to the target, and interprets its responses. One request at a time.</summary>
-internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time) : IDisposable
+internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time, Random random) : IDisposable
 {
     /// <summary>The request header that makes a server refuse the write if its settings would change the data.</summary>
     /// <remarks>It has the <see cref="Id"/>. The server repeats it in its response, except for release 0.5.0.</remarks>
@@ -25,7 +25,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         disposeHandler: options.Handler is null);
 
     /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
-    public string Id { get; } = Guid.NewGuid().ToString("N");
+    public string Id { get; } = $"{random.NextInt64():x16}";
 
     /// <summary>Sends a request. It fails when it makes no progress, however long it takes.</summary>
     public async Task<TargetResponse> PostAsync(ForwardRequest lines, CancellationToken cancellationToken)

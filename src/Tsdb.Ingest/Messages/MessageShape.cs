@@ -127,7 +127,7 @@ internal sealed class MessageShape
 
     // A program prints an exponent with a sign or after a fraction, so the string "260112E4" is an address or a code.
     private static bool IsHexadecimal(TableCell cell, TableColumn column) =>
-        column.Role == ColumnRole.Field && cell.Kind == CellKind.Text && cell.Text.ContainsAny("eE"u8) && !cell.Text.ContainsAnyExcept("0123456789eE"u8);
+        column.Role == ColumnRole.Field && cell.Kind == CellKind.Text && cell.Text.Trim("0123456789"u8) is [(byte)'e' or (byte)'E'];
 
     private static void Skip(TableCell cell, TableColumn column, string fault, MessageLines output) =>
         output.Faults.Add((MessageFault.SkippedMember, $"\"{LineResults.Excerpt(cell.Text)}\" in {column.Key} {fault}"));
