@@ -1,10 +1,13 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
@@ -33,6 +36,9 @@ internal sealed class PendingWrite : RoutedWrite
 
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
+
+    /// <summary>Collects the series that their owners reject; null if they are not needed.</summary>
+    public ConcurrentDictionary<uint, bool>? Refused { get; private init; }
 
     public IReadOnlyList<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> Histograms => _histograms;
 
@@ -87,13 +93,36 @@ internal sealed class PendingWrite : RoutedWrite
             return null;
         }
 
-        var copies = new PendingWrite();
+        var copies = new PendingWrite { Refused = [] };
         copies.Tenants.UnionWith(Tenants);
         copies._generations.AddRange(_generations);
         copies._histograms.AddRange(_histograms.Where(sample => OpaqueValue.IsFieldValue(sample.Encoded)));
         copies._histograms.ForEach(sample => copies.Include(sample.Route));
         _histograms.RemoveAll(sample => OpaqueValue.IsFieldValue(sample.Encoded));
         return copies;
+    }
+
+    /// <summary>Rejects the floats of some exact copies that were not stored.</summary>
+    public void RejectFloatsOf(IEnumerable<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> copies)
+    {
+        var scratch = new ArrayBufferWriter<byte>();
+        HashSet<(LabelSet, long, double)> floats =
+        [
+            .. copies.Where(copy => OpaqueValue.IsInteger(copy.Encoded))
+                .Select(copy => KeyOf(copy.Series, copy.TimestampNs, OpaqueValue.Decode(copy.Encoded).AsDouble())),
+        ];
+        for (int bucket = 0; bucket < BucketCount && floats.Count > 0; bucket++)
+        {
+            RejectedFloats += _floats[bucket].RemoveAll(
+                sample => Math.Abs(sample.Value) >= OpaqueValue.WideInteger && floats.Contains(KeyOf(sample.Series, sample.TimestampNs, sample.Value)));
+        }
+
+        // The two series differ in their namespace, and only a copy always has the label of its field.
+        (LabelSet, long, double) KeyOf(uint series, long timestampNs, double value)
+        {
+            var labels = LabelSet.FromTrusted(SeriesNamespace.AsWritten(LabelsOf(series, scratch)));
+            return (LabelSet.Of([.. from label in labels where label.Name != SchemaNames.FieldLabel select (label.Name, label.Value)]), timestampNs, value);
+        }
     }
 
     /// <summary>Returns the labels of a pending series.</summary>
@@ -206,6 +235,15 @@ internal sealed class PendingWrite : RoutedWrite
             }
 
             Samples![Count++] = sample;
+        }
+
+        public int RemoveAll(Func<RoutedSample, bool> isRemoved)
+        {
+            RoutedSample[] kept = [.. (Samples ?? []).Take(Count).Where(sample => !isRemoved(sample))];
+            int removed = Count - kept.Length;
+            kept.CopyTo(Samples.AsSpan());
+            Count = kept.Length;
+            return removed;
         }
 
         public void Clear()

@@ -68,7 +68,9 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         {
             // A copy that replaces another makes the value unreadable until its float follows, so none is sent while a group is known to be down.
             await new ShardFanOut(context, CheckAsync, cancellationToken).RunAsync(rest.Shards).ConfigureAwait(false);
+            var sent = copies.Histograms.ToArray();
             await SendPartsAsync(copies, durability, cancellationToken).ConfigureAwait(false);
+            rest.RejectFloatsOf(sent.Where(copy => copies.Refused!.ContainsKey(copy.Series)));
             await SendPartsAsync(rest, durability, cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -147,6 +149,10 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
                 if (reply.Slots[i] > 0)
                 {
                     pending.Remember(labeled[i], current, reply.Slots[i] - 1);
+                }
+                else
+                {
+                    pending.Refused?.TryAdd(labeled[i], true);
                 }
             }
 

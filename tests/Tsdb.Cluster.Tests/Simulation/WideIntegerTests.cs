@@ -1,7 +1,10 @@
+using System.IO.Pipelines;
 using Tsdb.Cluster.Tests.Following;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Embedded;
 using Tsdb.InfluxQL;
+using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Errors;
 using Tsdb.Storage;
 using Tsdb.Testing.Files;
@@ -74,6 +77,22 @@ public sealed class WideIntegerTests
 
         Assert.That(values.Split(' ').Distinct(), Is.EqualTo([$"{First}"]));
         Assert.That(warnings, Does.Contain("in n cannot be read").And.Not.Contain("rounded"));
+    }
+
+    [Test]
+    public void Write_SeriesLimitRejectsTheCopy_KeepsTheEarlierValueAndTheOtherFields()
+    {
+        _cluster.Heal();
+        Route(allowsPartial: false, database => SendAsync(database, "m,host=new n=1i,other=1i 3"));
+        _cluster.Servers.ToList().ForEach(server => server.Running!.Database!.Tenant.MaxSeries = 1);
+
+        WriteReport report = Route(allowsPartial: false, database => SendAsync(database, $"m,host=new n={Second}i,other=2i 3"));
+
+        Assert.That((report.Errors.Count, report.WrittenSamples), Is.EqualTo((1, 1)));
+        Assert.That(Read(timeNs: 3), Is.EqualTo(("1", "")));
+
+        static Task<WriteReport> SendAsync(TimeSeriesDatabase database, string line) => database.WriteLineProtocolAsync(
+            PipeReader.Create(new(System.Text.Encoding.UTF8.GetBytes(line))), new LineProtocolRequest { ReceivedNs = 1, DatabaseLabel = "db" }).AsTask();
     }
 
     private static string Repeat(long value, int count) => string.Join(' ', Enumerable.Repeat(value, count));
