@@ -13,7 +13,7 @@ internal static class LinePayload
     /// <summary>Returns true if the first line that is no comment starts with a series, a field key and what may be a value. <c>a=1 b=2</c> does not.</summary>
     public static bool IsLineProtocol(ReadOnlySpan<byte> payload)
     {
-        ReadOnlySpan<byte> line = TakeLine(ref payload);
+        ReadOnlySpan<byte> line = payload is [(byte)'{', ..] ? [] : TakeLine(ref payload); // most messages are JSON, which need not be scanned
         ReadOnlySpan<byte> fields = line[LengthUpTo(line, " "u8)..].TrimStart((byte)' ');
         return line is [not ((byte)'"' or (byte)'{' or (byte)'['), ..] && !line[..LengthUpTo(line, ", "u8)].Contains((byte)'=')
             && fields[LengthUpTo(fields, " ="u8)..] is [(byte)'=', var first, ..] && "\"+-.0123456789tTfF"u8.Contains(first);
