@@ -59,6 +59,8 @@ internal sealed partial class MqttReport
 
     public bool IsConnected => Read().Connected;
 
+    public bool IsWriteFailing => Volatile.Read(ref _writeError) is not null;
+
     public MqttStatus Read()
     {
         lock (_gate)

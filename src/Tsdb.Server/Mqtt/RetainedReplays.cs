@@ -9,6 +9,10 @@ internal sealed class RetainedReplays(string[] filters)
 {
     private volatile string[] _silent = filters;
     private volatile string[] _subscribed = [];
+    private long _backlogCount;
+
+    /// <summary>The number of messages that had the retain flag, but were no replay.</summary>
+    public long BacklogCount => Volatile.Read(ref _backlogCount);
 
     /// <summary>The filters that no message has matched on this connection.</summary>
     public string[] Silent => _silent;
@@ -24,6 +28,8 @@ internal sealed class RetainedReplays(string[] filters)
             _silent = Array.FindAll(_silent, filter => !TopicFilters.Overlap(filter, topic));
         }
 
-        return hasRetainFlag && Array.Exists(_subscribed, filter => TopicFilters.Overlap(filter, topic));
+        bool isReplay = hasRetainFlag && Array.Exists(_subscribed, filter => TopicFilters.Overlap(filter, topic));
+        Interlocked.Add(ref _backlogCount, hasRetainFlag && !isReplay ? 1 : 0);
+        return isReplay;
     }
 }

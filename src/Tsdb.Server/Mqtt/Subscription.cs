@@ -109,8 +109,10 @@ internal sealed class Subscription : IDisposable
         string? refusal = await SubscribeAsync([.. _filters.Except(later)]);
         if (later.Length > 0)
         {
-            _report.Connected(session.ClientId, _queue, refusal);
-            if (!await TryAwaitBacklogAsync())
+            // A changed filter misses its new topics meanwhile, so it waits only for a backlog that has the retain flag.
+            string? changed = later.Except(earlier).FirstOrDefault();
+            _report.Connected(session.ClientId, _queue, changed is null ? refusal : $"{changed} is not subscribed until the session's backlog has arrived");
+            if (!await TryAwaitSilenceAsync(() => changed is null ? _queue.Count : _replays.BacklogCount))
             {
                 return;
             }
@@ -133,17 +135,19 @@ internal sealed class Subscription : IDisposable
         return filters is [] ? null : await _connection.SubscribeAsync(filters, _aborted.Token);
     }
 
-    // Returns false if the connection has ended first.
-    private async Task<bool> TryAwaitBacklogAsync()
+    // Waits until a count of messages has stopped growing. Returns false if the connection has ended first.
+    private async Task<bool> TryAwaitSilenceAsync(Func<long> count)
     {
         long start = _time.GetTimestamp();
-        long count;
-        do
+        (long Count, long At) last = (count(), start);
+        while (_time.GetElapsedTime(last.At) < BacklogSilence && _time.GetElapsedTime(start) < MaxBacklogWait && !_storing.IsCompleted)
         {
-            count = _queue.Bytes > 0 ? -1 : _queue.Count; // the broker may be waiting for acknowledgments
-            await Task.WhenAny(_storing, Task.Delay(BacklogSilence, _time, _aborted.Token));
+            await Task.WhenAny(_storing, Task.Delay(RoleCheckInterval, _time, _aborted.Token));
+            if (count() != last.Count || _report.IsWriteFailing) // the broker then waits for acknowledgments
+            {
+                last = (count(), _time.GetTimestamp());
+            }
         }
-        while (count != _queue.Count && !_storing.IsCompleted && _time.GetElapsedTime(start) < MaxBacklogWait);
 
         return !_storing.IsCompleted;
     }

@@ -176,6 +176,33 @@ public sealed class MqttFaultTests
         Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((1500, 1)));
     }
 
+    [Test]
+    public async Task Restart_WithAWidenedPatternUnderTraffic_SubscribesSoonAndReplaysNothing()
+    {
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await broker.PublishAsync("m/a/old", ["{\"n\":1}"], retains: true);
+        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
+        {
+            await Subscriber.UntilHandledAsync(first, 1);
+            await first.TerminateAsync();
+            await first.WaitForExitAsync();
+        }
+
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
+        int published = 0;
+        for (; (await Subscriber.StatusAsync(server)).TryGetProperty("error", out _); published++)
+        {
+            Assert.That(published, Is.LessThan(60), "traffic delays the subscription");
+            await broker.PublishAsync("m/a/busy", Subscriber.Readings(published, 1));
+            await Task.Delay(500);
+        }
+
+        await broker.PublishAsync("m/b/new", ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m WHERE room = 'b'", 1);
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(published + 1));
+        Assert.That(server.Output, Does.Contain("m/+/+ is not subscribed until"));
+    }
+
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
     [TestCase(false, Description = "The session has lost the filter, which is subscribed again, and replays a message")]
     [TestCase(true, Description = "A backlog with the retain flag starts late")]
