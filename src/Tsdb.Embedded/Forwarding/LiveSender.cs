@@ -45,11 +45,12 @@ internal sealed class LiveSender(WalSource wal, ForwardedData data, ForwardState
         _batch.MaxBytes = link.IsFailing ? TargetLink.FirstRequestBytes : Math.Max(link.RequestBytes, TargetLink.FirstRequestBytes);
         ReadBatch(cancellationToken);
         TimeSpan lag = time.GetElapsedTime(_caughtUpAt);
+        bool cannotCatchUp = _complete is null && (link.IsFailing || lag > MaxDelay);
         if (_batch.IsEmpty)
         {
             Advance();
         }
-        else if ((_complete is null && lag > MaxDelay) || lag > SendProgress.MaxLag || _reader!.BytesRead - _passedBytes > MaxHeldBytes)
+        else if (cannotCatchUp || lag > SendProgress.MaxLag || _reader!.BytesRead - _passedBytes > MaxHeldBytes)
         {
             Defer(cancellationToken);
         }
