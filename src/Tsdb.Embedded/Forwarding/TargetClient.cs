@@ -91,7 +91,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
 
     private string AdviceFor(Exception error) => (error as HttpRequestException)?.HttpRequestError switch
     {
-        HttpRequestError.SecureConnectionError => "; the target must speak TLS, with a certificate that this system trusts and that has the host of Forward:Url",
+        HttpRequestError.SecureConnectionError => "; the target must speak TLS, with a certificate that this system trusts and that names the host of the URL",
         HttpRequestError.ResponseEnded when options.Url!.Scheme == Uri.UriSchemeHttp => "; if the target speaks TLS, Forward:Url must start with https://",
         _ => "",
     };

@@ -3,7 +3,7 @@ using Tsdb.Ingest.Messages;
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>Tells the retained messages that a subscription replays from those of the session's backlog. Safe for one receiver and one subscriber.</summary>
-/// <remarks>Some brokers keep the retain flag in a session, so a message is taken for a replay only after its filter was subscribed on this connection.</remarks>
+/// <remarks>Some brokers keep the retain flag in a session, so a message counts as a replay only after its filter was subscribed on this connection.</remarks>
 /// <param name="filters">The filters, which do not overlap.</param>
 internal sealed class RetainedReplays(string[] filters)
 {

@@ -1,5 +1,4 @@
 using Tsdb.Model.Errors;
-using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Samples;
@@ -7,7 +6,6 @@ using Tsdb.Model.Time;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Tests.Engine;
-using Tsdb.Storage.Tombstones;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -158,97 +156,6 @@ public sealed class FollowingTests
     }
 
     [Test]
-    public async Task ReturnedSamples_FillOnlyGaps_EvenWhileWritesAreRejected()
-    {
-        LabelSet cpu = LabelSet.OfMetric("cpu");
-        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
-        await former.WriteAsync((cpu, 1, 1), (cpu, 2, 2), (LabelSet.OfMetric("cpu", ("host", "a")), 1, 5));
-        await former.WriteHistogramsAsync((cpu, 3, AnyHistogram.Of(3)), (cpu, 4, AnyHistogram.Of(4)));
-        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
-        await now.WriteAsync((cpu, 2, 7), (cpu, 3, 8));
-        now.Engine.Replicas = new TooFewReplicas(); // until the returning node is in sync
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
-        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => now.Engine.Log.Deletions, feed.Positions.Length);
-
-        await ReturnAsync(feed, returned);
-
-        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 1), new(2, 7), new(3, 8) }));
-        Assert.That(now.ReadHistograms()[cpu], Is.EqualTo(new HistogramSample[] { new(4, AnyHistogram.Of(4)) }));
-        Assert.That(returned.Count, Is.EqualTo(3));
-    }
-
-    [Test]
-    public async Task ReturnedSamples_OverwrittenInALaterPartOfTheTail_HaveTheirLastValues([Range(0, 9)] int partsBeforeInterruption)
-    {
-        LabelSet cpu = LabelSet.OfMetric("cpu");
-        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
-        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
-        await now.WriteAsync((cpu, 2, 7), (cpu, 4, 8));
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
-        List<byte[]> parts = [];
-        foreach ((long timeNs, double value) in ((long, double)[])[(1, 1), (2, 1), (5, 1), (1, 2), (2, 2), (4, 2), (5, 2), (3, 2), (3, 3)])
-        {
-            await former.WriteAsync((cpu, timeNs, value));
-            parts.Add(feed.TryRead()!.Value.Records.Single().Bytes.ToArray());
-        }
-
-        foreach (int count in (int[])[partsBeforeInterruption, parts.Count])
-        {
-            var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => [], shardCount: 1);
-            parts.ForEach(part => returned.Preview(0, part));
-            foreach (byte[] part in parts.Take(count))
-            {
-                await returned.ApplyAsync(0, part, CancellationToken.None);
-            }
-        }
-
-        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 2), new(2, 7), new(3, 3), new(4, 8), new(5, 2) }));
-    }
-
-    [Test]
-    public async Task ReturnedSamples_ClientWritesBetweenReadAndAppend_KeepTheClientsValues()
-    {
-        LabelSet cpu = LabelSet.OfMetric("cpu");
-        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
-        await former.WriteAsync((cpu, 1, 1), (cpu, 2, 1), (cpu, 3, 1));
-        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
-        await now.WriteAsync((cpu, 2, 7));
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
-        Task? client = null;
-
-        await ReturnAsync(feed, new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, WriteOnce, shardCount: 1));
-        await client!;
-
-        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(1, 9), new(2, 9), new(3, 1) }));
-
-        // The deletions are requested after the existing samples were read.
-        Tombstone[] WriteOnce()
-        {
-            client ??= now.WriteAsync((cpu, 1, 9), (cpu, 2, 9));
-            return [];
-        }
-    }
-
-    [Test]
-    public async Task ReturnedSamples_CoveredByDeletion_StayDeleted()
-    {
-        LabelSet cpu = LabelSet.OfMetric("cpu", ("host", "a"));
-        LabelSet other = LabelSet.OfMetric("cpu", ("host", "b"));
-        await using EngineHarness former = await EngineHarness.OpenAsync(_disk, shards: 1);
-        await former.WriteAsync((cpu, 1, 1), (cpu, 9, 9), (other, 1, 1));
-        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, shards: 1, folder: "/now");
-        await now.WriteAsync((cpu, 1, 1)); // retried by a client that got no response
-        await now.Engine.DeleteAsync([[new LabelMatcher(MatchType.Equal, "host", "a")]], new TimeRange(0, 5), CancellationToken.None);
-        await now.WriteAsync((cpu, 2, 2));
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0)]);
-
-        await ReturnAsync(feed, new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Series, () => now.Engine.Log.Deletions, shardCount: 1));
-
-        Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(2, 2), new(9, 9) }));
-        Assert.That(now.ReadAll()[other], Is.EqualTo(new Sample[] { new(1, 1) }));
-    }
-
-    [Test]
     public async Task TryRewriteAsync_SamplesDeletedOnlyOnReplica_AreRestored()
     {
         LabelSet cpu = LabelSet.OfMetric("cpu");
@@ -285,17 +192,6 @@ public sealed class FollowingTests
         await deletion.WaitAsync(Eventually.MaxWait);
         source.Engine.Replicas = new TooFewReplicas();
         Assert.That(() => source.Engine.DeleteAsync([[]], TimeRange.All, CancellationToken.None), Throws.TypeOf<UnavailableException>());
-    }
-
-    private static async Task ReturnAsync(WalFeed feed, ReturnedSamples returned)
-    {
-        while (feed.TryRead() is { } part)
-        {
-            foreach (ShardRecords records in part.Records)
-            {
-                await returned.ApplyAsync(records.Shard, records.Bytes, CancellationToken.None);
-            }
-        }
     }
 
     private static async Task<bool> FollowAsync(Random random)
@@ -424,12 +320,5 @@ public sealed class FollowingTests
             WaitStarted.SetResult();
             return Reached.Task;
         }
-    }
-
-    private sealed class TooFewReplicas : IWriteQuorum
-    {
-        public void ThrowIfTooFew() => throw new UnavailableException("Not enough in-sync replicas.", TimeSpan.FromSeconds(1));
-
-        public Task WaitAsync(CancellationToken cancellationToken) => Task.FromException(new AssertionException("A rejected write must not wait."));
     }
 }
