@@ -47,7 +47,7 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         return broker;
     }
 
-    /// <summary>Starts Mosquitto anew, without its sessions.</summary>
+    /// <summary>Starts or restarts Mosquitto, without its sessions.</summary>
     public async Task RestartAsync()
     {
         await DisposeAsync();
