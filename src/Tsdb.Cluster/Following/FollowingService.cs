@@ -26,6 +26,9 @@ namespace Tsdb.Cluster.Following;
 internal sealed class FollowingService(Replica replica, TailReceiver tails, NodeIdentity identity, PeerMonitor peers, IFileSystem files, TimeProvider time)
     : Protocol.Following.FollowingBase
 {
+    /// <summary>Holds the temporary files of WAL tails.</summary>
+    public required string DataDirectory { private get; init; }
+
     /// <inheritdoc/>
     public override Task<RoleReply> ShowRole(ShowRoleRequest request, ServerCallContext context)
     {
@@ -116,49 +119,31 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     /// <inheritdoc/>
     public override async Task<ReturnReply> Return(IAsyncStreamReader<ReturnPart> requestStream, ServerCallContext context)
     {
-        ReturnedSamples? returned = null;
-        int deletions = 0;
+        var reply = new ReturnReply();
         await MapErrorsAsync(async () =>
         {
-            while (await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false))
-            {
-                ReturnPart part = requestStream.Current;
-                RejectOldCaller(context, hasOldFormat: part.Catalog is not null || !replica.IsMember); // a standby calls Merge
-                StorageEngine storage = RequirePrimary().Database.Storage;
-                returned ??= new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)part.Shards)
-                {
-                    Shards = replica.ReturnableShards,
-                };
-                foreach (Records records in part.Preview)
-                {
-                    returned.Preview((int)records.Shard, records.Bytes.Span);
-                }
-
-                if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
-                    Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
-                {
-                    deletions++;
-                }
-
-                foreach (Records records in part.Records)
-                {
-                    await returned.ApplyAsync((int)records.Shard, records.Bytes.Memory, context.CancellationToken).ConfigureAwait(false);
-                }
-            }
-
+            RequirePrimary();
+            using var tail = new TailSpool<ReturnPart>(ReturnPart.Parser, files, DataDirectory);
+            await tail.ReceiveAsync(requestStream, context.CancellationToken).ConfigureAwait(false);
+            IEnumerable<StateRecord> state = tail.Read().Any() ? await ApplyAsync(tail.Read(), reply, context).ConfigureAwait(false) : [];
             (StoredData stored, ShardSet shards) = (RequirePrimary().Database.Storage.Stored, replica.ReturnableShards() ?? ShardSet.All);
-            StateTail.Merge(stored, returned?.State.Where(record => record.IsIn(shards)) ?? [], own: null);
+            StateTail.Merge(stored, state.Where(record => record.IsIn(shards)), own: null);
             await stored.State.SyncAsync(context.CancellationToken).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        return new ReturnReply { Samples = returned?.Count ?? 0, Deletions = deletions };
+        return reply;
     }
 
     /// <inheritdoc/>
     public override async Task<MergeReply> Merge(IAsyncStreamReader<MergePart> requestStream, ServerCallContext context)
     {
         MergeReply? reply = null;
-        await MapErrorsAsync(async () => reply = await tails.RunAsync(RequirePairPrimary(), requestStream, context.CancellationToken).ConfigureAwait(false))
-            .ConfigureAwait(false);
+        await MapErrorsAsync(async () =>
+        {
+            RequirePairPrimary();
+            using var tail = new TailSpool<MergePart>(MergePart.Parser, files, DataDirectory);
+            await tail.ReceiveAsync(requestStream, context.CancellationToken).ConfigureAwait(false);
+            reply = await tails.RunAsync(RequirePairPrimary(), tail.Read(), context.CancellationToken).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         return reply!;
     }
 
@@ -168,6 +153,42 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         RequirePairPrimary();
         replica.ReportDataLoss(request.Reason);
         return Task.FromResult(new LossReply());
+    }
+
+    // Merges the samples of a returned tail, and returns its state records.
+    private async Task<IEnumerable<StateRecord>> ApplyAsync(IEnumerable<ReturnPart> tail, ReturnReply reply, ServerCallContext context)
+    {
+        StorageEngine storage = RequirePrimary().Database.Storage;
+        var returned = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)tail.First().Shards)
+        {
+            Shards = replica.ReturnableShards,
+        };
+        foreach (ReturnPart part in tail)
+        {
+            RejectOldCaller(context, hasOldFormat: part.Catalog is not null || !replica.IsMember); // a standby calls Merge
+            foreach (Records records in part.Records)
+            {
+                returned.Preview((int)records.Shard, records.Bytes.Span);
+            }
+        }
+
+        foreach (ReturnPart part in tail)
+        {
+            RequirePrimary();
+            if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
+                Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
+            {
+                reply.Deletions++;
+            }
+
+            foreach (Records records in part.Records)
+            {
+                await returned.ApplyAsync((int)records.Shard, records.Bytes.Memory, context.CancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        reply.Samples = returned.Count;
+        return returned.State;
     }
 
     // A standby does not register, so only its probes name its release.

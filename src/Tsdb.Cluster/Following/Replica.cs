@@ -54,7 +54,7 @@ internal sealed partial class Replica : IAsyncDisposable
         _bootstrap.ObstacleChanged += PublishRole;
         Deletions = new DeletionJournal(new ClusterDirectory(files, dataDirectory), files, time);
         var tails = new TailReceiver(Deletions, time, logging.CreateLogger<TailReceiver>());
-        node.Listener.Add(new FollowingService(this, tails, node.Identity, node.Peers, files, time));
+        node.Listener.Add(new FollowingService(this, tails, node.Identity, node.Peers, files, time) { DataDirectory = dataDirectory });
         _cleaning = Task.WhenAll(
             new BackgroundLoop("replica_cleanup", CleanupInterval, time).RunAsync(BackgroundLoop.Round(CleanUp), _log, _disposing.Token),
             new BackgroundLoop("wal_limit", LimitInterval, time).RunAsync(BackgroundLoop.Round(KeepSizeLimit), _log, _disposing.Token));

@@ -136,15 +136,9 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
 
     private async Task<MergeReply> SendAsync(MergePart first, CancellationToken cancellationToken)
     {
-        using WalFeed preview = _storage.Log.Read(_tailStart);
         using WalFeed feed = _storage.Log.Read(_tailStart);
         using AsyncClientStreamingCall<MergePart, MergeReply> call = _primary.Merge(cancellationToken: cancellationToken);
         await call.RequestStream.WriteAsync(first, cancellationToken).ConfigureAwait(false);
-        while (preview.TryRead() is { } part)
-        {
-            await call.RequestStream.WriteAsync(new MergePart { Preview = { Messages.ToStep(part).Records } }, cancellationToken).ConfigureAwait(false);
-        }
-
         while (feed.TryRead() is { } part)
         {
             var message = new MergePart { Records = { Messages.ToStep(part).Records }, IsDeletion = part.Deletion is not null };

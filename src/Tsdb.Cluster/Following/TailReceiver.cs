@@ -32,10 +32,10 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
     private int _running;
 
-    /// <summary>Merges a tail.</summary>
+    /// <summary>Merges a tail, whose parts are read twice.</summary>
     /// <exception cref="WalGoneException">This node's deletions since the divergence are unknown.</exception>
     /// <exception cref="UnavailableException">Another merge is in progress, or the storage is rejecting writes.</exception>
-    public async Task<MergeReply> RunAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
+    public async Task<MergeReply> RunAsync(StorageEngine storage, IEnumerable<MergePart> parts, CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _running, 1) == 1)
         {
@@ -52,30 +52,29 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         }
     }
 
-    private async Task<MergeReply> MergeAsync(StorageEngine storage, IAsyncStreamReader<MergePart> parts, CancellationToken cancellationToken)
+    private async Task<MergeReply> MergeAsync(StorageEngine storage, IEnumerable<MergePart> parts, CancellationToken cancellationToken)
     {
-        await parts.MoveNext(cancellationToken).ConfigureAwait(false);
-        MergePart first = parts.Current;
+        MergePart first = parts.First();
         var reply = new MergeReply();
         await DeleteAsync(storage, first.Deletions, FindOwn(first.Source).Start, reply, cancellationToken).ConfigureAwait(false);
 
         Tombstone[] later = [];
         int deletionsSeen = 0;
         var samples = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
-        while (await parts.MoveNext(cancellationToken).ConfigureAwait(false))
+        foreach (Records records in parts.SelectMany(part => part.Records))
         {
-            if (parts.Current.Catalog is not null)
+            samples.Preview((int)records.Shard, records.Bytes.Span);
+        }
+
+        foreach (MergePart part in parts)
+        {
+            if (part.Catalog is not null)
             {
                 throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
             }
 
-            foreach (Records records in parts.Current.Preview)
-            {
-                samples.Preview((int)records.Shard, records.Bytes.Span);
-            }
-
-            deletionsSeen += parts.Current.IsDeletion ? 1 : 0;
-            foreach (Records records in parts.Current.Records)
+            deletionsSeen += part.IsDeletion ? 1 : 0;
+            foreach (Records records in part.Records)
             {
                 // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
                 await journal.ExclusivelyAsync(

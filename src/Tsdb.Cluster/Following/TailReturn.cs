@@ -21,15 +21,8 @@ internal sealed partial class TailReturn(StorageEngine storage, Uri primary, Cal
     /// <exception cref="WalGoneException">The WAL no longer contains those positions.</exception>
     public async Task ReturnAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
-        using WalFeed preview = storage.Log.Read(from);
         using WalFeed feed = storage.Log.Read(from);
         using AsyncClientStreamingCall<ReturnPart, ReturnReply> call = _primary.Return(cancellationToken: cancellationToken);
-        while (preview.TryRead() is { } part)
-        {
-            var message = new ReturnPart { Shards = (uint)from.Count, Preview = { Messages.ToStep(part).Records } };
-            await call.RequestStream.WriteAsync(message, cancellationToken).ConfigureAwait(false);
-        }
-
         while (feed.TryRead() is { } part)
         {
             var message = new ReturnPart { Shards = (uint)from.Count, Records = { Messages.ToStep(part).Records } };

@@ -57,7 +57,7 @@ internal sealed class ReturnedSamples
     /// <summary>The number of samples merged so far that were missing.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Reads a run of records without merging it. Call for the whole feed first, unless its sender is release 0.5.0, which sends it once.</summary>
+    /// <summary>Reads a run of records without merging it. Call for the whole feed first.</summary>
     /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
     public void Preview(int shard, ReadOnlySpan<byte> records) => _previewDecoder.Read(shard, records);
 
