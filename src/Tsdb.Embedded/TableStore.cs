@@ -6,7 +6,6 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
 using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
@@ -21,8 +20,6 @@ internal sealed class TableStore(OpenDatabase open) : ITableStore
     public ISeriesSource TypedSeries => open.Data.TypedSeries;
 
     public bool WritesCopies => open.Options.LineProtocol.StoreStrings;
-
-    public bool WritesCopiesFirst => WritesCopies && open.Data.Appender is IRoutingAppender;
 
     public ISchemaCatalog Schema { get; private init; } = open.Data.Schema;
 

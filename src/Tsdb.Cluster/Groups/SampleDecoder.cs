@@ -16,6 +16,9 @@ internal sealed class SampleDecoder(int writers)
     /// <summary>Receives the samples.</summary>
     public WriteBatch Batch { get; } = new(writers);
 
+    /// <summary>The indexes of the next message's label sets whose skipped histograms are not counted.</summary>
+    public HashSet<uint> Uncounted { get; } = [];
+
     /// <summary>Replaces the samples of the batch by those of a message.</summary>
     /// <param name="message">The message.</param>
     /// <param name="series">The handle of each of its label sets; null to skip its samples.</param>
@@ -84,15 +87,19 @@ internal sealed class SampleDecoder(int writers)
 
     private int AddHistograms(HistogramColumns histograms, uint writer, SeriesHandle?[] series)
     {
-        int before = Batch.Count;
+        int skipped = 0;
         for (int i = 0; i < histograms.Count; i++)
         {
             if (HandleOf(writer, histograms.Series[i], series) is { } handle)
             {
                 Batch.AddHistogram(handle, histograms.TimestampsNs[i], histograms.EncodedAt(i));
             }
+            else if (!Uncounted.Contains(histograms.Series[i]))
+            {
+                skipped++;
+            }
         }
 
-        return histograms.Count - (Batch.Count - before);
+        return skipped;
     }
 }

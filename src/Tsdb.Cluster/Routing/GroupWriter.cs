@@ -8,6 +8,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
@@ -43,7 +44,7 @@ internal sealed class GroupWriter(GroupContext context)
         return reply;
     }
 
-    private static SeriesHandle?[] Resolve(StorageEngine storage, Samples samples, ShardWriteReply reply)
+    private static SeriesHandle?[] Resolve(StorageEngine storage, Samples samples, ShardWriteReply reply, HashSet<uint> colocated)
     {
         List<SeriesHandle?> handles = [];
         foreach (ReadOnlyMemory<byte> next in PackedLabels.Read(samples.Series))
@@ -51,6 +52,14 @@ internal sealed class GroupWriter(GroupContext context)
             ReadOnlySpan<byte> stored = next.Span;
             ReadOnlySpan<byte> labels = SeriesNamespace.AsWritten(stored);
             TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored));
+            if (SeriesNamespace.IsColocated(stored))
+            {
+                colocated.Add((uint)handles.Count);
+                handles.Add(ResolveCopy(storage.Stored.Appender, tenant, stored));
+                reply.Slots.Add(handles[^1]?.Series.Value + 1 ?? 0);
+                continue;
+            }
+
             IAppender appender = tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender;
             handles.Add(appender.TryResolve(labels, out SeriesHandle series, out string? reason) ? series : null);
             if (reason is not null && reply.RejectedSeries++ < MaxErrors)
@@ -64,6 +73,10 @@ internal sealed class GroupWriter(GroupContext context)
 
         return [.. handles];
     }
+
+    // A colocated copy follows its float in a message, and is admitted if that was.
+    private static SeriesHandle? ResolveCopy(EngineAppender appender, TenantStore tenant, ReadOnlySpan<byte> stored) =>
+        appender.Contains(tenant.Labels.Stored(ColocatedCopies.FloatOf(SeriesNamespace.AsWritten(stored)).Canonical, [])) ? appender.Resolve(stored) : null;
 
     private async Task ApplyAsync(StorageEngine storage, ShardWrite request, ShardWriteReply reply, CancellationToken cancellationToken)
     {
@@ -131,7 +144,7 @@ internal sealed class GroupWriter(GroupContext context)
 
         EngineAppender appender = storage.Stored.Appender;
         SampleDecoder decoder = _decoders.TryRent() ?? new SampleDecoder(appender.ShardCount);
-        SeriesHandle?[] series = Resolve(storage, request.Samples, reply);
+        SeriesHandle?[] series = Resolve(storage, request.Samples, reply, colocated: decoder.Uncounted); // no client has sent those
         (reply.RejectedFloats, reply.RejectedHistograms) = decoder.Read(request.Samples, series);
         try
         {
@@ -146,6 +159,7 @@ internal sealed class GroupWriter(GroupContext context)
         finally
         {
             decoder.Batch.Reset();
+            decoder.Uncounted.Clear();
             _decoders.Return(decoder);
         }
     }
@@ -185,7 +199,7 @@ internal sealed class GroupWriter(GroupContext context)
 
     private void ApplyOperations(StorageEngine storage, Samples samples, IList<ByteString> operations, ShardWriteReply reply)
     {
-        SeriesHandle?[] series = Resolve(storage, samples, reply);
+        SeriesHandle?[] series = Resolve(storage, samples, reply, colocated: []);
         byte[][] stored = [.. PackedLabels.Read(samples.Series).Select(labels => labels.ToArray())];
         TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored[0])); // an OTLP request has one
         RoutedWrite report = context.Replica.Source.Database.Open.Otlp.Apply(

@@ -1,13 +1,10 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
@@ -27,6 +24,7 @@ internal sealed class PendingWrite : RoutedWrite
     private readonly List<(Route Route, SyntheticSample Sample, double Value, byte[] Histogram)> _synthetic = [];
     private readonly ulong[] _shards = new ulong[BucketCount];
     private readonly Bucket[] _floats = new Bucket[BucketCount];
+    private Dictionary<(uint Series, long TimestampNs, double Value), (uint Series, Route Route, byte[] Encoded)>? _colocated; // by their floats
 
     /// <summary>The approximate size of what is pending.</summary>
     public long SizeBytes { get; private set; }
@@ -37,8 +35,11 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
 
-    /// <summary>Collects the series that their owners reject; null if they are not needed.</summary>
-    public ConcurrentDictionary<uint, bool>? Refused { get; private init; }
+    /// <summary>True if it has the exact copy of a wide integer.</summary>
+    public bool HasExactCopies => _histograms.Exists(sample => OpaqueValue.IsInteger(sample.Encoded));
+
+    /// <summary>True if <see cref="ColocatedCopyOf"/> can return a copy.</summary>
+    public bool HasColocatedCopies => _colocated is not null;
 
     public IReadOnlyList<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> Histograms => _histograms;
 
@@ -84,46 +85,30 @@ internal sealed class PendingWrite : RoutedWrite
         SizeBytes += operation.Length;
     }
 
-    /// <summary>Moves the exact copies of wide integers to a write of their own; null if there are none.</summary>
+    /// <summary>Gives the floats of wide integers their colocated copies, and moves their other exact copies to a write of their own.</summary>
     /// <remarks>The strings go with them, since a string and an integer can overwrite each other.</remarks>
-    public PendingWrite? TakeExactCopies()
+    public PendingWrite TakeExactCopies(RouteTable table)
     {
-        if (!_histograms.Exists(sample => OpaqueValue.IsInteger(sample.Encoded)))
-        {
-            return null;
-        }
-
-        var copies = new PendingWrite { Refused = [] };
+        var copies = new PendingWrite();
         copies.Tenants.UnionWith(Tenants);
         copies._generations.AddRange(_generations);
         copies._histograms.AddRange(_histograms.Where(sample => OpaqueValue.IsFieldValue(sample.Encoded)));
         copies._histograms.ForEach(sample => copies.Include(sample.Route));
         _histograms.RemoveAll(sample => OpaqueValue.IsFieldValue(sample.Encoded));
+
+        RouteGeneration? generation = null;
+        foreach ((RoutedSample number, byte[] exact) in WideIntegers.Pair(this, copies))
+        {
+            uint series = GenerationOf(number.Series).ColocatedCopyOf(number.Series, table);
+            (_colocated ??= [])[(number.Series, number.TimestampNs, number.Value)] = (series, RouteOf(series, table, ref generation), exact);
+        }
+
         return copies;
     }
 
-    /// <summary>Rejects the floats of some exact copies that were not stored.</summary>
-    public void RejectFloatsOf(IEnumerable<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> copies)
-    {
-        var scratch = new ArrayBufferWriter<byte>();
-        HashSet<(LabelSet, long, double)> floats =
-        [
-            .. copies.Where(copy => OpaqueValue.IsInteger(copy.Encoded))
-                .Select(copy => KeyOf(copy.Series, copy.TimestampNs, OpaqueValue.Decode(copy.Encoded).AsDouble())),
-        ];
-        for (int bucket = 0; bucket < BucketCount && floats.Count > 0; bucket++)
-        {
-            RejectedFloats += _floats[bucket].RemoveAll(
-                sample => Math.Abs(sample.Value) >= OpaqueValue.WideInteger && floats.Contains(KeyOf(sample.Series, sample.TimestampNs, sample.Value)));
-        }
-
-        // The two series differ in their namespace, and only a copy always has the label of its field.
-        (LabelSet, long, double) KeyOf(uint series, long timestampNs, double value)
-        {
-            var labels = LabelSet.FromTrusted(SeriesNamespace.AsWritten(LabelsOf(series, scratch)));
-            return (LabelSet.Of([.. from label in labels where label.Name != SchemaNames.FieldLabel select (label.Name, label.Value)]), timestampNs, value);
-        }
-    }
+    /// <summary>Returns the colocated copy of a float; null if it has none.</summary>
+    public (uint Series, Route Route, byte[] Encoded)? ColocatedCopyOf(in RoutedSample number) =>
+        _colocated is not null && _colocated.TryGetValue((number.Series, number.TimestampNs, number.Value), out var copy) ? copy : null;
 
     /// <summary>Returns the labels of a pending series.</summary>
     /// <param name="series">The series.</param>
@@ -165,7 +150,7 @@ internal sealed class PendingWrite : RoutedWrite
             bucket.Clear();
         }
 
-        SizeBytes = 0;
+        (SizeBytes, _colocated) = (0, null);
         _histograms.Clear();
         _operations.Clear();
         _synthetic.Clear();
@@ -235,15 +220,6 @@ internal sealed class PendingWrite : RoutedWrite
             }
 
             Samples![Count++] = sample;
-        }
-
-        public int RemoveAll(Func<RoutedSample, bool> isRemoved)
-        {
-            RoutedSample[] kept = [.. (Samples ?? []).Take(Count).Where(sample => !isRemoved(sample))];
-            int removed = Count - kept.Length;
-            kept.CopyTo(Samples.AsSpan());
-            Count = kept.Length;
-            return removed;
         }
 
         public void Clear()

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Labels;
@@ -20,6 +21,7 @@ internal sealed class RouteGeneration
     private readonly HashIndex _index = new();
     private readonly PagedArray<ulong> _routes = new();
     private readonly PagedArray<(uint First, uint Others)> _labels = new();
+    private readonly ConcurrentDictionary<uint, uint> _colocated = []; // the series of copies, by those of their floats
     private uint _count;
     private uint _restCount;
 
@@ -79,6 +81,19 @@ internal sealed class RouteGeneration
         (uint first, uint rest) = _labels[IndexOf(series)];
         _firsts.Copy(first, labels);
         _rests.Copy(rest, labels);
+    }
+
+    /// <summary>Returns the series of a float's colocated copy, in the current generation of a table.</summary>
+    public uint ColocatedCopyOf(uint series, RouteTable table)
+    {
+        if (_colocated.TryGetValue(series, out uint copy) && table.IsCurrent(copy))
+        {
+            return copy;
+        }
+
+        var labels = new ArrayBufferWriter<byte>();
+        CopyLabels(series, labels);
+        return _colocated[series] = table.Resolve(WideIntegers.ColocatedWith(labels.WrittenSpan));
     }
 
     private (uint First, uint Others) Store(ReadOnlySpan<byte> pairs)

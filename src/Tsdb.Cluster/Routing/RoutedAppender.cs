@@ -83,7 +83,7 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
         if (batch.Routed is PendingWrite pending)
         {
             long before = Correction(pending);
-            await writer.SendAsync(pending, durability, cancellationToken).ConfigureAwait(false);
+            await writer.SendAsync(pending, table, durability, cancellationToken).ConfigureAwait(false);
             tenant.Writer.Count(Correction(pending) - before);
         }
     }

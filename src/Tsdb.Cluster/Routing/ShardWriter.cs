@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
@@ -28,10 +29,10 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private uint _lastTag;
 
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
-    /// <remarks>Exact copies are stored first, because a wide integer's float would read rounded without its copy, whereas a copy alone is invisible.</remarks>
-    public Task SendAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken) =>
-        pending.TakeExactCopies() is { } copies
-            ? SendCopiesFirstAsync(copies, pending, durability, cancellationToken)
+    /// <remarks>Release 0.5.0 would show the labels of colocated copies as tags, so there are none while a member runs it.</remarks>
+    public Task SendAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken) =>
+        pending.HasExactCopies && context.Map.Members.All(member => PeerRelease.KnowsColocatedCopies(member.Version))
+            ? SendCopiesLastAsync(pending, pending.TakeExactCopies(table), durability, cancellationToken)
             : SendPartsAsync(pending, durability, cancellationToken);
 
     /// <summary>Deletes samples in every group.</summary>
@@ -62,30 +63,19 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         return report;
     }
 
-    private async Task SendCopiesFirstAsync(PendingWrite copies, PendingWrite rest, Durability durability, CancellationToken cancellationToken)
+    // An exact copy may replace the only one of a value that has no colocated copy, so that value's float must have been replaced first.
+    private async Task SendCopiesLastAsync(PendingWrite floats, PendingWrite copies, Durability durability, CancellationToken cancellationToken)
     {
         try
         {
-            // A copy that replaces another makes the value unreadable until its float follows, so none is sent while a group is known to be down.
-            await new ShardFanOut(context, CheckAsync, cancellationToken).RunAsync(rest.Shards).ConfigureAwait(false);
-            var sent = copies.Histograms.ToArray();
+            await SendPartsAsync(floats, durability, cancellationToken).ConfigureAwait(false);
             await SendPartsAsync(copies, durability, cancellationToken).ConfigureAwait(false);
-            rest.RejectFloatsOf(sent.Where(copy => copies.Refused!.ContainsKey(copy.Series)));
-            await SendPartsAsync(rest, durability, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            foreach (PendingWrite unsent in (PendingWrite[])[copies, rest])
-            {
-                unsent.Reject(unsent.Shards);
-                unsent.Clear();
-            }
-
-            rest.Add(copies);
+            copies.Reject(copies.Shards);
+            floats.Add(copies);
         }
-
-        Task CheckAsync(GroupView group, ShardSet shards) =>
-            context.Health.FindOutage(group) is { } reason ? throw new GroupDownException(reason, isTransient: false) : Task.CompletedTask;
     }
 
     private async Task SendPartsAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken)
@@ -149,10 +139,6 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
                 if (reply.Slots[i] > 0)
                 {
                     pending.Remember(labeled[i], current, reply.Slots[i] - 1);
-                }
-                else
-                {
-                    pending.Refused?.TryAdd(labeled[i], true);
                 }
             }
 

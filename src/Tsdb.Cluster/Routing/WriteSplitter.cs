@@ -74,7 +74,7 @@ internal sealed class WriteSplitter
             ref readonly RoutedSample sample = ref samples[i];
             if (((shards >> sample.Route.Shard.Value) & 1) != 0)
             {
-                _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
+                AddFloat(pending, sample, owner);
                 if (_encoder.IsFull)
                 {
                     next = i + 1 + CompleteRow(pending, sample, samples[(i + 1)..], owner);
@@ -97,11 +97,29 @@ internal sealed class WriteSplitter
                 break;
             }
 
-            _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
+            AddFloat(pending, sample, owner);
             count++;
         }
 
         return count;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddFloat(PendingWrite pending, in RoutedSample sample, KnownOwner? owner)
+    {
+        _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
+        if (pending.HasColocatedCopies)
+        {
+            AddColocatedCopy(pending, sample, owner);
+        }
+    }
+
+    private void AddColocatedCopy(PendingWrite pending, in RoutedSample sample, KnownOwner? owner)
+    {
+        if (pending.ColocatedCopyOf(sample) is var (series, route, encoded))
+        {
+            _encoder.AddHistogram(HandleOf(pending, series, route, owner), sample.TimestampNs, encoded);
+        }
     }
 
     private (ShardWrite Message, uint[] Labeled) Take(KnownOwner? owner)

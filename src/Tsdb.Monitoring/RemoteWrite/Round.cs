@@ -45,7 +45,7 @@ internal sealed class Round : ISampleSink<OutgoingSeries>
                 ? histogram
                 : throw new CorruptionException("A histogram", 0, "it cannot be decoded"));
         }
-        else if (series.Labels is not null)
+        else if (series.Labels is not null && !ColocatedCopies.Contains(series.Written.Canonical))
         {
             _statistics.CannotCarry(isInteger: OpaqueValue.IsInteger(opaque), series.Written);
         }

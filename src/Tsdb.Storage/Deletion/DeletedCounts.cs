@@ -70,7 +70,7 @@ internal sealed class DeletedCounts(Shard[] shards, DeletedSeries deleted, TimeP
                 labels.ResetWrittenCount();
                 series.CopyLabels(slot, labels);
                 TenantId owner = SeriesNamespace.OwnerOf(labels.WrittenSpan);
-                byTenant[owner] = byTenant.GetValueOrDefault(owner) + 1;
+                byTenant[owner] = byTenant.GetValueOrDefault(owner) + (SeriesNamespace.IsColocated(labels.WrittenSpan) ? 0 : 1);
             }
         }
 

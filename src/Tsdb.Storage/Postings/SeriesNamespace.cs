@@ -4,6 +4,7 @@ using System.Globalization;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -63,6 +64,9 @@ internal sealed class SeriesNamespace
     /// <summary>Matches all stored series of the namespace, and no others.</summary>
     public LabelMatcher Owner { get; }
 
+    /// <summary>Matches the stored series of the namespace that are <see cref="ColocatedCopies"/>.</summary>
+    public LabelMatcher Colocated => field ??= ColocatedCopies.Only.WithName(Stored(ColocatedCopies.Label));
+
     /// <summary>The prefix of the stored names.</summary>
     public ReadOnlySpan<byte> Prefix => _prefixUtf8;
 
@@ -78,6 +82,9 @@ internal sealed class SeriesNamespace
     /// <summary>Returns the kind of namespace that a stored series is in.</summary>
     public static NamespaceKind KindOf(ReadOnlySpan<byte> stored) =>
         !HaveOwner(stored) ? NamespaceKind.Default : AreTyped(stored[(MarkerBytes + 1)..]) ? NamespaceKind.Typed : NamespaceKind.Tenant;
+
+    /// <summary>Returns true if a stored series is one of the <see cref="ColocatedCopies"/>.</summary>
+    public static bool IsColocated(ReadOnlySpan<byte> stored) => KindOf(stored) == NamespaceKind.Typed && ColocatedCopies.Contains(stored);
 
     /// <summary>Returns the tenant that owns a stored series, in either of its namespaces.</summary>
     public static TenantId OwnerOf(ReadOnlySpan<byte> stored) => HaveOwner(stored) ? Parse(stored.Slice(MarkerBytes + 1, Digits)) : TenantId.Default;

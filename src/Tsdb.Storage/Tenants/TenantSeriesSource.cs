@@ -1,5 +1,6 @@
 using Tsdb.Model.Reading;
 using Tsdb.Model.Rollups;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
 
@@ -24,6 +25,11 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         SeriesNamespace labels = LabelsOf(selection);
+        if (labels.IsTyped && !selection.Matchers.Any(matcher => matcher.Name == ColocatedCopies.Label))
+        {
+            selection = selection with { Matchers = [.. selection.Matchers, ColocatedCopies.None] };
+        }
+
         ISeriesCursor cursor = stored.Select(Stored(selection, labels), cancellationToken);
         return labels.IsDefault ? cursor : new TenantSeriesCursor(cursor, labels);
     }
@@ -46,7 +52,8 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken)
     {
         SeriesNamespace labels = LabelsOf(selection);
-        return [.. stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != SeriesNamespace.Marker).Select(labels.AsWritten)];
+        IEnumerable<string> names = stored.LabelNames(ForLabels(selection, labels), cancellationToken).Where(name => name != SeriesNamespace.Marker);
+        return [.. names.Select(labels.AsWritten).Where(name => !(labels.IsTyped && ColocatedCopies.IsOwn(name)))];
     }
 
     /// <inheritdoc/>

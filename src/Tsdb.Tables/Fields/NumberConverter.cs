@@ -11,10 +11,10 @@ using Tsdb.Tables.Values;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns stored floats into values of a field's type. NaN, which includes staleness markers, is null. Not thread-safe.</summary>
-/// <param name="exactAt">Returns the exact copy of the wide integer in a row, or null.</param>
+/// <param name="exactAt">Returns the exact copy of the wide integer in a row, given its float, or null.</param>
 /// <param name="identify">Returns the tags and the time of a row.</param>
 /// <param name="context">Is notified of what is left out.</param>
-internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
+internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
 {
     private readonly UnmatchedIntegers _unmatched = new(identify, context);
     private StoredField? _notedNaN;
@@ -107,7 +107,7 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
         }
 
         if (Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType.IsInteger
-            && _unmatched.Resolve(field, row, number, hasCopy: exactAt(row).IsNumber) is { } current)
+            && _unmatched.Resolve(field, row, number) is { } current)
         {
             return current.IsNull || wanted == FieldType.Float64 ? current : FieldTypes.Cast(current, wanted);
         }
@@ -126,5 +126,5 @@ internal sealed class NumberConverter(Func<int, FieldValue> exactAt, Func<int, (
 
     // An exact copy that does not round to the float is outdated.
     private FieldValue ExactCopyOf(int row, double number) =>
-        Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(row) is { IsNumber: true } copy && copy.AsDouble() == number ? copy : default;
+        Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(row, number) is { IsNumber: true } copy && copy.AsDouble() == number ? copy : default;
 }

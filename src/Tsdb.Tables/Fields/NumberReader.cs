@@ -8,10 +8,10 @@ using Tsdb.Tables.Storage;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns the float samples of a field into values of its type. NaN, which includes staleness markers, is null. Notes what it skips.</summary>
-/// <param name="exactAt">Returns the exact copy of a wide integer, or null.</param>
+/// <param name="exactAt">Returns the exact copy of a wide integer, given its time and its float, or null.</param>
 /// <param name="memory">Owns the buffers.</param>
 /// <param name="context">The statement's context.</param>
-internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldValue> exactAt, BatchMemory memory, StatementContext context)
+internal sealed class NumberReader(Func<SourceSeries, StoredField, long, double, FieldValue> exactAt, BatchMemory memory, StatementContext context)
     : StoredReader(context)
 {
     private readonly ColumnBuffer _values = new(memory);
@@ -80,7 +80,7 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, FieldVa
         }
 
         ref readonly ColumnRun run = ref _runs.Current;
-        _converter ??= new NumberConverter(row => exactAt(Series, Field, _timesNs[row]), row => (Series.Labels, _timesNs[row]), Context);
+        _converter ??= new NumberConverter((row, number) => exactAt(Series, Field, _timesNs[row], number), row => (Series.Labels, _timesNs[row]), Context);
         _converter.Convert(Field, _values, _timesNs, run.AreSmallIntegers, isPlain: PlainTypeOf(run) == Wanted);
 
         return _values.Values;

@@ -16,6 +16,9 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>True to read the typed namespace: strings, or else the exact copies of wide integers.</summary>
     public bool IsTyped { get; init; } = Request.Type == FieldType.Text;
 
+    /// <summary>True to read the <see cref="ColocatedCopies"/> of its wide integers, which are in the typed namespace.</summary>
+    public bool IsColocated { get; init; }
+
     /// <summary>True if it may be a metric of another protocol than lines, and so have native histograms.</summary>
     public bool IsMetric { get; init; }
 
@@ -32,7 +35,7 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>The type that its floats stand for.</summary>
     public FieldType StoredType { get; } = Request.IsInferred || Request.Type == FieldType.Bool ? Request.Type : Entry.NumericType;
 
-    public string FieldLabel => IsTyped || !Entry.OwnsMetricName ? Entry.Name : "";
+    public string FieldLabel => (IsTyped && !IsColocated) || !Entry.OwnsMetricName ? Entry.Name : "";
 
     public RowField RowField => new(Entry.MetricName, FieldLabel, IsTyped);
 

@@ -7,10 +7,9 @@ using Tsdb.Tables.Storage;
 namespace Tsdb.Tables.Measurements;
 
 /// <summary>Finds the exact copies of the wide integers in a selection of floats. The times of each field of a series must ascend. Not thread-safe.</summary>
-internal sealed class ExactIntegers(MeasurementTable table, StoredField[] floats, ScanRequest request, StatementContext context) : IDisposable
+internal sealed class ExactIntegers(MeasurementTable table, StoredField[] fields, ScanRequest request, StatementContext context) : IDisposable
 {
-    private readonly StoredField[] _fields = [.. floats.Select(field => field with { IsTyped = true, Needed = null })];
-    private readonly (SourceSeries? Series, FieldReader? Reader)[] _current = new (SourceSeries?, FieldReader?)[floats.Max(field => field.Column) + 1];
+    private readonly (SourceSeries? Series, FieldReader? Reader)[] _current = new (SourceSeries?, FieldReader?)[fields.Max(field => field.Column) + 1];
     private readonly BatchMemory _memory = new(context.Budget);
     private ScanRequest _request = request with { Shortcut = null };
     private FieldSelection[] _selections = [];
@@ -50,14 +49,14 @@ internal sealed class ExactIntegers(MeasurementTable table, StoredField[] floats
 
     private IFieldSet Open()
     {
-        _selections = FieldSelection.Of(table, _fields, _request, context);
+        _selections = FieldSelection.Of(table, fields, _request, context);
         if (_selections[0].HasRandomAccess)
         {
             return new IndexedFields(_selections, _current.Length, _memory);
         }
 
         var held = new HeldFields(_current.Length, _memory);
-        held.Load(new ColumnScan(table, _fields, context).Read(_request, _selections), _request.Allowance);
+        held.Load(new ColumnScan(table, fields, context).Read(_request, _selections), _request.Allowance);
         return held;
     }
 }

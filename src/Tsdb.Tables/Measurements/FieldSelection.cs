@@ -20,6 +20,7 @@ internal sealed class FieldSelection : IDisposable
     private readonly Dictionary<byte[], StoredField>.AlternateLookup<ReadOnlySpan<byte>> _byLabels;
     private readonly List<ISeriesCursor> _cursors = []; // the first, and its forks
     private ExactIntegers? _exact;
+    private ExactIntegers? _colocated;
 
     private FieldSelection(MeasurementTable table, StoredField[] fields, ScanRequest request, RecentTimestamps? recent, StatementContext context)
     {
@@ -116,6 +117,7 @@ internal sealed class FieldSelection : IDisposable
     public void Dispose()
     {
         _exact?.Dispose();
+        _colocated?.Dispose();
         _cursors.ForEach(cursor => cursor.Dispose());
         _cursors.Clear();
         _memory.Dispose();
@@ -129,6 +131,7 @@ internal sealed class FieldSelection : IDisposable
     private (SourceSeries, StoredField)? Identify(ReadOnlySpan<byte> labels)
     {
         _context.Budget.ThrowIfStopped();
+        labels = _fields[0].IsColocated ? ColocatedCopies.FloatOf(labels).Canonical : labels;
         return _table.SeriesOf(labels, out ReadOnlySpan<byte> own) is { } series && _byLabels.TryGetValue(own, out StoredField? field) ? (series, field) : null;
     }
 
@@ -136,6 +139,14 @@ internal sealed class FieldSelection : IDisposable
         ? new OpaqueReader(_memory, _context) { Shortcut = _request.Shortcut }
         : new NumberReader(FindExact, _memory, _context) { Shortcut = _request.Shortcut, ReadsEnds = _request.Ends is not null };
 
-    private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs) =>
-        (_exact ??= new ExactIntegers(_table, _fields, _request, _context)).Find(series, field.Column, timeNs);
+    private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs, double number)
+    {
+        FieldValue copy = (_exact ??= CreateCopies(isColocated: false)).Find(series, field.Column, timeNs);
+        return (copy.IsNumber && copy.AsDouble() == number) || !field.Entry.Types.Any(type => type.IsInteger)
+            ? copy
+            : (_colocated ??= CreateCopies(isColocated: true)).Find(series, field.Column, timeNs);
+    }
+
+    private ExactIntegers CreateCopies(bool isColocated) =>
+        new(_table, [.. _fields.Select(field => field with { IsTyped = true, IsColocated = isColocated, Needed = null })], _request, _context);
 }

@@ -69,7 +69,7 @@ internal sealed class MeasurementTable(
             LabelMatcher.OneOf(SchemaNames.FieldLabel, fields.Select(field => field.FieldLabel).Distinct()),
             .. TagMatchersOf(request),
         ];
-        return SelectionOf(all, request);
+        return SelectionOf(fields[0].IsColocated ? [.. all, ColocatedCopies.Only] : all, request);
     }
 
     /// <summary>Selects some columns as rows; returns null unless the table has many short series. The caller applies <see cref="Includes"/>.</summary>

@@ -21,7 +21,7 @@ internal sealed class PieceColumns
     public PieceColumns(IRowReader reader, RowFields fields, BatchMemory memory, StatementContext context)
     {
         (_reader, _fields, _memory) = (reader, fields, memory);
-        _numbers = new NumberConverter(FindExact, Identify, context);
+        _numbers = new NumberConverter((row, _) => FindExact(row), Identify, context);
     }
 
     /// <summary>The number of stored rows in the piece.</summary>

@@ -17,9 +17,6 @@ internal interface ITableStore
     /// <summary>True if wide integers are written with exact copies.</summary>
     bool WritesCopies { get; }
 
-    /// <summary>True if they are, and with shard groups: a copy is then written before its float, and can be the newer of the two.</summary>
-    bool WritesCopiesFirst { get; }
-
     ISchemaCatalog Schema { get; }
 
     /// <summary>True if <see cref="DatabaseResolver.Listed"/> includes each database that has written to shared series.</summary>

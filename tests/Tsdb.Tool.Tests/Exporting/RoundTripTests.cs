@@ -97,6 +97,18 @@ public sealed class RoundTripTests
         Assert.That(await _target.Client.GetStringAsync(query), Is.EqualTo(await _source.Client.GetStringAsync(query)).And.Contain("other"));
     }
 
+    [Test]
+    public async Task Series_WideIntegerThatWasOverwritten_StaysOverwritten()
+    {
+        await PostAsync("/write?db=corrected&precision=s", "m n=9007199254740993i 305");
+        await PostAsync("/write?db=corrected&precision=s", "m n=7i 305");
+
+        Assert.That(await ExportAsync("corrected.jsonl", "--start", "305", "--end", "305"), Is.Zero);
+        await ImportAsync("corrected.jsonl");
+
+        Assert.That(await _target.Client.GetStringAsync("/query?db=corrected&epoch=s&q=SELECT n FROM m"), Does.Contain("[[305,7]]"));
+    }
+
     [TestCase("inUrl", "m value=1 1700000000\n", "?db=inUrl")]
     [TestCase("textInUrl", "m 1 1700000000\n", "?db=textInUrl")]
     [TestCase("option", "m 1 1700000000\n", " --db option")]

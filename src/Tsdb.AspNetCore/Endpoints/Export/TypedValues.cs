@@ -16,32 +16,24 @@ internal sealed class TypedValues(OpenDatabase database)
 
     /// <summary>Returns which values of a typed series are exported.</summary>
     /// <remarks>An imported integer gives its field the metric name and its type, which must be right for all float samples of that name.</remarks>
-    public (bool Strings, bool Integers) Covers(LabelSet series)
-    {
-        string name = database.Databases.OfSeries(series[SchemaNames.DatabaseLabel]).Label;
-        DatabaseSchema schema = _schemas.TryGetValue(name, out DatabaseSchema? known) ? known : _schemas[name] = database.Data.Schema.Read(name);
-        return TypedLine.CanHold(series)
-            ? (true, schema.Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])
-            : default;
-    }
+    public (bool Strings, bool Integers) Covers(LabelSet series) => TypedLine.CanHold(series)
+        ? (true, SchemaOf(series).Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])
+        : default;
 
     /// <summary>Writes a line at each step, and yields the <see cref="JsonOutput.PendingBytes"/>.</summary>
     public IEnumerable<int> Write(JsonOutput output, SeriesSelection[] selections, ISampleWriter writer, CancellationToken cancellationToken)
     {
         var line = new ArrayBufferWriter<byte>();
         var json = new JsonText(line);
-        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
+        foreach ((LabelSet series, var values) in new CurrentValues(database, selections, SchemaOf, cancellationToken).Read())
         {
-            (bool strings, bool integers) = Covers(LabelSet.FromTrusted(cursor.Labels));
-            for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
+            (bool strings, bool integers) = Covers(series);
+            foreach ((long timestampNs, FieldValue value) in values.Where(one => one.Value.Type == FieldType.Text ? strings : integers))
             {
-                if (values.Encoded[0] == OpaqueValue.TextTag ? strings : integers)
-                {
-                    line.ResetWrittenCount();
-                    Format(json, cursor.Labels, values.TimestampNs, OpaqueValue.Decode(values.Encoded));
-                    writer.WriteTyped(output, values.TimestampNs, line.WrittenSpan);
-                    yield return output.PendingBytes;
-                }
+                line.ResetWrittenCount();
+                Format(json, series.Canonical, timestampNs, value);
+                writer.WriteTyped(output, timestampNs, line.WrittenSpan);
+                yield return output.PendingBytes;
             }
         }
     }
@@ -65,5 +57,11 @@ internal sealed class TypedValues(OpenDatabase database)
 
         json.Raw("}}"u8);
         json.Commit();
+    }
+
+    private DatabaseSchema SchemaOf(LabelSet series)
+    {
+        string name = database.Databases.OfSeries(series[SchemaNames.DatabaseLabel]).Label;
+        return _schemas.TryGetValue(name, out DatabaseSchema? known) ? known : _schemas[name] = database.Data.Schema.Read(name);
     }
 }

@@ -199,12 +199,13 @@ internal sealed class SeriesTable : ILabelIndex
     /// <summary>True if a posting list may be unsorted. Set before the entry that breaks the order is published.</summary>
     public bool IsOutOfOrder => _isOutOfOrder;
 
-    /// <summary>The number of series in a namespace.</summary>
+    /// <summary>The number of series in a namespace, without colocated copies, which no client has asked for.</summary>
     public int CountOf(SeriesNamespace space)
     {
         if (!space.IsDefault)
         {
-            return CountPostings(SeriesNamespace.MarkerUtf8, space.Owner.ValueUtf8.Span);
+            int copies = space.IsTyped ? CountPostings(space.Colocated.NameUtf8.Span, space.Colocated.ValueUtf8.Span) : 0;
+            return CountPostings(SeriesNamespace.MarkerUtf8, space.Owner.ValueUtf8.Span) - copies;
         }
 
         int count = Count;

@@ -1,4 +1,5 @@
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
@@ -133,7 +134,7 @@ internal sealed class EngineAppender(
         var matches = new PostingBuffer();
         return shards.Select(shard => shard.Series).Sum(table => namespaces.Sum(space =>
         {
-            SeriesSelector.Select(table, [space.Owner], matches);
+            SeriesSelector.Select(table, space.IsTyped ? space.Stored([ColocatedCopies.None]) : [space.Owner], matches);
             ShardFilter.Apply(table, virtualShards, matches);
             return (long)matches.Count;
         }));
