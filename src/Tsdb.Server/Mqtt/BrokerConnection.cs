@@ -38,16 +38,21 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Null while the connection lasts.</summary>
     public string? EndReason { get; private set; }
 
+    /// <summary>Set in MQTT 3.1.1, if the session may have a backlog.</summary>
+    public BacklogBarrier? Barrier => _dialer.Barrier;
+
     /// <summary>Connects, and returns true if the broker has kept the session.</summary>
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
-    public async Task<bool> ConnectAsync(string clientId, CancellationToken cancellationToken)
+    public async Task<bool> ConnectAsync(MqttSession session, CancellationToken cancellationToken)
     {
+        _dialer.WantsBarrier = !_options.IsVersion5 && session.Filters is not [];
+
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions
         {
             ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = _options.Broker, StreamProvider = _dialer },
             ProtocolVersion = _options.IsVersion5 ? MqttProtocolVersion.V500 : MqttProtocolVersion.V311,
-            ClientId = clientId,
+            ClientId = session.ClientId,
             Credentials = _options.Username is null ? null : new MqttClientCredentials(_options.Username, Utf8(_options.Password)),
             CleanSession = false,
             SessionExpiryInterval = _options.IsVersion5 ? (uint)SessionExpiry.TotalSeconds : 0,

@@ -87,7 +87,7 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         MqttSession session = await MqttSession.OpenAsync(_state, _options.ClientId, _aborted.Token);
-        bool isPresent = await _connection.ConnectAsync(session.ClientId, _aborted.Token);
+        bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
         if (!isPresent && (session.Filters is not [] || MayHaveLostState()))
         {
             _report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
@@ -102,6 +102,7 @@ internal sealed class Subscription : IDisposable
         // In 3.1.1, subscribing replays the retained messages, which a backlog must not be taken for. So the filters that may have one are put off.
         string[] earlier = isPresent && !_options.IsVersion5 ? session.Filters : [];
         string[] later = Array.FindAll(_filters, filter => earlier.Any(other => TopicFilters.Overlap(filter, other)));
+        _replays.Backlog = (earlier, _connection.Barrier);
 
         // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
         session = await session.WithAsync([.. _filters.Union(session.Filters)], _state, _aborted.Token);
@@ -135,12 +136,13 @@ internal sealed class Subscription : IDisposable
         return filters is [] ? null : await _connection.SubscribeAsync(filters, _aborted.Token);
     }
 
-    // Waits until a count of messages has stopped growing. Returns false if the connection has ended first.
+    // Waits until the barrier is passed, and a count of messages has stopped growing. Returns false if the connection has ended first.
     private async Task<bool> TryAwaitSilenceAsync(Func<long> count)
     {
         long start = _time.GetTimestamp();
         (long Count, long At) last = (count(), start);
-        while (_time.GetElapsedTime(last.At) < BacklogSilence && _time.GetElapsedTime(start) < MaxBacklogWait && !_storing.IsCompleted)
+        while ((_time.GetElapsedTime(last.At) < BacklogSilence || _connection.Barrier is { IsPassed: false })
+            && _time.GetElapsedTime(start) < MaxBacklogWait && !_storing.IsCompleted)
         {
             await Task.WhenAny(_storing, Task.Delay(RoleCheckInterval, _time, _aborted.Token));
             if (count() != last.Count || _report.IsWriteFailing) // the broker then waits for acknowledgments

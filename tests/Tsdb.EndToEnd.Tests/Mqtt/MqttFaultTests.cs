@@ -177,6 +177,23 @@ public sealed class MqttFaultTests
     }
 
     [Test]
+    public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
+        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
+        {
+            await first.TerminateAsync();
+            await first.WaitForExitAsync();
+        }
+
+        await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 20), retains: true);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
+
+        await Subscriber.UntilHandledAsync(server, 21);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((20, 1)));
+    }
+
+    [Test]
     public async Task Restart_WithAWidenedPatternUnderTraffic_SubscribesSoonAndReplaysNothing()
     {
         await using Broker broker = await Broker.StartAsync(_directory.Path);
@@ -220,7 +237,7 @@ public sealed class MqttFaultTests
         }
 
         using TcpClient second = await listener.AcceptTcpClientAsync();
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0]);
+        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0]); // CONNACK and PINGRESP
         await (hasBacklog ? Task.Delay(TimeSpan.FromSeconds(3)) : GrantAsync(second.GetStream()));
         await second.GetStream().WriteAsync(Retained(1));
 

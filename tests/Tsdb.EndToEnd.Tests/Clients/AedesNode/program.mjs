@@ -1,5 +1,23 @@
 import { createServer } from 'node:net';
+import { Readable } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
 import { Aedes } from 'aedes';
 
+const [port, stallSeconds] = process.argv.slice(2).map(Number);
 const broker = await Aedes.createBroker();
-createServer(broker.handle).listen(Number(process.argv[2]), '127.0.0.1');
+
+// A slow database, which stalls in each backlog before its third message.
+const readBacklog = broker.persistence.outgoingStream.bind(broker.persistence);
+async function* stalling(backlog) {
+  let count = 0;
+  for await (const packet of backlog) {
+    await setTimeout(++count === 3 ? stallSeconds * 1000 : 0);
+    yield packet;
+  }
+}
+
+if (stallSeconds > 0) {
+  broker.persistence.outgoingStream = (client) => Readable.from(stalling(readBacklog(client)));
+}
+
+createServer(broker.handle).listen(port, '127.0.0.1');
