@@ -12,17 +12,20 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
     /// <remarks>It has the <see cref="Id"/>. The server repeats it in its response, except for release 0.5.0.</remarks>
     public const string ExactHeader = "X-Tsdb-Exact";
 
+    private const string WritePath = "write?precision=ns&durability=always";
     private const int MaxResponseBytes = 1 << 20;
     private const int MaxErrorLength = 300;
 
     private static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(30);
 
-    private readonly string _url = $"{options.Url!.AbsoluteUri.TrimEnd('/')}/write?precision=ns";
+    private readonly string _url = options.Url!.AbsoluteUri.TrimEnd('/');
 
     // Connections are renewed, so that a changed DNS record is noticed.
     private readonly HttpMessageInvoker _client = new(
         options.Handler ?? new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) },
         disposeHandler: options.Handler is null);
+
+    private bool _checksItself; // the last server that accepted a request has repeated the header
 
     /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
     public string Id { get; } = $"{random.NextInt64():x16}";
@@ -32,19 +35,19 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
     {
         using var stall = new CancellationTokenSource(MaxStall, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stall.Token, cancellationToken);
-        var body = new WatchedBody(lines.Body, stall);
-        using HttpRequestMessage request = RequestOf("always", body);
+        using var body = new WatchedBody(lines.Body, stall);
         try
         {
-            using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
-            if (response.StatusCode == HttpStatusCode.NoContent && !response.Headers.Contains(ExactHeader)
-                && !await IsEarlierReleaseAsync(either.Token).ConfigureAwait(false))
+            bool isChecked = !_checksItself;
+            if (isChecked && await FindObstacleAsync(either.Token).ConfigureAwait(false) is { } obstacle)
             {
-                return new TargetResponse("HTTP status 204, but not from a TsdbServer: check Forward:Url, and any proxy");
+                return obstacle;
             }
 
-            using JsonDocument? json = await ReadJsonAsync(response, either.Token).ConfigureAwait(false);
-            return Interpret(lines, response.StatusCode, json?.RootElement);
+            using Reply reply = await SendAsync(WritePath, body, either.Token).ConfigureAwait(false);
+            TargetResponse response = Interpret(lines, reply);
+            _checksItself = response.Error is null ? reply.HasHeader : _checksItself;
+            return isChecked || _checksItself ? response : await FindObstacleAsync(either.Token).ConfigureAwait(false) ?? response; // another one has answered
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -76,9 +79,6 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         }
     }
 
-    private static JsonElement? Member(JsonElement? json, string name, JsonValueKind kind) =>
-        json is { ValueKind: JsonValueKind.Object } found && found.TryGetProperty(name, out JsonElement member) && member.ValueKind == kind ? member : null;
-
     private static string AdviceFor(HttpStatusCode status) => (int)status switch
     {
         >= 200 and < 300 => ", but a write returns 204: a login page or another program may have answered",
@@ -96,46 +96,70 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         _ => "",
     };
 
-    private HttpRequestMessage RequestOf(string durability, HttpContent? body)
+    private async Task<Reply> SendAsync(string path, HttpContent? body, CancellationToken cancellationToken)
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}&durability={durability}") { Content = body };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}/{path}") { Content = body };
         request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
         request.Headers.Add(ExactHeader, Id);
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
-        return request;
-    }
-
-    // Unlike a proxy that answers by itself, or another database, it rejects an unknown durability.
-    private async Task<bool> IsEarlierReleaseAsync(CancellationToken cancellationToken)
-    {
-        using HttpRequestMessage request = RequestOf("probe", body: null);
         using HttpResponseMessage response = await _client.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        using JsonDocument? json = await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false);
-        return response.StatusCode == HttpStatusCode.BadRequest
-            && Member(json?.RootElement, "error", JsonValueKind.String)?.GetString()?.Contains("durability", StringComparison.Ordinal) == true;
+        return new Reply(response.StatusCode, response.Headers.Contains(ExactHeader), await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false));
     }
 
-    private TargetResponse Interpret(ForwardRequest lines, HttpStatusCode status, JsonElement? json)
+    // Returns why the target must not get data; null if it may. Stores nothing there.
+    private async Task<TargetResponse?> FindObstacleAsync(CancellationToken cancellationToken)
     {
-        if (status == HttpStatusCode.NoContent)
+        using Reply empty = await SendAsync(WritePath, body: null, cancellationToken).ConfigureAwait(false);
+        if (empty.Status != HttpStatusCode.NoContent || empty.HasHeader)
+        {
+            return empty.Status == HttpStatusCode.NoContent ? null : Failure(empty);
+        }
+
+        foreach (byte[] body in SettingsProbe.Bodies)
+        {
+            var content = new ByteArrayContent(body) { Headers = { ContentEncoding = { "gzip" } } };
+            using Reply probe = await SendAsync(SettingsProbe.Path, content, cancellationToken).ConfigureAwait(false);
+            if (probe is not { Status: HttpStatusCode.BadRequest, Error: { } error } || !SettingsProbe.ShowsRelease(error))
+            {
+                return probe.Status >= HttpStatusCode.TooManyRequests
+                    ? Failure(probe)
+                    : new TargetResponse("HTTP status 204, but not from a TsdbServer: check Forward:Url, and any proxy");
+            }
+
+            if (SettingsProbe.ShowsSharedDatabases(error))
+            {
+                return new TargetResponse("An exact copy needs Write:AddDatabaseLabel to be true on the target");
+            }
+
+            if (SettingsProbe.ShowsStoredStrings(error))
+            {
+                return null;
+            }
+        }
+
+        return new TargetResponse("An exact copy needs Write:StoreStrings to be true on the target; if it is, upgrade the target from 0.5.0");
+    }
+
+    private TargetResponse Interpret(ForwardRequest lines, Reply reply)
+    {
+        if (reply.Status == HttpStatusCode.NoContent)
         {
             return new TargetResponse(Error: null);
         }
 
         // Only our own server says that it has stored the other lines.
-        string? message = Member(json, "error", JsonValueKind.String)?.GetString();
-        if (status == HttpStatusCode.BadRequest && message is not null && Member(json, "errors", JsonValueKind.Array)?.GetArrayLength() > 0
-            && Member(json, "written", JsonValueKind.Number) is { } written && written.TryGetInt64(out long samples))
+        if (reply is { Status: HttpStatusCode.BadRequest, Error: { } message } && reply.Member("errors", JsonValueKind.Array)?.GetArrayLength() > 0
+            && reply.Member("written", JsonValueKind.Number) is { } written && written.TryGetInt64(out long samples))
         {
             long strings = long.TryParse(WrittenStrings().Match(message).Groups[1].ValueSpan, out long stated) ? stated : 0;
             return new TargetResponse(Error: null) { Rejection = (Math.Clamp(lines.Values - samples - strings, 1, lines.Values), Safe(message)) };
         }
 
-        return new TargetResponse($"HTTP status {(int)status}{AdviceFor(status)}{(message is null ? "" : $" ({Safe(message)})")}")
-        {
-            IsTooLarge = status == HttpStatusCode.RequestEntityTooLarge,
-        };
+        return Failure(reply) with { IsTooLarge = reply.Status == HttpStatusCode.RequestEntityTooLarge };
     }
+
+    private TargetResponse Failure(Reply reply) =>
+        new($"HTTP status {(int)reply.Status}{AdviceFor(reply.Status)}{(reply.Error is { } message ? $" ({Safe(message)})" : "")}");
 
     private string Safe(string text)
     {
@@ -145,6 +169,18 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
 
     [GeneratedRegex(@"^partial write: [^;]* and (\d+) strings written")]
     private static partial Regex WrittenStrings();
+
+    private sealed record Reply(HttpStatusCode Status, bool HasHeader, JsonDocument? Json) : IDisposable
+    {
+        public string? Error => Member("error", JsonValueKind.String)?.GetString();
+
+        public JsonElement? Member(string name, JsonValueKind kind) =>
+            Json?.RootElement is { ValueKind: JsonValueKind.Object } root && root.TryGetProperty(name, out JsonElement member) && member.ValueKind == kind
+                ? member
+                : null;
+
+        public void Dispose() => Json?.Dispose();
+    }
 
     // Restarts the timeout whenever the socket has taken a piece.
     private sealed class WatchedBody : HttpContent

@@ -22,11 +22,7 @@ public sealed class ServerForwardingTests
     [Test]
     public async Task Forward_EveryKindOfValue_FromStorageAndFromTheWal_GivesIdenticalExports([Values] bool isReleasedTarget)
     {
-        string? released = !isReleasedTarget ? null : Environment.GetEnvironmentVariable("TSDB_OLD_SERVER_DIR") is { Length: > 0 } directory
-            ? directory
-            : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of the previous release's server.");
-        await using ServerProcess target = await ServerProcess.StartAsync(
-            new ServerEnvironment([], _directory["socket"]) { ProgramDirectory = released }, _directory["target"]);
+        await using ServerProcess target = await StartTargetAsync(isReleasedTarget);
         await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
         {
             await WriteEveryKindAsync(earlier, Site.NowNs - (1000 * Site.IntervalNs));
@@ -156,17 +152,31 @@ public sealed class ServerForwardingTests
         await Exports.AssertEqualAsync(source, target, atLeast: 20_000);
     }
 
-    [TestCase("--write-store-strings", "Write:StoreStrings")]
-    [TestCase("--write-add-database-label", "Write:AddDatabaseLabel")]
-    public async Task Forward_TargetThatWouldChangeTheData_GetsNothingAndIsReported(string option, string setting)
+    [TestCase("--write-store-strings", "Write:StoreStrings", false)]
+    [TestCase("--write-store-strings", "Write:StoreStrings", true)]
+    [TestCase("--write-add-database-label", "Write:AddDatabaseLabel", false)]
+    [TestCase("--write-add-database-label", "Write:AddDatabaseLabel", true)]
+    public async Task Forward_TargetThatWouldChangeTheData_GetsNothingAndIsReported(string option, string setting, bool isReleasedTarget)
     {
-        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], option, "false");
+        await using ServerProcess target = await StartTargetAsync(isReleasedTarget, option, "false");
         await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
 
         await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
 
         await Site.UntilFailsAsync(source, $"An exact copy needs {setting}");
         Assert.That(await SeriesAsync(target), Is.Empty);
+    }
+
+    [Test]
+    public async Task Forward_ReleasedTargetWithAHigherLabelLimit_IsAccepted()
+    {
+        await using ServerProcess target = await StartTargetAsync(isReleased: true, "--write-max-label-value-bytes", "64KiB");
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+
+        await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
+
+        await Site.UntilSentAsync(source);
+        await Exports.AssertEqualAsync(source, target, atLeast: 1);
     }
 
     [Test]
@@ -254,5 +264,13 @@ public sealed class ServerForwardingTests
         await Site.WriteAsync(server, $"changes v=1i {timeNs - 86_400_000_000_000}\nchanges v=true {timeNs - 43_200_000_000_000}", $"db=types{timeNs}");
         using var metrics = new StringContent($"scraped{{job=\"a\\nb\"}} 1.5 {timeNs / 1_000_000}\nscraped{{db=\"orders\"}} 2 {timeNs / 1_000_000}\n");
         (await server.Client.PostAsync("/api/v1/import/prometheus", metrics)).EnsureSuccessStatusCode();
+    }
+
+    private Task<ServerProcess> StartTargetAsync(bool isReleased, params string[] arguments)
+    {
+        string? released = !isReleased ? null : Environment.GetEnvironmentVariable("TSDB_OLD_SERVER_DIR") is { Length: > 0 } directory
+            ? directory
+            : throw new IgnoreException("TSDB_OLD_SERVER_DIR does not name the directory of the previous release's server.");
+        return ServerProcess.StartAsync(new ServerEnvironment([], _directory["socket"]) { ProgramDirectory = released }, _directory["target"], arguments);
     }
 }

@@ -29,9 +29,14 @@ internal sealed class SwitchedLink() : DelegatingHandler(new SocketsHttpHandler(
             throw new HttpRequestException("The link is down.");
         }
 
+        if (request.Content is null)
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+
         IsBusy = true;
         using var text = new StreamReader(
-            new GZipStream(new MemoryStream(await request.Content!.ReadAsByteArrayAsync(cancellationToken)), CompressionMode.Decompress));
+            new GZipStream(new MemoryStream(await request.Content.ReadAsByteArrayAsync(cancellationToken)), CompressionMode.Decompress));
         string body = await text.ReadToEndAsync(cancellationToken);
         lock (_bodies)
         {
