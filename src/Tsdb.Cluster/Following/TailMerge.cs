@@ -58,11 +58,18 @@ internal sealed partial class TailMerge(Replica replica, Uri primary, CallInvoke
             throw;
         }
 
-        HasUnmergedTail = merged is { Unapplied.Count: > 0 };
+        HasUnmergedTail = merged is { Unapplied.Count: > 0 } or { UndecidedSamples: > 0 };
+        if (merged is { Unapplied.Count: > 0 })
+        {
+            LogToRepeat(merged.Unapplied);
+            throw new WalGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
+        }
+
         if (HasUnmergedTail)
         {
-            LogToRepeat(merged!.Unapplied);
-            throw new WalGoneException($"the primary cannot apply this node's deletions: {merged.Reason}");
+            string reason = $"the primary cannot tell whether {merged!.UndecidedSamples} samples are newer than its own";
+            LogUnmerged(log, primary.Authority, reason);
+            throw new WalGoneException(reason);
         }
 
         return Messages.ToPositions(common.Value.Reply.From) is { Length: > 0 } from ? from : throw new WalGoneException("this node is too far behind");

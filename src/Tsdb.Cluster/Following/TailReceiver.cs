@@ -60,7 +60,10 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
         Tombstone[] later = [];
         int deletionsSeen = 0;
-        var samples = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => later, (int)first.Shards);
+        var samples = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => later, (int)first.Shards)
+        {
+            FindLater = conflicts => new LaterWrites(storage, FindOwn(first.Source).Start, conflicts),
+        };
         foreach (Records records in parts.SelectMany(part => part.Records))
         {
             samples.Preview((int)records.Shard, records.Bytes.Span);
@@ -76,27 +79,35 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             deletionsSeen += part.IsDeletion ? 1 : 0;
             foreach (Records records in part.Records)
             {
-                // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
-                await journal.ExclusivelyAsync(
-                    () =>
-                    {
-                        later = [.. first.Deletions.Skip(deletionsSeen).Concat(FindOwn(first.Source).Deletions).Select(ToTombstone)];
-                        return samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken);
-                    },
-                    cancellationToken).ConfigureAwait(false);
+                await UnderDeletionsAsync(() => samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken)).ConfigureAwait(false);
             }
         }
 
+        await UnderDeletionsAsync(() => samples.ResolveConflictsAsync(cancellationToken)).ConfigureAwait(false);
         if (samples.State.Count > 0)
         {
             await DedicatedThread.RunAsync(() => MergeState(storage, samples.State, FindOwn(first.Source).Start)).ConfigureAwait(false);
         }
 
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);
-        reply.Samples = samples.Count;
+        (reply.Samples, reply.UndecidedSamples) = (samples.Count, samples.Undecided);
         reply.Later.AddRange(FindOwn(first.Source).Deletions);
         LogMerged(log, reply.Samples, first.Deletions.Count - reply.Unapplied.Count, reply.Unapplied.Count);
+        if (samples.Undecided > 0)
+        {
+            LogUndecided(log, samples.Undecided);
+        }
+
         return reply;
+
+        // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
+        Task UnderDeletionsAsync(Func<Task> merge) => journal.ExclusivelyAsync(
+            () =>
+            {
+                later = [.. first.Deletions.Skip(deletionsSeen).Concat(FindOwn(first.Source).Deletions).Select(ToTombstone)];
+                return merge();
+            },
+            cancellationToken);
     }
 
     private async Task DeleteAsync(
@@ -176,6 +187,10 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
     [LoggerMessage(1, LogLevel.Warning, "Merged acknowledged writes that this primary lacked from its standby: {Samples} samples, {Deletions} deletions. "
         + "{Unapplied} deletions must be repeated, and are listed in the standby's log")]
     private static partial void LogMerged(ILogger logger, long samples, int deletions, int unapplied);
+
+    [LoggerMessage(2, LogLevel.Error, "{Samples} samples of the standby's WAL tail differ from those here, which are kept: "
+        + "this primary's WAL no longer shows which are newer")]
+    private static partial void LogUndecided(ILogger logger, long samples);
 
     // A write between reading the WAL and deleting would be deleted too.
     private sealed class WritePause : IWriteQuorum

@@ -67,6 +67,20 @@ public sealed class StandbyDivergenceTests : StandbyFixture
     }
 
     [Test]
+    public async Task FormerPrimary_OverwriteOfReplicatedValues_YieldsOnlyToLaterWrites()
+    {
+        await First.Database.WriteLinesAsync("m a=\"a0\",b=\"b0\",c=\"c0\" 1");
+        TestServer second = await PromoteAfterAsync(async () => await First.Database.WriteLinesAsync("m a=\"a1\",b=\"b1\",c=\"c1\" 1"));
+        await second.Database.WriteLinesAsync("m b=\"b2\",c=\"c0\" 1");
+        second = await RestartPromotedAsync(second);
+
+        TestServer returned = await StartAsync("first", second.Address);
+
+        await AssertConvergedAsync(second, returned, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+        Assert.That(new[] { second, returned }.Select(server => server.Database.DescribeValues()), Has.All.EqualTo("a1 b2 c0"));
+    }
+
+    [Test]
     public async Task FormerPrimary_SamplesThatThePromotedNodeDeleted_StayDeleted()
     {
         TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 10));
@@ -110,6 +124,26 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
         await returned.WaitForSamplesAsync("cpu", 11);
         Assert.That(Logged("Repeat it there"), Has.Length.EqualTo(1).And.All.Contain("{__name__=\"cpu\"} from 1970"));
+        Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
+    }
+
+    [Test]
+    public async Task FormerPrimary_OverwriteThatThePrimaryCannotDate_KeepsItsDataAndReportsIt()
+    {
+        await First.Database.WriteLinesAsync("m s=\"old\" 1");
+        TestServer second = await PromoteAfterAsync(async () => await First.Database.WriteLinesAsync("m s=\"new\" 1"));
+        await second.WriteAsync("cpu", 20, 1);
+        await StopAsync(second);
+        await using (var unheld = await Embedded.TimeSeriesDatabase.OpenAsync(Root["second"]))
+        {
+            await unheld.CompactAsync();
+        }
+
+        second = await StartAsync("second");
+        TestServer returned = await ResyncAsync(await StartAsync("first", second.Address), "first", second);
+
+        await returned.WaitForSamplesAsync("cpu", 11);
+        Assert.That(Logged("cannot tell whether 1 samples are newer"), Is.Not.Empty);
         Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
     }
 
