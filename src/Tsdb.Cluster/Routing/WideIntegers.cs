@@ -1,9 +1,9 @@
 using System.Buffers;
-using System.Buffers.Text;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
+using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
 namespace Tsdb.Cluster.Routing;
 
@@ -47,22 +47,32 @@ internal static class WideIntegers
     /// <summary>Returns the labels of a float's colocated copy, both as stored. It takes about <see cref="VirtualShard.Count"/> hashes.</summary>
     public static byte[] ColocatedWith(ReadOnlySpan<byte> stored)
     {
-        var written = LabelSet.Of(
-        [
-            .. LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored)).Select(label => (label.Name, label.Value)),
-            (ColocatedCopies.Label, ColocatedCopies.Version),
-            (ColocatedCopies.SaltLabel, FirstSalt),
-        ]);
-        byte[] copy = SeriesNamespace.Of(SeriesNamespace.OwnerOf(stored), isTyped: true).Stored(written.Canonical, []).ToArray();
-        byte[] name = System.Text.Encoding.UTF8.GetBytes(ColocatedCopies.SaltLabel);
-        Span<byte> salt = copy.AsSpan(copy.AsSpan().LastIndexOf(name) + name.Length + 1, FirstSalt.Length);
+        var labels = LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored));
+        var typed = SeriesNamespace.Of(SeriesNamespace.OwnerOf(stored), isTyped: true);
+        byte[] hashed = Store(labels.Where(label => label.Name != LabelNames.MetricName), FirstSalt); // so that placement need not copy it
+        byte[] name = Text.UTF8.GetBytes(ColocatedCopies.SaltLabel);
+        Span<byte> salt = hashed.AsSpan(hashed.AsSpan().LastIndexOf(name) + name.Length + 1, FirstSalt.Length);
         VirtualShard wanted = SeriesPlacement.VirtualShardOf(stored);
-        for (uint next = 1; SeriesPlacement.VirtualShardOf(copy) != wanted; next++)
+        while (SeriesPlacement.VirtualShardOf(hashed) != wanted)
         {
-            Utf8Formatter.TryFormat(next, salt, out _, new StandardFormat('x', (byte)FirstSalt.Length));
+            Increment(salt);
         }
 
-        return copy;
+        return Store(labels, Text.UTF8.GetString(salt));
+
+        byte[] Store(IEnumerable<Label> own, string salt)
+        {
+            var all = LabelSet.Of(
+                [.. own.Select(label => (label.Name, label.Value)), (ColocatedCopies.Label, ColocatedCopies.Version), (ColocatedCopies.SaltLabel, salt)]);
+            return typed.Stored(all.Canonical, []).ToArray();
+        }
+    }
+
+    private static void Increment(Span<byte> hex)
+    {
+        int last = hex.LastIndexOfAnyExcept((byte)'f');
+        hex[last] = hex[last] == '9' ? (byte)'a' : (byte)(hex[last] + 1);
+        hex[(last + 1)..].Fill((byte)'0');
     }
 
     private static List<RoutedSample> WideOnes(ReadOnlySpan<RoutedSample> samples)

@@ -68,7 +68,9 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
             if (before == (current, copies[0], copies[1])) // shard groups have no common read point
             {
                 _withoutCopies = field;
-                context.Notes.Advise($"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, or StoreStrings was off");
+                context.Notes.Advise(
+                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a string or a float has overwritten them, "
+                    + "or StoreStrings was off");
                 return null;
             }
 
@@ -86,13 +88,13 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
     {
         var notes = new ReadingNotes { AllowsPartial = context.Notes.AllowsPartial, IsTierUnavailable = context.Notes.IsTierUnavailable };
         using IReadPoint? point = context.Store.Series.TakeReadPoint(); // waits for the writes that have begun
-        var selection = new SeriesSelection([], new TimeRange(timeNs, timeNs)) { AsWritten = true, ReadPoint = point, Notes = notes };
-        (LabelSet ofFloat, ISeriesSource typed) = (Join(tags, field), context.Store.TypedSeries);
-        double? number = OneSeries.Floats(context.Store.Series, ofFloat, selection, context.Stop).Select(one => (double?)one.Value).FirstOrDefault();
+        var any = new SeriesSelection([], TimeRange.All) { AsWritten = true, ReadPoint = point, Notes = notes };
+        (LabelSet, long) at = (Join(tags, field), timeNs);
+        double? number = SamplesAt.Floats(context.Store.Series, [at], any, context.Stop).TryGetValue(at, out FieldValue found) ? found.AsDouble() : null;
         FieldValue[] copies =
         [
-            OneSeries.Values(typed, Join(tags, field with { IsTyped = true }), selection, context.Stop).FirstOrDefault().Value,
-            OneSeries.Values(typed, ofFloat, selection with { Matchers = [ColocatedCopies.Only] }, context.Stop).FirstOrDefault().Value,
+            SamplesAt.Values(context.Store.TypedSeries, [(Join(tags, field with { IsTyped = true }), timeNs)], any, context.Stop).Values.FirstOrDefault(),
+            SamplesAt.Values(context.Store.TypedSeries, [at], any with { Matchers = [ColocatedCopies.Only] }, context.Stop).Values.FirstOrDefault(),
         ];
         notes.Warnings.ToList().ForEach(context.Notes.Warn);
         return (number, copies, notes.Warnings.Count == 0);

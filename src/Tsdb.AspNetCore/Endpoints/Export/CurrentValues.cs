@@ -2,33 +2,27 @@ using Tsdb.Embedded;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Point = (Tsdb.Model.Labels.LabelSet Series, long TimestampNs);
 
 namespace Tsdb.AspNetCore.Endpoints.Export;
 
 /// <summary>Reads strings, and the exact copies of the wide integers that queries return. An import of an outdated copy would replace its float.</summary>
+/// <remarks>Copies are compared in batches, since each selection is a call to every shard group.</remarks>
 internal sealed class CurrentValues(
     OpenDatabase database, SeriesSelection[] selections, Func<LabelSet, DatabaseSchema> schemaOf, CancellationToken cancellationToken)
 {
+    private const int MaxBatchSeries = 1000;
+    private const int MaxBatchValues = 50_000;
+
     private readonly SeriesSelection _any = selections[0] with { Matchers = [] };
 
     private ISeriesSource Typed => database.Data.TypedSeries;
 
-    /// <summary>Returns each typed series with its values, which must be read before the next series. A series can occur twice.</summary>
-    public IEnumerable<(LabelSet Series, IEnumerable<(long TimestampNs, FieldValue Value)> Values)> Read()
+    /// <summary>Returns the values, each with the labels of its typed series.</summary>
+    public IEnumerable<(LabelSet Series, long TimestampNs, FieldValue Value)> Read()
     {
-        foreach (ISeriesCursor cursor in SelectedSeries.Of(Typed, selections, cancellationToken))
-        {
-            var series = LabelSet.FromTrusted(cursor.Labels);
-            yield return (series, ReadCurrent(cursor, series));
-        }
-
         SeriesSelection[] colocated = Array.ConvertAll(selections, one => one with { Matchers = [.. one.Matchers, ColocatedCopies.Only] });
-        foreach (ISeriesCursor cursor in SelectedSeries.Of(Typed, colocated, cancellationToken))
-        {
-            LabelSet ofFloat = ColocatedCopies.FloatOf(cursor.Labels);
-            LabelSet series = ofFloat[SchemaNames.FieldLabel] is "" ? WithField(ofFloat, OwnerOf(ofFloat)) : ofFloat;
-            yield return (series, ReadUncopied(cursor, series, ofFloat));
-        }
+        return InBatches(selections, KeepCurrent).Concat(InBatches(colocated, KeepUncopied)).Select(one => (one.Series, one.TimestampNs, one.Value));
     }
 
     private static LabelSet WithField(LabelSet series, string field) => LabelSet.Of(
@@ -36,68 +30,80 @@ internal sealed class CurrentValues(
 
     private static bool Matches(FieldValue copy, FieldValue number) => copy.IsNumber && number.IsNumber && copy.AsDouble() == number.AsDouble();
 
-    private IEnumerable<(long, FieldValue)> ReadCurrent(ISeriesCursor copies, LabelSet series)
+    // Strings need no comparison, and are not held.
+    private IEnumerable<Copy> InBatches(SeriesSelection[] selected, Func<List<Copy>, IEnumerable<Copy>> compare)
     {
-        LabelSet ofFloat = OwnerOf(series) == series[SchemaNames.FieldLabel] ? WithField(series, "") : series;
-        using Seeker floats = FloatsOf(ofFloat, _any);
-        using var colocated = new Seeker(OneSeries.Values(Typed, ofFloat, _any with { Matchers = [ColocatedCopies.Only] }, cancellationToken));
-        foreach ((long timestampNs, FieldValue value) in OneSeries.ValuesAt(copies))
+        (List<Copy> batch, int seriesCount) = ([], 0);
+        foreach (ISeriesCursor cursor in SelectedSeries.Of(Typed, selected, cancellationToken))
         {
-            if (!value.IsNumber || floats.At(timestampNs) is not { IsNumber: true } number || Matches(value, number))
+            (LabelSet series, LabelSet ofFloat) = NamesOf(cursor.Labels);
+            seriesCount++;
+            foreach ((long timestampNs, FieldValue value) in SamplesAt.ValuesOf(cursor))
             {
-                yield return (timestampNs, value);
-            }
-            else if (colocated.At(timestampNs) is { IsNumber: true } other
-                && (Matches(other, number) || (other != value && HasChanged(ofFloat, timestampNs, number))))
-            {
-                yield return (timestampNs, other);
+                var copy = new Copy(series, ofFloat, timestampNs, value);
+                if (!value.IsNumber)
+                {
+                    yield return copy;
+                    continue;
+                }
+
+                batch.Add(copy);
+                if (batch.Count == MaxBatchValues || seriesCount >= MaxBatchSeries)
+                {
+                    foreach (Copy kept in compare(batch))
+                    {
+                        yield return kept;
+                    }
+
+                    (batch, seriesCount) = ([], 0);
+                }
             }
         }
+
+        foreach (Copy kept in compare(batch))
+        {
+            yield return kept;
+        }
+    }
+
+    private IEnumerable<Copy> KeepCurrent(List<Copy> copies)
+    {
+        Dictionary<Point, FieldValue> floats = FloatsOf(copies);
+        List<Copy> outdated = copies.FindAll(copy => floats.TryGetValue(copy.OfFloat, out FieldValue number) && !Matches(copy.Value, number));
+        Dictionary<Point, FieldValue> colocated =
+            SamplesAt.Values(Typed, outdated.ConvertAll(copy => copy.OfFloat), _any with { Matchers = [ColocatedCopies.Only] }, cancellationToken);
+
+        // Shard groups have no common read point, so a colocated copy can be newer than the float that was read before it.
+        Dictionary<Point, FieldValue> newer = FloatsOf(outdated.FindAll(copy => colocated.ContainsKey(copy.OfFloat)));
+        return copies.Except(outdated).Concat(
+            from copy in outdated
+            let other = colocated.GetValueOrDefault(copy.OfFloat)
+            where Matches(other, floats[copy.OfFloat]) || (other.IsNumber && newer.GetValueOrDefault(copy.OfFloat) != floats[copy.OfFloat])
+            select copy with { Value = other });
     }
 
     // The write of these was interrupted before their exact copies.
-    private IEnumerable<(long, FieldValue)> ReadUncopied(ISeriesCursor colocated, LabelSet series, LabelSet ofFloat)
+    private IEnumerable<Copy> KeepUncopied(List<Copy> colocated)
     {
-        using var copies = new Seeker(OneSeries.Values(Typed, series, _any, cancellationToken));
-        using Seeker floats = FloatsOf(ofFloat, _any);
-        foreach ((long timestampNs, FieldValue value) in OneSeries.ValuesAt(colocated))
-        {
-            if (copies.At(timestampNs).IsNull && Matches(value, floats.At(timestampNs)))
-            {
-                yield return (timestampNs, value);
-            }
-        }
+        Dictionary<Point, FieldValue> copies = SamplesAt.Values(Typed, colocated.ConvertAll(copy => (copy.Series, copy.TimestampNs)), _any, cancellationToken);
+        List<Copy> uncopied = colocated.FindAll(copy => !copies.ContainsKey((copy.Series, copy.TimestampNs)));
+        Dictionary<Point, FieldValue> floats = FloatsOf(uncopied);
+        return uncopied.Where(copy => Matches(copy.Value, floats.GetValueOrDefault(copy.OfFloat)));
     }
 
-    // Shard groups have no common read point, so a copy can be newer than the float that was read before it.
-    private bool HasChanged(LabelSet ofFloat, long timestampNs, FieldValue number)
+    private Dictionary<Point, FieldValue> FloatsOf(List<Copy> copies) =>
+        SamplesAt.Floats(database.Data.Series, copies.ConvertAll(copy => copy.OfFloat), _any, cancellationToken);
+
+    private (LabelSet Series, LabelSet OfFloat) NamesOf(ReadOnlySpan<byte> typed)
     {
-        using Seeker floats = FloatsOf(ofFloat, _any with { Range = new(timestampNs, timestampNs) });
-        return floats.At(timestampNs) != number;
+        LabelSet labels = ColocatedCopies.Contains(typed) ? ColocatedCopies.FloatOf(typed) : LabelSet.FromTrusted(typed);
+        string owner = schemaOf(labels).Owners.GetValueOrDefault(labels.MetricName)?.Name ?? "";
+        return labels[SchemaNames.FieldLabel] is "" ? (WithField(labels, owner), labels)
+            : (labels, labels[SchemaNames.FieldLabel] == owner ? WithField(labels, "") : labels);
     }
 
-    private Seeker FloatsOf(LabelSet series, SeriesSelection within) =>
-        new(OneSeries.Floats(database.Data.Series, series, within, cancellationToken).Select(sample => (sample.TimestampNs, FieldValue.From(sample.Value))));
-
-    // Returns the field that owns the metric name of a series; empty if none does.
-    private string OwnerOf(LabelSet series) => schemaOf(series).Owners.GetValueOrDefault(series.MetricName)?.Name ?? "";
-
-    // Returns the values at ascending times; null where there is none. It reads nothing until the first call.
-    private sealed class Seeker(IEnumerable<(long TimestampNs, FieldValue Value)> values) : IDisposable
+    private readonly record struct Copy(LabelSet Series, LabelSet FloatSeries, long TimestampNs, FieldValue Value)
     {
-        private readonly IEnumerator<(long TimestampNs, FieldValue Value)> _values = values.GetEnumerator();
-        private bool? _hasCurrent;
-
-        public FieldValue At(long timestampNs)
-        {
-            while ((_hasCurrent ??= _values.MoveNext()) && _values.Current.TimestampNs < timestampNs)
-            {
-                _hasCurrent = null;
-            }
-
-            return _hasCurrent.Value && _values.Current.TimestampNs == timestampNs ? _values.Current.Value : default;
-        }
-
-        public void Dispose() => _values.Dispose();
+        public Point OfFloat => (FloatSeries, TimestampNs);
     }
 }

@@ -25,10 +25,11 @@ internal sealed class TypedValues(OpenDatabase database)
     {
         var line = new ArrayBufferWriter<byte>();
         var json = new JsonText(line);
-        foreach ((LabelSet series, var values) in new CurrentValues(database, selections, SchemaOf, cancellationToken).Read())
+        (LabelSet? Series, (bool Strings, bool Integers) Covered) last = default;
+        foreach ((LabelSet series, long timestampNs, FieldValue value) in new CurrentValues(database, selections, SchemaOf, cancellationToken).Read())
         {
-            (bool strings, bool integers) = Covers(series);
-            foreach ((long timestampNs, FieldValue value) in values.Where(one => one.Value.Type == FieldType.Text ? strings : integers))
+            last = ReferenceEquals(series, last.Series) ? last : (series, Covers(series));
+            if (value.Type == FieldType.Text ? last.Covered.Strings : last.Covered.Integers)
             {
                 line.ResetWrittenCount();
                 Format(json, series.Canonical, timestampNs, value);
