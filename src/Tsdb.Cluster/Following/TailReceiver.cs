@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Nodes;
@@ -62,7 +61,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         int deletionsSeen = 0;
         var samples = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => later, (int)first.Shards)
         {
-            FindLater = conflicts => new LaterWrites(storage, FindOwn(first.Source).Start, conflicts),
+            FindLater = conflicts => new LaterWrites(storage.Log, storage.SyncAsync, FindOwn(first.Source).Start, conflicts),
         };
         foreach (Records records in parts.SelectMany(part => part.Records))
         {

@@ -6,16 +6,20 @@ namespace Tsdb.Storage.Replication;
 /// <summary>Finds which of some samples this database has written since a position of its WAL. Not thread-safe.</summary>
 internal sealed class LaterWrites : IDisposable
 {
-    private readonly StorageEngine _storage;
+    private readonly Func<CancellationToken, ValueTask> _sync;
     private readonly HashSet<(LabelSet Series, long TimestampNs)> _unwritten;
     private readonly WalFeed _feed;
     private readonly WalDecoder _decoder;
 
+    /// <param name="log">The WAL.</param>
+    /// <param name="sync">Makes it durable, and so readable.</param>
+    /// <param name="since">The position.</param>
+    /// <param name="samples">The series and times to look for.</param>
     /// <exception cref="WalGoneException">The WAL no longer contains the position.</exception>
-    public LaterWrites(StorageEngine storage, IReadOnlyList<WalPosition> since, IEnumerable<(LabelSet Series, long TimestampNs)> samples)
+    public LaterWrites(WalSource log, Func<CancellationToken, ValueTask> sync, IReadOnlyList<WalPosition> since, IEnumerable<(LabelSet, long)> samples)
     {
-        (_storage, _unwritten) = (storage, [.. samples]);
-        _feed = since.Count == storage.Log.Ends.Length ? storage.Log.Read(since) : throw new WalGoneException("the shard count has changed");
+        (_sync, _unwritten) = (sync, [.. samples]);
+        _feed = since.Count == log.Ends.Length ? log.Read(since) : throw new WalGoneException("the shard count has changed");
         _decoder = new WalDecoder(since.Select(_ => new LabeledSampleVisitor((series, timestampNs, _, _) => _unwritten.Remove((series, timestampNs)))));
     }
 
@@ -23,7 +27,7 @@ internal sealed class LaterWrites : IDisposable
     /// <exception cref="WalGoneException">The WAL no longer contains the position.</exception>
     public void Read(CancellationToken cancellationToken)
     {
-        _storage.SyncAsync(cancellationToken).AsTask().GetAwaiter().GetResult();
+        _sync(cancellationToken).AsTask().GetAwaiter().GetResult();
         while (_feed.TryRead() is { } part)
         {
             cancellationToken.ThrowIfCancellationRequested();
