@@ -47,7 +47,7 @@ internal sealed class MessageQueue(RetainedReplays replays, MqttReport report, T
     public Task AddAsync(MqttApplicationMessageReceivedEventArgs received)
     {
         received.AutoAcknowledge = false;
-        bool isReplay = replays.IsReplay(received.ApplicationMessage.Topic, received.ApplicationMessage.Retain);
+        bool isReplay = replays.IsReplay(received.ApplicationMessage);
         var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), isReplay);
         Interlocked.Increment(ref _count);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;

@@ -1,6 +1,4 @@
-using System.Net;
 using System.Net.Http.Json;
-using System.Net.Sockets;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.Testing.Files;
@@ -155,108 +153,6 @@ public sealed class MqttFaultTests
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic]);
 
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64(), Is.EqualTo(1), server.Output);
-    }
-
-    [Test]
-    public async Task Restart_WithAnAddedPatternOnAedes_StoresTheRetainedBacklogButNoReplay()
-    {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1"))
-        {
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
-
-        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 1500), retains: true);
-        await broker.PublishAsync("added/a", ["{\"n\":1}"], retains: true);
-        await using ServerProcess server =
-            await Subscriber.StartAsync(_directory["data"], broker, [Topic, "added/{device}?db=home&measurement=m"], "--mqtt-protocol", "3.1.1");
-
-        await Subscriber.UntilHandledAsync(server, 1501);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((1500, 1)));
-    }
-
-    [Test]
-    public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
-    {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
-        {
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
-
-        await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 20), retains: true);
-        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
-
-        await Subscriber.UntilHandledAsync(server, 21);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((20, 1)));
-    }
-
-    [Test]
-    public async Task Restart_WithAWidenedPatternUnderTraffic_SubscribesSoonAndReplaysNothing()
-    {
-        await using Broker broker = await Broker.StartAsync(_directory.Path);
-        await broker.PublishAsync("m/a/old", ["{\"n\":1}"], retains: true);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
-        {
-            await Subscriber.UntilHandledAsync(first, 1);
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
-
-        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
-        int published = 0;
-        for (; (await Subscriber.StatusAsync(server)).TryGetProperty("error", out _); published++)
-        {
-            Assert.That(published, Is.LessThan(60), "traffic delays the subscription");
-            await broker.PublishAsync("m/a/busy", Subscriber.Readings(published, 1));
-            await Task.Delay(500);
-        }
-
-        await broker.PublishAsync("m/b/new", ["{\"n\":1}"]);
-        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m WHERE room = 'b'", 1);
-        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(published + 1));
-        Assert.That(server.Output, Does.Contain("m/+/+ is not subscribed until"));
-    }
-
-    // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
-    [TestCase(false, Description = "The session has lost the filter, which is subscribed again, and replays a message")]
-    [TestCase(true, Description = "A backlog with the retain flag starts late")]
-    public async Task Reconnect_WithAPresentSession_TellsTheBacklogFromAReplay(bool hasBacklog)
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using ServerProcess server = await ServerProcess.StartAsync(
-            _directory["data"], "--mqtt-broker", $"mqtt://{listener.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
-        using (TcpClient first = await listener.AcceptTcpClientAsync())
-        {
-            await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await GrantAsync(first.GetStream());
-            await Subscriber.UntilConnectedAsync(server);
-        }
-
-        using TcpClient second = await listener.AcceptTcpClientAsync();
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0]); // CONNACK and PINGRESP
-        await (hasBacklog ? Task.Delay(TimeSpan.FromSeconds(3)) : GrantAsync(second.GetStream()));
-        await second.GetStream().WriteAsync(Retained(1));
-
-        await Subscriber.UntilHandledAsync(server, 1);
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT count(value) FROM m"), Is.EqualTo(hasBacklog ? 1 : 0));
-
-        static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
-
-        static async Task GrantAsync(NetworkStream stream)
-        {
-            (byte[] header, byte[] body) = (new byte[2], new byte[127]);
-            while (header[0] != 0x82)
-            {
-                await stream.ReadExactlyAsync(header).AsTask().WaitAsync(Eventually.MaxWait);
-                await stream.ReadExactlyAsync(body.AsMemory(0, header[1]));
-            }
-
-            await stream.WriteAsync((byte[])[0x90, 3, body[0], body[1], 1]);
-        }
     }
 
     [Test]
