@@ -189,9 +189,10 @@ internal sealed class Subscription : IDisposable
             await Task.WhenAny(_storing, Task.Delay(RoleCheckInterval, _time, _aborted.Token));
             bool isBusy = _queue.Count - all >= (ignoresLightTraffic ? BurstMessages : 1);
             silence = isBusy && ignoresLightTraffic ? SilenceAfterBurst : silence;
-            if (isBusy || _replays.BacklogCount != backlog || _report.IsWriteFailing) // the broker then waits for acknowledgments
+            busyAt = isBusy ? _time.GetTimestamp() : busyAt;
+            if (_replays.BacklogCount != backlog || _report.IsWriteFailing) // unlike traffic, these show a backlog, for which there is no time limit
             {
-                busyAt = _time.GetTimestamp();
+                busyAt = start = _time.GetTimestamp();
             }
 
             (all, backlog) = (_queue.Count, _replays.BacklogCount);
