@@ -73,6 +73,7 @@ public sealed class OtherPagesTests : WebPageTest
             await Expect(Field("MQTT")).ToContainTextAsync("has no time zone");
             await Expect(Field("Forwarding")).ToContainTextAsync("Forwarding fails, and is retried");
             await CheckAppearanceAsync("mqtt-and-forwarding");
+            await ClosePageAsync();
         }
         finally
         {
