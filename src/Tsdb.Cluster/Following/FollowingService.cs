@@ -172,19 +172,25 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             }
         }
 
-        foreach (ReturnPart part in tail)
+        for (bool isFirstPass = true; !returned.IsComplete; isFirstPass = false)
         {
-            RequirePrimary();
-            if (part.Deletion is { } deletion && await storage.TryRewriteAsync(
-                Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
+            foreach (ReturnPart part in tail)
             {
-                reply.Deletions++;
+                RequirePrimary();
+                if (isFirstPass && part.Deletion is { } deletion && await storage.TryRewriteAsync(
+                    Messages.ToMatchers(deletion), Messages.ToRange(deletion), context.CancellationToken).ConfigureAwait(false))
+                {
+                    reply.Deletions++;
+                }
+
+                foreach (Records records in part.Records)
+                {
+                    await returned.ApplyAsync((int)records.Shard, records.Bytes.Memory, context.CancellationToken).ConfigureAwait(false);
+                }
             }
 
-            foreach (Records records in part.Records)
-            {
-                await returned.ApplyAsync((int)records.Shard, records.Bytes.Memory, context.CancellationToken).ConfigureAwait(false);
-            }
+            RequirePrimary();
+            await returned.FinishPassAsync(context.CancellationToken).ConfigureAwait(false);
         }
 
         reply.Samples = returned.Count;

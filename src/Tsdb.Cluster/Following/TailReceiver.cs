@@ -31,7 +31,7 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
 
     private int _running;
 
-    /// <summary>Merges a tail, whose parts are read twice.</summary>
+    /// <summary>Merges a tail, whose parts are read several times.</summary>
     /// <exception cref="WalGoneException">This node's deletions since the divergence are unknown.</exception>
     /// <exception cref="UnavailableException">Another merge is in progress, or the storage is rejecting writes.</exception>
     public async Task<MergeReply> RunAsync(StorageEngine storage, IEnumerable<MergePart> parts, CancellationToken cancellationToken)
@@ -68,21 +68,11 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             samples.Preview((int)records.Shard, records.Bytes.Span);
         }
 
-        foreach (MergePart part in parts)
+        while (!samples.IsComplete)
         {
-            if (part.Catalog is not null)
-            {
-                throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
-            }
-
-            deletionsSeen += part.IsDeletion ? 1 : 0;
-            foreach (Records records in part.Records)
-            {
-                await UnderDeletionsAsync(() => samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken)).ConfigureAwait(false);
-            }
+            await PassAsync().ConfigureAwait(false);
         }
 
-        await UnderDeletionsAsync(() => samples.ResolveConflictsAsync(cancellationToken)).ConfigureAwait(false);
         if (samples.State.Count > 0)
         {
             await DedicatedThread.RunAsync(() => MergeState(storage, samples.State, FindOwn(first.Source).Start)).ConfigureAwait(false);
@@ -98,6 +88,26 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
         }
 
         return reply;
+
+        async Task PassAsync()
+        {
+            deletionsSeen = 0;
+            foreach (MergePart part in parts)
+            {
+                if (part.Catalog is not null)
+                {
+                    throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
+                }
+
+                deletionsSeen += part.IsDeletion ? 1 : 0;
+                foreach (Records records in part.Records)
+                {
+                    await UnderDeletionsAsync(() => samples.ApplyAsync((int)records.Shard, records.Bytes.Memory, cancellationToken)).ConfigureAwait(false);
+                }
+            }
+
+            await UnderDeletionsAsync(() => samples.FinishPassAsync(cancellationToken)).ConfigureAwait(false);
+        }
 
         // Clients can delete concurrently: each deletion must either be listed here or cover these samples when it runs.
         Task UnderDeletionsAsync(Func<Task> merge) => journal.ExclusivelyAsync(

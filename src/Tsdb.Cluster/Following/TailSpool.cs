@@ -6,7 +6,7 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Cluster.Following;
 
-/// <summary>Holds the messages of another node's WAL tail in a temporary file, so that they can be read twice. Not thread-safe.</summary>
+/// <summary>Holds the messages of another node's WAL tail in a temporary file, so that they can be read repeatedly. Not thread-safe.</summary>
 /// <param name="parser">Decodes the messages.</param>
 /// <param name="files">The file system.</param>
 /// <param name="directory">Where the file is created. It is unlinked at once, so a crash frees its space.</param>

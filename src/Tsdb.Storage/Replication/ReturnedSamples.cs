@@ -18,11 +18,11 @@ namespace Tsdb.Storage.Replication;
 /// <remarks>
 /// An existing sample takes precedence, unless an acknowledged tail has overwritten it. If the two differ, the one that remains is written, so that the other
 /// node converges on it when it replays this WAL. Only the last version of each sample in the tail is merged, so an interrupted merge leaves nothing that its
-/// repetition would have to replace.
+/// repetition would have to replace. A wide integer's float and copies are merged in one batch (<see cref="TailPasses"/>).
 /// </remarks>
 internal sealed class ReturnedSamples
 {
-    private const int MaxConflictBytes = 32 << 20;
+    private const int MaxDeferredBytes = 32 << 20;
     private const int EntryBytes = 64;
 
     private readonly EngineAppender _appender;
@@ -30,13 +30,15 @@ internal sealed class ReturnedSamples
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
     private readonly TailOverwrites _overwrites = new();
     private readonly WalDecoder _previewDecoder;
-    private readonly WalDecoder _decoder;
+    private readonly int _shardCount;
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
     private readonly Dictionary<long, byte[]> _opaque = [];
-    private readonly List<(LabelSet Series, Entry Sample)> _conflicts = []; // samples that differ from existing ones, and are not merged yet
-    private long _conflictBytes;
+    private readonly List<(LabelSet Series, Entry Sample)> _deferred = []; // conflicts with existing samples, or all samples of a later pass
+    private WalDecoder _decoder;
+    private long _deferredBytes;
+    private int _pass;
 
     /// <summary>Creates a merger for one feed.</summary>
     /// <param name="appender">The appender of clients. Its replicas are not waited for.</param>
@@ -49,10 +51,13 @@ internal sealed class ReturnedSamples
         _existing = existing;
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
-        _previewDecoder = new WalDecoder(
-            Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor((series, timestampNs, _, _) => _overwrites.Add(series, timestampNs))));
-        _decoder = new WalDecoder(Enumerable.Range(0, shardCount).Select(_ => new LabeledSampleVisitor(Collect) { State = State }));
+        _shardCount = shardCount;
+        _previewDecoder = CreateDecoder(Preview, state: null);
+        _decoder = CreateDecoder(Collect, State);
     }
+
+    /// <summary>Divides the feed.</summary>
+    public TailPasses Passes { private get; init; } = new(MaxDeferredBytes / EntryBytes);
 
     /// <summary>The last state record of each key so far, which the caller merges at the end.</summary>
     public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
@@ -69,6 +74,9 @@ internal sealed class ReturnedSamples
     /// <summary>The number of samples that differ from existing ones, and are dropped because the WAL no longer shows which are newer.</summary>
     public long Undecided { get; private set; }
 
+    /// <summary>True once the last pass over the feed is finished.</summary>
+    public bool IsComplete => _pass == Passes.Count;
+
     /// <summary>Reads a run of records without merging it. Call for the whole feed first.</summary>
     /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
     public void Preview(int shard, ReadOnlySpan<byte> records) => _previewDecoder.Read(shard, records);
@@ -83,58 +91,71 @@ internal sealed class ReturnedSamples
     {
         _samples.Clear();
         _decoder.Read(shard, records.Span);
-        await MergeAsync(later: null, defers: FindLater is not null, cancellationToken).ConfigureAwait(false);
-        if (_conflictBytes >= MaxConflictBytes)
+        await MergeAsync(later: null, defers: true, cancellationToken).ConfigureAwait(false);
+        if (_pass == 0 && _deferredBytes >= MaxDeferredBytes)
         {
-            await ResolveConflictsAsync(cancellationToken).ConfigureAwait(false);
+            await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Merges the samples that have waited for <see cref="FindLater"/>, which reads the WAL. Call after the last records.</summary>
-    public async Task ResolveConflictsAsync(CancellationToken cancellationToken)
+    /// <summary>Merges the deferred samples. Call after the last records, and apply the feed again until <see cref="IsComplete"/>.</summary>
+    public async Task FinishPassAsync(CancellationToken cancellationToken)
     {
-        if (_conflicts.Count == 0)
+        await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
+        _overwrites.Rewind();
+        (_pass, _decoder) = (_pass + 1, CreateDecoder(Collect, state: null));
+    }
+
+    private static TimeRange RangeOf(List<Entry> samples) => new(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
+
+    private WalDecoder CreateDecoder(LabeledSampleVisitor.OnSample onSample, HashSet<StateRecord>? state) =>
+        new(Enumerable.Range(0, _shardCount).Select(_ => new LabeledSampleVisitor(onSample) { State = state }));
+
+    // Conflicts wait for each other, because FindLater reads the WAL.
+    private async Task MergeDeferredAsync(CancellationToken cancellationToken)
+    {
+        if (_deferred.Count == 0)
         {
             return;
         }
 
         _samples.Clear();
-        _conflicts.ForEach(conflict => Add(conflict.Series, conflict.Sample));
+        _deferred.ForEach(one => Add(one.Series, one.Sample));
         try
         {
-            using LaterWrites later = FindLater!(_conflicts.Select(conflict => (conflict.Series, conflict.Sample.TimestampNs)));
+            using LaterWrites? later = FindLater?.Invoke(_deferred.Select(one => (one.Series, one.Sample.TimestampNs)));
             await MergeAsync(later, defers: false, cancellationToken).ConfigureAwait(false);
         }
         catch (WalGoneException)
         {
-            Undecided += _conflicts.Count;
-            await MergeAsync(later: null, defers: false, cancellationToken).ConfigureAwait(false);
+            Undecided += await MergeAsync(later: null, defers: false, cancellationToken).ConfigureAwait(false);
         }
 
-        _conflicts.Clear();
-        _conflictBytes = 0;
+        _deferred.Clear();
+        _deferredBytes = 0;
     }
 
-    private static TimeRange RangeOf(List<Entry> samples) => new(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
-
-    private async Task MergeAsync(LaterWrites? later, bool defers, CancellationToken cancellationToken)
+    // Returns the number of samples that have given way to existing ones.
+    private async Task<int> MergeAsync(LaterWrites? later, bool defers, CancellationToken cancellationToken)
     {
         if (_samples.Count == 0)
         {
-            return;
+            return 0;
         }
 
-        (int count, int earlier) = (0, _conflicts.Count);
+        (int count, int dropped, int earlier) = (0, 0, _deferred.Count);
         _appender.AppendDerived(RangeOf([.. _samples.Values.SelectMany(samples => samples)]), () =>
         {
-            _conflicts.RemoveRange(earlier, _conflicts.Count - earlier); // those of a first call
+            _deferred.RemoveRange(earlier, _deferred.Count - earlier); // those of a first call
             later?.Read(cancellationToken);
             count = FillBatch(later, defers, cancellationToken);
+            dropped = _batch.Count - count;
             return _batch;
         });
         await _appender.Unreplicated.WaitAsync(_batch, Durability.Always, cancellationToken).ConfigureAwait(false);
         Count += count;
-        _conflictBytes += _conflicts.Skip(earlier).Sum(conflict => (long)EntryBytes + (conflict.Sample.Opaque?.Length ?? 0));
+        _deferredBytes += _deferred.Skip(earlier).Sum(one => (long)EntryBytes + (one.Sample.Opaque?.Length ?? 0));
+        return dropped;
     }
 
     // Returns the number of samples that were missing or outdated.
@@ -153,14 +174,14 @@ internal sealed class ReturnedSamples
                 Entry? existing = ExistingAt(sample.TimestampNs);
                 bool isDeleted = Array.Exists(deletions, deletion => deletion.Range.Contains(sample.TimestampNs));
                 bool differs = existing?.HasValueOf(sample) == false;
-                if (!isDeleted && (existing is null || (differs && later?.Include(labels, sample.TimestampNs) == false)))
+                if (!isDeleted && defers && (_pass > 0 || (differs && FindLater is not null)))
+                {
+                    _deferred.Add((labels, sample));
+                }
+                else if (!isDeleted && (existing is null || (differs && later?.Include(labels, sample.TimestampNs) == false)))
                 {
                     Write(series, sample);
                     count++;
-                }
-                else if (differs && defers && !isDeleted)
-                {
-                    _conflicts.Add((labels, sample));
                 }
                 else if (differs)
                 {
@@ -217,9 +238,15 @@ internal sealed class ReturnedSamples
         }
     }
 
+    private void Preview(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
+    {
+        _overwrites.Add(series, timestampNs);
+        Passes.Add(value, encoded);
+    }
+
     private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
-        if (!_overwrites.IsOverwritten(series, timestampNs))
+        if (!_overwrites.IsOverwritten(series, timestampNs) && Passes.Of(timestampNs, value, encoded) == _pass)
         {
             Add(series, new Entry(timestampNs, value, encoded.IsEmpty ? null : encoded.ToArray()));
         }

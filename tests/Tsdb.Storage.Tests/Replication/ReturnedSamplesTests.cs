@@ -1,8 +1,14 @@
+using System.Buffers.Binary;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
+using Tsdb.Storage.Postings;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Storage.Tombstones;
@@ -108,6 +114,77 @@ public sealed class ReturnedSamplesTests
 
         Assert.That(now.ReadAll()[cpu], Is.EqualTo(new Sample[] { new(2, 2), new(9, 9) }));
         Assert.That(now.ReadAll()[other], Is.EqualTo(new Sample[] { new(1, 1) }));
+    }
+
+    [Test]
+    public async Task ReturnedSamples_WideIntegers_MatchTheirCopiesAfterEachStep([Values] bool isAcknowledged, [Values(7, 1000)] int samplesPerPass)
+    {
+        const long Old = (1L << 60) + 1, New = (1L << 61) + 1;
+        LabelSet[] hosts = [.. Enumerable.Range(0, 4).Select(host => LabelSet.OfMetric("id", ("host", $"{host}")))];
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
+        await WriteIntegersAsync(now, hosts, Old, 1, 2); // replicated
+        WalPosition[] promotion = [.. now.Engine.Log.Ends];
+        await WriteIntegersAsync(now, hosts, Old, 3);
+        await WriteIntegersAsync(former, hosts, New / 2, 1, 2, 4);
+        await WriteIntegersAsync(former, hosts, New, 1, 3, 4, 5);
+        await former.WriteAsync([.. hosts.Select(host => (host, 2L, 7.0))]);
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
+        List<(int Shard, byte[] Bytes)> tail = [];
+        while (feed.TryRead() is { } part)
+        {
+            tail.AddRange(part.Records.Select(records => (records.Shard, records.Bytes.ToArray())));
+        }
+
+        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], feed.Positions.Length)
+        {
+            FindLater = isAcknowledged ? samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples) : null,
+            Passes = new TailPasses(samplesPerPass),
+        };
+        tail.ForEach(run => returned.Preview(run.Shard, run.Bytes));
+        while (!returned.IsComplete)
+        {
+            foreach ((int shard, byte[] bytes) in tail)
+            {
+                await returned.ApplyAsync(shard, bytes, CancellationToken.None);
+                Assert.That(ReadIntegers(now, hosts).SelectMany(values => values), Is.All.AnyOf(Old, New, 7L));
+            }
+
+            await returned.FinishPassAsync(CancellationToken.None);
+        }
+
+        Assert.That(ReadIntegers(now, hosts), Is.All.EqualTo(isAcknowledged ? [New, 7, Old, New, New] : (long[])[Old, Old, Old, New, New]));
+    }
+
+    private static byte[] CopyOf(LabelSet series) => SeriesNamespace.Of(TenantId.Default, isTyped: true).Stored(series.Canonical, []).ToArray();
+
+    private static async Task WriteIntegersAsync(EngineHarness harness, LabelSet[] series, long value, params long[] timesNs)
+    {
+        IAppender appender = harness.Engine.Stored.Appender;
+        var batch = new WriteBatch(appender.ShardCount);
+        byte[] copy = [OpaqueValue.SignedTag, .. new byte[sizeof(long)]];
+        BinaryPrimitives.WriteInt64LittleEndian(copy.AsSpan(1), value);
+        foreach ((LabelSet labels, long timeNs) in series.SelectMany(_ => timesNs, ValueTuple.Create))
+        {
+            batch.Add(appender.Resolve(labels.Canonical), timeNs, value);
+            batch.AddOpaque(appender.Resolve(CopyOf(labels)), timeNs, copy);
+        }
+
+        appender.Append(batch);
+        await appender.WaitAsync(batch, Durability.Always, CancellationToken.None);
+    }
+
+    // As a query does: the copy if it rounds to the float, and else the float.
+    private static long[][] ReadIntegers(EngineHarness harness, LabelSet[] series)
+    {
+        Dictionary<LabelSet, Sample[]> floats = harness.ReadAll();
+        Dictionary<(LabelSet, long), FieldValue> copies = SamplesAt.Values(
+            harness.Engine.Tenant(TenantId.Default).TypedSeries,
+            [.. series.SelectMany(labels => floats[labels], (labels, sample) => (labels, sample.TimestampNs))],
+            new SeriesSelection([], TimeRange.All),
+            CancellationToken.None);
+        return Array.ConvertAll(series, labels => Array.ConvertAll(floats[labels], sample =>
+            copies.TryGetValue((labels, sample.TimestampNs), out FieldValue copy) && copy.AsDouble() == sample.Value ? copy.AsInt64() : (long)sample.Value));
     }
 
     private static async Task ReturnAsync(WalFeed feed, ReturnedSamples returned)

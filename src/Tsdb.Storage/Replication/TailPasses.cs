@@ -1,0 +1,32 @@
+using Tsdb.Model.Schema;
+
+namespace Tsdb.Storage.Replication;
+
+/// <summary>Assigns the samples of a WAL tail to passes over it, so that a wide integer's float and copies share one that fits in memory.</summary>
+/// <remarks>
+/// These samples can be far apart in the tail, and have only their time in common. All other samples come first, because a copy must not replace that of a
+/// float which is still to be overwritten.
+/// </remarks>
+/// <param name="maxWideSamples">The average number of samples in a pass after the first.</param>
+internal sealed class TailPasses(int maxWideSamples)
+{
+    private long _wideSamples;
+    private bool _hasCopies;
+
+    /// <summary>The number of passes; 1 for a tail without wide integers.</summary>
+    public int Count => _hasCopies ? 2 + (int)((_wideSamples - 1) / maxWideSamples) : 1;
+
+    /// <summary>Call for each sample before the first pass.</summary>
+    public void Add(double value, ReadOnlySpan<byte> encoded)
+    {
+        _wideSamples += IsWide(value, encoded) ? 1 : 0;
+        _hasCopies |= OpaqueValue.IsInteger(encoded);
+    }
+
+    /// <summary>Returns the pass of a sample, from 0.</summary>
+    public int Of(long timestampNs, double value, ReadOnlySpan<byte> encoded) =>
+        _hasCopies && IsWide(value, encoded) ? 1 + (int)((uint)HashCode.Combine(timestampNs) % (Count - 1)) : 0;
+
+    private static bool IsWide(double value, ReadOnlySpan<byte> encoded) =>
+        encoded.IsEmpty ? Math.Abs(value) >= OpaqueValue.WideInteger : OpaqueValue.IsInteger(encoded);
+}
