@@ -27,6 +27,19 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public async Task Select_WideIntegerThatAStringHasOverwritten_IsNotReadRounded([Values] bool isCompacted)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=9007199254740993i 1\nm v=9007199254740995i 2\nm v=7i 3");
+        await test.WriteAsync("m v=\"a\" 2\nm v=\"b\" 3");
+        await (isCompacted ? test.Database.CompactAsync() : Task.CompletedTask);
+
+        Assert.That(await test.RunAsync("SELECT v::integer FROM m"), Is.EqualTo("m: 1 9007199254740993i, 3 7i"));
+        Assert.That(await test.RunAsync("SELECT count(v::integer), max(v::integer) FROM m"), Is.EqualTo("m: 0 2i 9007199254740993i"));
+        Assert.That(await test.RunAsync("SELECT count(v::string) FROM m"), Is.EqualTo("m: 0 2i"));
+        Assert.That(await test.HintsAsync("SELECT v::integer FROM m"), Has.One.Contains("in v that strings have overwritten"));
+    }
+
+    [Test]
     public async Task Show_WithoutADatabase_CoversAllOfThem()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a v=1 1");

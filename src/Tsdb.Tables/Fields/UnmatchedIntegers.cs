@@ -21,7 +21,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
     private StoredField? _withoutCopies;
     private StoredField? _withUnreadableCopies;
 
-    /// <summary>Returns its old or its present value, or none if it is deleted or left out; null if the float is all that was stored.</summary>
+    /// <summary>Returns its old or its present value, or none if it is deleted, overwritten or left out; null if only the float was stored.</summary>
     /// <param name="field">Its field.</param>
     /// <param name="row">Its row.</param>
     /// <param name="number">The float that was read.</param>
@@ -65,11 +65,18 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
                 return LeaveOut($"the exact copies of integers of 2^53 or more in {field.Entry.Name} cannot be read");
             }
 
-            if (before == (current, copies[0], copies[1])) // shard groups have no common read point
+            bool isSettled = before == (current, copies[0], copies[1]); // shard groups have no common read point
+            if (isSettled && copies[0].Type == FieldType.Text)
+            {
+                context.Notes.NoteOmitted($"the integers of 2^53 or more in {field.Entry.Name} that strings have overwritten, which PromQL reads rounded");
+                return LeftOut;
+            }
+
+            if (isSettled)
             {
                 _withoutCopies = field;
                 context.Notes.Advise(
-                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a string or a float has overwritten them, "
+                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a float has overwritten them, "
                     + "or StoreStrings was off");
                 return null;
             }
