@@ -281,7 +281,8 @@ internal static class ServerApplication
 
         if (options.Mqtt is { } mqtt)
         {
-            services.AddSingleton(mqtt).AddSingleton<MqttReport>().AddSingleton<MessageWriter>().AddHostedService<MqttSubscriber>();
+            services.AddSingleton(mqtt).AddSingleton<MqttReport>().AddSingleton<MessageWriter>().AddSingleton<MqttSubscriber>();
+            services.AddHostedService(provider => provider.GetRequiredService<MqttSubscriber>());
         }
 
         if (options.Udp is { } udp)
@@ -300,7 +301,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
-            .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttStatusEndpoint>()
+            .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttEndpoints>()
             .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>();
         services.AddSingleton(ArrowFormats.Stream);
         if (options.Monitoring.HasRulesApi)

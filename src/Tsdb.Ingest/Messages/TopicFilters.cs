@@ -25,6 +25,9 @@ internal static class TopicFilters
     /// <summary>Returns true if a topic can match both filters. A topic is a filter that matches only itself.</summary>
     public static bool Overlap(string one, string other) => Overlap(one.Split('/'), other.Split('/'));
 
+    /// <summary>Returns true if a filter or topic overlaps one of some filters.</summary>
+    public static bool OverlapsAny(string one, string[] others) => Array.Exists(others, other => Overlap(one, other));
+
     // A wildcard does not match a first level that starts with $.
     private static bool Overlap(string[] one, string[] other) => one[0].StartsWith('$') == other[0].StartsWith('$') && RestsOverlap(one, other);
 

@@ -16,6 +16,9 @@ internal sealed class MqttOptions
 
     public required TopicPattern[] Patterns { get; init; }
 
+    /// <summary>The filters that cover the patterns, and do not overlap.</summary>
+    public string[] Filters => field ??= TopicFilters.WithoutOverlaps(Patterns.Select(pattern => pattern.Filter));
+
     public required string? Username { get; init; }
 
     public required string? Password { get; init; }

@@ -21,16 +21,21 @@ internal sealed class BrokerConnection : IDisposable
     private readonly BrokerDialer _dialer;
 
     /// <param name="options">The settings.</param>
-    /// <param name="queue">Receives the messages, and is closed when the connection ends.</param>
-    public BrokerConnection(MqttOptions options, MessageQueue queue)
+    /// <param name="onMessage">Receives the messages, and must not block.</param>
+    /// <param name="onEnd">Is called when the connection ends.</param>
+    public BrokerConnection(MqttOptions options, Action<MqttApplicationMessageReceivedEventArgs> onMessage, Action onEnd)
     {
         (_options, _dialer) = (options, new BrokerDialer(options.Tls));
-        _client.ApplicationMessageReceivedAsync += queue.AddAsync;
+        _client.ApplicationMessageReceivedAsync += received =>
+        {
+            onMessage(received);
+            return Task.CompletedTask;
+        };
         _client.DisconnectedAsync += ended =>
         {
             EndReason = ended.Reason == MqttClientDisconnectReason.SessionTakenOver ? "another client has taken over the session"
                 : ended.Exception?.GetBaseException().Message.TrimEnd('.') ?? "the broker has closed the connection";
-            queue.Close();
+            onEnd();
             return Task.CompletedTask;
         };
     }
@@ -77,29 +82,27 @@ internal sealed class BrokerConnection : IDisposable
         static byte[]? Utf8(string? text) => text is null ? null : System.Text.Encoding.UTF8.GetBytes(text);
     }
 
-    /// <summary>Subscribes with QoS 1 and without retained messages. Returns what the broker has not granted; null if nothing.</summary>
-    public async Task<string?> SubscribeAsync(string[] filters, CancellationToken cancellationToken)
+    /// <summary>Subscribes with QoS 1 and without retained messages, and unsubscribes. Returns what the broker has not granted; null if nothing.</summary>
+    /// <remarks>Neither waits for the other, because a broker may send two copies while it has both of two overlapping filters.</remarks>
+    public async Task<string?> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
-        var options = new MqttClientSubscribeOptions
-        {
-            TopicFilters =
-            [
-                .. filters.Select(filter => new MqttTopicFilter
-                {
-                    Topic = filter,
-                    QualityOfServiceLevel = MqttQualityOfServiceLevel.AtLeastOnce,
-                    RetainHandling = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default,
-                }),
-            ],
-        };
-        MqttClientSubscribeResult result = await _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
-        return result.Items.Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
+        MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
+        Task<MqttClientSubscribeResultItem[]> subscribing = SubscribeAsync(added, MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken);
+        await Task.WhenAll(subscribing, UnsubscribeAsync(removed, cancellationToken));
+        return (await subscribing).Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
             .Select(item => $"the broker has not granted QoS 1 for {item.TopicFilter.Topic} ({item.ResultCode})").FirstOrDefault();
     }
 
-    public Task UnsubscribeAsync(List<string> filters, CancellationToken cancellationToken) => filters is []
+    /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
+    public Task ProbeAsync(string[] filters, CancellationToken cancellationToken) =>
+        SubscribeAsync(filters, MqttQualityOfServiceLevel.AtMostOnce, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+
+    public Task UnsubscribeAsync(string[] filters, CancellationToken cancellationToken) => filters is []
         ? Task.CompletedTask
-        : _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = filters }, CancellationToken.None).WaitAsync(cancellationToken);
+        : _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [.. filters] }, CancellationToken.None).WaitAsync(cancellationToken);
+
+    /// <summary>Returns once the broker has read all that was sent.</summary>
+    public Task PingAsync(CancellationToken cancellationToken) => _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
 
     /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
     public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
@@ -125,12 +128,22 @@ internal sealed class BrokerConnection : IDisposable
     {
         if (_client.IsConnected)
         {
-            await _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
+            await PingAsync(cancellationToken);
             await _client.DisconnectAsync(new MqttClientDisconnectOptions(), cancellationToken);
         }
     }
 
     public void Dispose() => _client.Dispose();
+
+    private async Task<MqttClientSubscribeResultItem[]> SubscribeAsync(
+        string[] filters, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)
+    {
+        var options = new MqttClientSubscribeOptions
+        {
+            TopicFilters = [.. filters.Select(filter => new MqttTopicFilter { Topic = filter, QualityOfServiceLevel = level, RetainHandling = replays })],
+        };
+        return filters is [] ? [] : [.. (await _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken)).Items];
+    }
 
     private async Task<MqttClientConnectResult> ConnectAsync(MqttClientOptions options, CancellationToken cancellationToken)
     {

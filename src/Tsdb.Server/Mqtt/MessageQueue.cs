@@ -8,12 +8,14 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>A message that has not been acknowledged.</summary>
 /// <param name="Received">The message.</param>
 /// <param name="ReceivedNs">The time of its receipt.</param>
-/// <param name="IsReplay">True for a retained message that the broker has sent because of a subscription.</param>
-internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs, bool IsReplay)
+/// <param name="Origin">Why the broker has sent it.</param>
+internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs, MessageOrigin Origin)
 {
     private const int OverheadBytes = 700;
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
+
+    public bool IsReplay => Origin != MessageOrigin.Publication;
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
@@ -27,7 +29,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
 /// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue.
 /// </remarks>
-internal sealed class MessageQueue(RetainedReplays replays, MqttReport report, TimeProvider time)
+internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 {
     public const int MaxBytes = 32 << 20;
 
@@ -44,11 +46,10 @@ internal sealed class MessageQueue(RetainedReplays replays, MqttReport report, T
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
-    public Task AddAsync(MqttApplicationMessageReceivedEventArgs received)
+    public void Add(MqttApplicationMessageReceivedEventArgs received, MessageOrigin origin)
     {
         received.AutoAcknowledge = false;
-        bool isReplay = replays.IsReplay(received.ApplicationMessage);
-        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), isReplay);
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), origin);
         Interlocked.Increment(ref _count);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
@@ -63,8 +64,6 @@ internal sealed class MessageQueue(RetainedReplays replays, MqttReport report, T
         {
             Close();
         }
-
-        return Task.CompletedTask;
     }
 
     public void Close() => _messages.Writer.TryComplete();

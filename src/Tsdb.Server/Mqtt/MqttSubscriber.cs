@@ -19,8 +19,12 @@ internal sealed class MqttSubscriber(
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
+    private volatile FilterUpdate? _filters; // of the last connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
+
+    /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
+    public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
 
     /// <summary>Starts, once the HTTP pipeline exists.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
@@ -69,11 +73,12 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        using var subscription = new Subscription(options, state, writer, report, time)
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _shortConnections < SuspiciousEnds - 1)
         {
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
+        _filters = subscription.Filters;
         string? failure = await subscription.RunAsync(_stopping.Token);
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
         if (failure is null || wasStable)

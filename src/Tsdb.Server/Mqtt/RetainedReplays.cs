@@ -3,30 +3,38 @@ using Tsdb.Ingest.Messages;
 
 namespace Tsdb.Server.Mqtt;
 
+/// <summary>Why the broker has sent a message.</summary>
+internal enum MessageOrigin
+{
+    /// <summary>It was published while the session had its filter.</summary>
+    Publication,
+
+    /// <summary>It was retained, and its filter has been subscribed since.</summary>
+    Replay,
+
+    /// <summary>It is the rest of an earlier connection's replay, unless the broker is <see cref="BrokerProduct.Aedes"/>.</summary>
+    ResumedReplay,
+}
+
 /// <summary>Tells the retained messages that a subscription replays from those of the session's backlog. Safe for one receiver and one subscriber.</summary>
 /// <remarks>
-/// Aedes keeps the retain flag in a session, so the flag means a replay only if one is due, and only after the barrier. Aedes has sent its whole backlog by
-/// then, and other brokers at most one window.
+/// Aedes keeps the retain flag in a session, so the flag means a replay only if one is due. Aedes sends its whole backlog before the barrier. Other brokers
+/// may resume an interrupted replay there, and then begin with a message that they mark as a duplicate.
 /// </remarks>
 /// <param name="filters">The filters, which do not overlap.</param>
 internal sealed class RetainedReplays(string[] filters)
 {
     private volatile string[] _silent = filters;
     private volatile string[] _subscribed = [];
-    private long _backlogCount;
-    private long _replayCount;
+    private long _flaggedCount;
     private long _count;
+    private bool _beganWithDuplicate;
 
     /// <summary>The session as it was before this connection. Set before connecting.</summary>
     public MqttSession? Earlier { private get; set; }
 
-    /// <summary>Returns the number of messages before the <see cref="BacklogBarrier"/>.</summary>
-    public Func<long> CountBeforeBarrier { private get; set; } = () => 0;
-
-    /// <summary>The number of messages that were no replay, but had the retain flag or were duplicates.</summary>
-    public long BacklogCount => Volatile.Read(ref _backlogCount);
-
-    public long ReplayCount => Volatile.Read(ref _replayCount);
+    /// <summary>The number of messages that had the retain flag or were duplicates.</summary>
+    public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
     /// <summary>The filters that no message has matched on this connection.</summary>
     public string[] Silent => _silent;
@@ -35,26 +43,32 @@ internal sealed class RetainedReplays(string[] filters)
     public void Expect(string[] subscribed) => _subscribed = [.. _subscribed, .. subscribed];
 
     /// <summary>Call for each message.</summary>
-    public bool IsReplay(MqttApplicationMessage message)
+    /// <param name="message">The message.</param>
+    /// <param name="barrier">The barrier of the connection; null for none.</param>
+    public MessageOrigin OriginOf(MqttApplicationMessage message, BacklogBarrier? barrier)
     {
         if (_silent.Length > 0)
         {
             _silent = Array.FindAll(_silent, filter => !TopicFilters.Overlap(filter, message.Topic));
         }
 
-        _count++;
-        bool isReplay = message.Retain && IsDue(message.Topic) && !MayBeBacklog(message.Topic);
+        _beganWithDuplicate |= ++_count == 1 && message.Dup;
         if (message.Retain || message.Dup)
         {
-            Interlocked.Increment(ref isReplay ? ref _replayCount : ref _backlogCount);
+            Interlocked.Increment(ref _flaggedCount);
         }
 
-        return isReplay;
+        return message.Retain ? OriginOfRetained(message.Topic, precedesBarrier: _count <= barrier?.MessagesBefore) : MessageOrigin.Publication;
     }
 
-    private static bool Matches(string[]? filters, string topic) => filters is not null && Array.Exists(filters, one => TopicFilters.Overlap(one, topic));
+    private MessageOrigin OriginOfRetained(string topic, bool precedesBarrier)
+    {
+        bool wasInterrupted = TopicFilters.OverlapsAny(topic, Earlier?.Replaying ?? []);
+        if (precedesBarrier && TopicFilters.OverlapsAny(topic, Earlier!.Filters))
+        {
+            return wasInterrupted && _beganWithDuplicate ? MessageOrigin.ResumedReplay : MessageOrigin.Publication;
+        }
 
-    private bool IsDue(string topic) => Matches(_subscribed, topic) || Matches(Earlier?.Replaying, topic);
-
-    private bool MayBeBacklog(string topic) => _count <= CountBeforeBarrier() && Matches(Earlier?.Filters, topic);
+        return wasInterrupted || TopicFilters.OverlapsAny(topic, _subscribed) ? MessageOrigin.Replay : MessageOrigin.Publication;
+    }
 }

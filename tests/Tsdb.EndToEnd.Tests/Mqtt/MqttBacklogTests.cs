@@ -9,8 +9,10 @@ namespace Tsdb.EndToEnd.Tests.Mqtt;
 public sealed class MqttBacklogTests
 {
     private const string Topic = "m/{device}?db=home";
+    private const string Widened = "m/{room}/{device}?db=home";
     private const string CountAll = "SELECT count(n) FROM m";
     private const byte Subscribe = 0x82;
+    private const byte Ping = 0xC0;
 
     private TemporaryDirectory _directory = null!;
 
@@ -24,12 +26,7 @@ public sealed class MqttBacklogTests
     public async Task Restart_WithAnAddedPatternOnAedes_StoresTheRetainedBacklogButNoReplay()
     {
         await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1"))
-        {
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
-
+        await SubscribeAndStopAsync(broker, Topic, "3.1.1");
         await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 1500), retains: true);
         await broker.PublishAsync("added/a", ["{\"n\":1}"], retains: true);
         await using ServerProcess server =
@@ -43,44 +40,72 @@ public sealed class MqttBacklogTests
     public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
     {
         await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
-        {
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
-
+        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", "3.1.1");
         await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
-        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");
 
         await Subscriber.UntilHandledAsync(server, 9);
         Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((8, 1)));
     }
 
     [Test]
-    public async Task Restart_WithAWidenedPatternUnderTraffic_SubscribesSoonAndReplaysNothing()
+    public async Task Restart_WithAWidenedPatternOnMosquitto_SubscribesAtOnceAndKeepsTheBacklog([Values("5", "3.1.1")] string protocol)
     {
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await broker.PublishAsync("m/a/old", ["{\"n\":1}"], retains: true);
-        await using (ServerProcess first = await Subscriber.StartAsync(_directory["data"], broker, ["m/a/{device}?db=home"], "--mqtt-protocol", "3.1.1"))
-        {
-            await Subscriber.UntilHandledAsync(first, 1);
-            await first.TerminateAsync();
-            await first.WaitForExitAsync();
-        }
+        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", protocol);
+        await broker.PublishAsync("m/a/busy", Enumerable.Repeat("{\"n\":1}", 3000));
 
-        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, ["m/{room}/{device}?db=home"], "--mqtt-protocol", "3.1.1");
-        int published = 0;
-        for (; (await Subscriber.StatusAsync(server)).TryGetProperty("error", out _); published++)
-        {
-            Assert.That(published, Is.LessThan(60), "traffic delays the subscription");
-            await broker.PublishAsync("m/a/busy", Subscriber.Readings(published, 1));
-            await Task.Delay(500);
-        }
-
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", protocol);
+        await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _));
+        await broker.PublishAsync("m/a/busy", ["{\"n\":1}"]);
         await broker.PublishAsync("m/b/new", ["{\"n\":1}"]);
-        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m WHERE room = 'b'", 1);
-        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(published + 1));
-        Assert.That(server.Output, Does.Contain("m/+/+ is not subscribed until"));
+
+        await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE room = 'b'", 1);
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(3002));
+        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero, "the answer to the probe");
+        Assert.That(await ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+    }
+
+    [Test]
+    public async Task Restart_WithAWidenedPatternOnAnUnknownBroker_KeepsTheOldFilterUntilConfirmed([Values("5", "3.1.1")] string protocol)
+    {
+        await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n"); // which hides $SYS
+        await using Broker broker = await Broker.StartAsync(_directory.Path, $"acl_file {_directory["acl"]}");
+        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", protocol);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", protocol);
+
+        await Subscriber.UntilFailsAsync(server, "the session has m/a/+ instead of m/+/+");
+        await broker.PublishAsync("m/b/early", ["{\"n\":100}"]);
+        await broker.PublishAsync("m/a/one", ["{\"n\":1}"], retains: true);
+        await Subscriber.UntilNumberAsync(server, CountAll, 1);
+        Assert.That(await ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+        await broker.PublishAsync("m/a/one", ["{\"n\":2}"]);
+        await broker.PublishAsync("m/b/new", ["{\"n\":4}"]);
+
+        await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = 'new'", 1);
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(n) FROM m"), Is.EqualTo(7));
+        Assert.That((await Subscriber.StatusAsync(server)).TryGetProperty("error", out _), Is.False);
+    }
+
+    [Test]
+    public async Task Restart_WhileAReplayIsDueOnAedes_StoresABacklogThatBeginsWithADuplicate()
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
+        await SubscribeAndStopAsync(broker, Topic, "3.1.1");
+        using (var publisher = new TcpClient("127.0.0.1", broker.Port))
+        {
+            await publisher.GetStream().WriteAsync((byte[])[0x10, 13, 0, 4, .. "MQTT"u8, 4, 2, 0, 60, 0, 1, .. "p"u8]);
+            await ReadPacketAsync(publisher.GetStream());
+            await publisher.GetStream().WriteAsync((byte[])[0x3B, 14, 0, 3, .. "m/a"u8, 0, 1, .. "{\"n\":1}"u8]); // DUP, QoS 1 and RETAIN
+            Assert.That((await ReadPacketAsync(publisher.GetStream()))[0], Is.EqualTo(0x40), "PUBACK");
+        }
+
+        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 9), retains: true);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
+
+        await Subscriber.UntilHandledAsync(server, 10);
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(10));
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
@@ -95,8 +120,9 @@ public sealed class MqttBacklogTests
         {
             await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
             await GrantAsync(first.GetStream());
-            await Subscriber.UntilConnectedAsync(server);
-            await Task.Delay(TimeSpan.FromSeconds(15)); // until no replay is due any more
+            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Ping));
+            await first.GetStream().WriteAsync((byte[])[0xD0, 0]);
+            await Task.Delay(TimeSpan.FromSeconds(5)); // until no replay is due any more
         }
 
         using TcpClient second = await listener.AcceptTcpClientAsync();
@@ -106,12 +132,10 @@ public sealed class MqttBacklogTests
 
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That(await Subscriber.NumberAsync(server, "SELECT count(value) FROM m"), Is.EqualTo(hasBacklog ? 1 : 0));
-
-        static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
     }
 
     [Test]
-    public async Task Crash_DuringAReplay_StoresTheBacklogAndAtMostOneWindow()
+    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay()
     {
         const int retained = 200;
         await using Broker broker = await Broker.StartAsync(_directory.Path);
@@ -138,48 +162,36 @@ public sealed class MqttBacklogTests
 
         await Subscriber.UntilHandledAsync(server, retained + 30);
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
-        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.AtMost(30 + 20), "Mosquitto's window is 20");
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
     }
 
     [Test]
-    public async Task Stop_DuringAReplay_AcknowledgesAllOfIt()
+    public async Task Reconnect_AfterASilenceOfTheLink_StillExpectsTheReplay()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         await using ServerProcess server = await StartAsync(listener, Topic);
-        using TcpClient connection = await listener.AcceptTcpClientAsync();
-        await connection.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-        await GrantAsync(connection.GetStream());
-
-        for (byte id = 1; id <= 50; id++)
+        using (TcpClient first = await listener.AcceptTcpClientAsync())
         {
-            await connection.GetStream().WriteAsync((byte[])[0x33, 8, 0, 3, .. "m/a"u8, 0, id, (byte)'1']);
-            Assert.That(await ReadPacketAsync(connection.GetStream()), Is.EqualTo((byte[])[0x40, 2, 0, id]));
-            await (id == 5 ? server.TerminateAsync() : Task.Delay(10));
-        }
-    }
-
-    [Test]
-    public async Task Restart_WithAWidenedPatternAfterABurst_KeepsTheOldFilterForWhatIsHeldBack()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using (ServerProcess first = await StartAsync(listener, "m/a?db=home"))
-        {
-            using TcpClient connection = await listener.AcceptTcpClientAsync();
-            await connection.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await GrantAsync(connection.GetStream());
-            await Subscriber.UntilConnectedAsync(first);
+            await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
+            await GrantAsync(first.GetStream());
+            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Ping));
+            await Task.Delay(TimeSpan.FromSeconds(2)); // in which the server must not end the replay
         }
 
-        await using ServerProcess server = await StartAsync(listener, Topic);
         using TcpClient second = await listener.AcceptTcpClientAsync();
-        IEnumerable<byte> burst = Enumerable.Range(1, 50).SelectMany(id => (byte[])[0x32, 8, 0, 3, .. "m/a"u8, 0, (byte)id, (byte)'1']);
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, .. burst]);
-        long start = TimeProvider.System.GetTimestamp();
-        await GrantAsync(second.GetStream());
+        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0, .. Retained(1)]);
 
-        Assert.That(TimeProvider.System.GetElapsedTime(start), Is.GreaterThan(TimeSpan.FromSeconds(30)), "the redelivery timer of NATS");
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
+    }
+
+    private static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+
+    private static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
+    {
+        using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/replace_filters", content: null);
+        return response.StatusCode;
     }
 
     private static async Task GrantAsync(NetworkStream stream)
@@ -188,7 +200,7 @@ public sealed class MqttBacklogTests
         while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
         {
             Assert.That(packet[0], Is.Not.EqualTo(0xA2), "UNSUBSCRIBE");
-            await stream.WriteAsync(packet[0] == 0xC0 ? (byte[])[0xD0, 0] : []);
+            await stream.WriteAsync(packet[0] == Ping ? (byte[])[0xD0, 0] : []);
         }
 
         await stream.WriteAsync((byte[])[0x90, 3, packet[2], packet[3], 1]);
@@ -202,6 +214,13 @@ public sealed class MqttBacklogTests
         byte[] packet = [.. header, .. new byte[header[1]]];
         await stream.ReadExactlyAsync(packet.AsMemory(2));
         return packet;
+    }
+
+    private async Task SubscribeAndStopAsync(Broker broker, string topic, string protocol)
+    {
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [topic], "--mqtt-protocol", protocol);
+        await server.TerminateAsync();
+        await server.WaitForExitAsync();
     }
 
     private Task<ServerProcess> StartAsync(TcpListener broker, string topic) => ServerProcess.StartAsync(

@@ -1,0 +1,39 @@
+using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Endpoints;
+using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Documentation;
+using Tsdb.AspNetCore.Errors;
+using Tsdb.AspNetCore.Json;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Server.Endpoints.Status;
+using Tsdb.Server.Mqtt;
+
+namespace Tsdb.Server.Endpoints.Admin;
+
+/// <summary>The status and the command of this node's MQTT subscriber.</summary>
+/// <param name="report">Null if MQTT is off.</param>
+/// <param name="subscriber">Null if MQTT is off.</param>
+internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? subscriber = null) : IEndpoint
+{
+    /// <inheritdoc/>
+    public void Map(IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/api/v1/status/mqtt", StatusAsync).WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus).Documented(
+            "Status", "Returns the state of the MQTT subscriber", "The connection and, for each pattern, its counts, last message and last error.");
+        routes.MapCommand(FilterUpdate.ReplacePath, ReplaceAsync).Documented(
+            "Administration", "Subscribes to changed MQTT patterns that overlap earlier ones",
+            "The broker may discard what it still has for the earlier ones. Returns 409 unless this node is connected and waits for that decision.");
+    }
+
+    private Task StatusAsync(HttpContext context) =>
+        Envelope.WriteAsync(context, report?.Read() ?? new MqttStatus(Enabled: false), StatusJson.Default.MqttStatus);
+
+    private async Task ReplaceAsync(HttpContext context)
+    {
+        if (subscriber is null || !await subscriber.TryReplaceFiltersAsync().WaitAsync(context.RequestAborted))
+        {
+            throw new RequestException(
+                StatusCodes.Status409Conflict, "This node has no MQTT connection with a filter that is to be replaced. See /api/v1/status/mqtt.");
+        }
+    }
+}
