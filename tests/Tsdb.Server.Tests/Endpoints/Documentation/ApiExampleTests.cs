@@ -13,11 +13,11 @@ public sealed class ApiExampleTests
         "exemplars":[{"timeUnixNano":"1700000000000000000","asDouble":1.5,"traceId":"5b8efff798038103d269b633813fc60c"}]}]}}]}]}]}
         """;
 
-    // These need more than one node, so only their error responses are checked.
+    // These need more than one node, or a broker, so only their error responses are checked.
     private static readonly string[] ExpectedToFail =
     [
         .. ((string[])["promote", "drain", "remove", "recover", "move", "decommission"]).Select(verb => $"POST /api/v1/admin/cluster/{verb}"),
-        "POST /api/v1/admin/tier/forget", "POST /api/v1/admin/tier/recover",
+        "POST /api/v1/admin/tier/forget", "POST /api/v1/admin/tier/recover", "POST /api/v1/admin/mqtt/replace_filters",
     ];
 
     private static readonly string[] Queries =
