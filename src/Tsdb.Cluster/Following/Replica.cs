@@ -151,6 +151,11 @@ internal sealed partial class Replica : IAsyncDisposable
         }
 
         _source = new ReplicationSource(database, new WalRetention(database.Storage.Log, _time));
+        if (!IsMember && (Role.KeepsFormer || IsReplaced()))
+        {
+            RetainHistory([.. database.Storage.Log.Ends.Select(_ => default(WalPosition))]); // until its tail is merged; it takes no writes meanwhile
+        }
+
         if (Role.DataLoss is { } loss)
         {
             LogDataLoss(_log, loss);
@@ -291,10 +296,14 @@ internal sealed partial class Replica : IAsyncDisposable
             StepDown();
             await StopLoopAsync().ConfigureAwait(false);
             _source = null;
-            source.Retention.Clear();
-        }
 
-        RetainHistory(null);
+            // Closing deletes the flushed WAL that nobody holds. In a pair, that may have a tail to merge, or the writes that outrank one.
+            if (IsMember)
+            {
+                source.Retention.Clear();
+                RetainHistory(null);
+            }
+        }
     }
 
     private void StartLoop(Uri primary)

@@ -209,6 +209,7 @@ public sealed partial class Standby : IClusterRole
         ulong term = Math.Max(successor.Term, other?.Term ?? 0);
         await StartTermAsync(role => new NodeRole { Log = NodeId.Create().ToString(), TookOverFrom = successor.Address, Followers = role.Followers }, term)
             .ConfigureAwait(false);
+        _replica.RetainHistory(null); // its tail is no longer to be merged
         DateTimeOffset now = _time.GetUtcNow();
         LogPromoted(_log, successor.Address, completeThrough: null, now);
         return new Promotion(successor.Address, CompleteThrough: null, now);
@@ -224,6 +225,7 @@ public sealed partial class Standby : IClusterRole
         // Without a common history the standby runs a full resync, and keeps its data in cluster/former.
         await StartTermAsync(role => new NodeRole { Log = NodeId.Create().ToString(), TookOverFrom = role.TookOverFrom, Followers = role.Followers })
             .ConfigureAwait(false);
+        _replica.RetainHistory(null);
         LogLossAccepted(_log, loss);
         return new Promotion($"{_node.Local.ClusterAddress}", CompleteThrough: null, _time.GetUtcNow());
     }

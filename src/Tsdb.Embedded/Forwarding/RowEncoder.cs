@@ -84,7 +84,7 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
     private bool TryWriteNumber(Column column, double value, byte[]? twin)
     {
         Span<byte> text = stackalloc byte[MaxNumberBytes];
-        int length = FormatNumber(column, value, twin, text);
+        int length = CopyOf(column, value, twin) is { } copy ? FormatCopy(copy, text) : Format(value, column.Layout.TypeAt(_timeNs), text);
         if (length > 0)
         {
             BeginField(column, length);
@@ -94,16 +94,15 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
         return length > 0;
     }
 
-    // Returns 0 also for the float of a wide integer that a string has overwritten. As an integer, the target would take it for exact.
-    private int FormatNumber(Column column, double value, byte[]? twin, Span<byte> text)
+    private byte[]? CopyOf(Column column, double value, byte[]? twin)
     {
-        FieldType type = column.Layout.TypeAt(_timeNs);
-        byte[]? typed = Math.Abs(value) >= OpaqueValue.WideInteger && column.Layout.HasIntegers
-            ? twin ?? storage?.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs)
-            : null;
-        return OpaqueValue.IsInteger(typed) && OpaqueValue.Decode(typed).AsDouble() == value ? FormatCopy(typed!, text)
-            : typed is [OpaqueValue.TextTag, ..] && type != FieldType.Float64 ? 0
-            : Format(value, type, text);
+        if (!(Math.Abs(value) >= OpaqueValue.WideInteger) || !column.Layout.HasIntegers)
+        {
+            return null;
+        }
+
+        byte[]? copy = twin ?? storage?.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs);
+        return OpaqueValue.IsInteger(copy) && OpaqueValue.Decode(copy).AsDouble() == value ? copy : null;
     }
 
     private static int FormatCopy(byte[] copy, Span<byte> text) => copy[0] == OpaqueValue.SignedTag

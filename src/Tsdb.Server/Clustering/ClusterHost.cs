@@ -109,6 +109,7 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public void Start(TimeSeriesDatabase database)
     {
         runtime.Role.Start(database);
+        database.Storage.Log.EndOpeningHold();
         settings.Start();
     }
 

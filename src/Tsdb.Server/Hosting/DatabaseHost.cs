@@ -223,7 +223,7 @@ internal sealed partial class DatabaseHost(
         Storage = cluster.Options.Storage with
         {
             Tier = cluster.Options.Storage.Tier is { } tier ? tier with { Role = cluster.TierRole } : null,
-            OpeningHolds = options.Monitoring.ConfigPath is not null && options.Cluster.Listen is null ? 1 : 0, // for remote write; a node keeps its WAL anyway
+            OpeningHolds = options.Cluster.Listen is not null || options.Monitoring.ConfigPath is not null ? 1 : 0, // for a node, or else for remote write
         },
         Forward = options.Forward,
         Query = options.Query.Engine with { Memory = queryMemory, Reads = reads },

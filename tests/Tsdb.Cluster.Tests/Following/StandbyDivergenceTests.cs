@@ -1,4 +1,7 @@
+using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
+using Tsdb.Cluster.Security;
+using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -163,6 +166,31 @@ public sealed class StandbyDivergenceTests : StandbyFixture
         returned = await ResyncAsync(returned, "first", second);
         await returned.WaitForSamplesAsync("cpu", 10);
         Assert.That(Root["first/cluster/former/MANIFEST"], Does.Exist);
+    }
+
+    [Test]
+    public async Task FormerPrimary_FlushesAfterItsRestart_StillMergesItsTail([Values] bool follows)
+    {
+        TestServer second = await PromoteAfterAsync(() => First.WriteAsync("cpu", 10, 2));
+        Uri unreachable = second.Address;
+        await StopAsync(second);
+
+        // The role that it has stored when its merge is interrupted, or when it has found its successor.
+        var directory = new ClusterDirectory(PhysicalFileSystem.Instance, Root["first"]);
+        NodeRole role = NodeRole.TryRead(directory)!;
+        role = follows
+            ? role with { Term = role.Term + 1, Follows = $"{unreachable}", Source = role.Log, KeepsFormer = true }
+            : role with { Successor = new Successor($"{unreachable}", role.Term + 1) };
+        role.Write(directory);
+        TestServer returned = await StartAsync("first", follows ? unreachable : null);
+        await returned.Database.CompactAsync();
+        await StopAsync(returned);
+        Assert.That(Directory.GetFiles(Root["first/wal"], "*.log", SearchOption.AllDirectories), Is.Not.Empty);
+
+        second = await StartAsync("second");
+        returned = await StartAsync("first", second.Address);
+
+        await AssertConvergedAsync(second, returned, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
     }
 
     [Test]
