@@ -65,7 +65,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
                     await EndReplayAsync(cancellationToken);
                 }
 
-                report(_outdated is [] ? _refusal : DescribeWait(replacing[0]));
+                report(_outdated is [] ? _refusal : DescribeWait(replacing));
             }
             while ((_outdated is not [] || recorded is not [] || _session.Replaying is not null) && await TryPauseAsync());
         }
@@ -87,10 +87,10 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         return _replacement.Task;
     }
 
-    private string DescribeWait(string replacing) => MayReplace
-        ? $"{replacing} is not subscribed until the session's backlog has arrived"
-        : $"the session has {Array.Find(_outdated, filter => TopicFilters.Overlap(filter, replacing))} instead of {replacing}, because this broker may "
-            + $"discard the backlog of a filter that is replaced; once that has arrived, send POST {ReplacePath}";
+    private string DescribeWait(string[] replacing) => MayReplace
+        ? $"the session's backlog has not arrived yet, and must precede the subscription of {string.Join(", ", replacing)}"
+        : $"the session has {string.Join(", ", _outdated)} instead of {string.Join(", ", replacing)}, because this broker may discard the backlog of a "
+            + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
 
     // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
     private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
