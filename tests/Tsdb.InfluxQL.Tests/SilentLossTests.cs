@@ -40,6 +40,14 @@ public sealed class SilentLossTests
     }
 
     [Test]
+    public async Task Select_FieldWithFloatsToo_HasNoIntegerThatAStringHasOverwritten([Values("v", "v::float", "v::integer")] string field)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=9007199254740993i 1\nm v=\"a\" 1\nm v=1e18 7200\nm v=\"b\" 7200");
+
+        Assert.That(await test.RunAsync($"SELECT {field} FROM m"), Does.Match("^m: 7200 [^,]+$"));
+    }
+
+    [Test]
     public async Task Show_WithoutADatabase_CoversAllOfThem()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a v=1 1");

@@ -42,14 +42,25 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
         return Reread(field, tags, timeNs, number);
     }
 
+    /// <summary>As <see cref="Resolve"/>, for a float that has a string in the place of its copy. Returns null if it was written as a float.</summary>
+    public FieldValue? ResolveBesideString(StoredField field, int row, double number)
+    {
+        (LabelSet tags, long timeNs) = identify(row);
+        FieldType[] types = field.Entry.FloatTypesOverTime(tags[SchemaNames.PolicyLabel]).First(part => part.Range.Contains(timeNs)).Types;
+        return types.Any(type => type.IsInteger) ? Reread(field, tags, timeNs, number) : null;
+    }
+
     private static LabelSet Join(LabelSet tags, StoredField field) => LabelSet.Of([.. tags.Concat(field.Labels).Select(label => (label.Name, label.Value))]);
+
+    private static bool Matches(FieldValue copy, double? number) => copy.IsNumber && copy.AsDouble() == number;
 
     private FieldValue? Reread(StoredField field, LabelSet tags, long timeNs, double number)
     {
         for ((double?, FieldValue, FieldValue)? before = null; ;)
         {
             (double? current, FieldValue[] copies, bool isComplete) = ReadAll(field, tags, timeNs);
-            if (Array.Find(copies, copy => copy.IsNumber && (copy.AsDouble() == number || copy.AsDouble() == current)) is { IsNumber: true } exact)
+            bool isOverwritten = copies[0].Type == FieldType.Text;
+            if (!isOverwritten && Array.Find(copies, copy => Matches(copy, number) || Matches(copy, current)) is { IsNumber: true } exact)
             {
                 return exact;
             }
@@ -66,7 +77,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
             }
 
             bool isSettled = before == (current, copies[0], copies[1]); // shard groups have no common read point
-            if (isSettled && copies[0].Type == FieldType.Text)
+            if (isSettled && isOverwritten)
             {
                 context.Notes.NoteOmitted($"the integers of 2^53 or more in {field.Entry.Name} that strings have overwritten, which PromQL reads rounded");
                 return LeftOut;
