@@ -28,7 +28,9 @@ public sealed class StreamTests
             await using TestDatabase tight = await OpenTightAsync("n i=1i 5000", memory);
             foreach (bool compacts in new[] { true, false })
             {
-                string lines = RandomLines.Of(random, maxPerSeries: 3000, hosts: 6);
+                // A small draw would fit the budget as a whole.
+                string lines = Enumerable.Range(0, 100).Select(_ => RandomLines.Of(random, maxPerSeries: 3000, hosts: 6))
+                    .First(drawn => drawn.Count(character => character == '\n') >= 10_000);
                 foreach (TestDatabase test in new[] { roomy, tight })
                 {
                     await test.WriteAsync(lines);
