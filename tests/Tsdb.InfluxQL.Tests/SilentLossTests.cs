@@ -27,24 +27,12 @@ public sealed class SilentLossTests
     }
 
     [Test]
-    public async Task Select_WideIntegerThatAStringHasOverwritten_IsNotReadRounded([Values] bool isCompacted)
+    public async Task Select_LargeFloatBesideAString_InAFieldWithIntegers_IsReadAndExported()
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync("m v=9007199254740993i 1\nm v=9007199254740995i 2\nm v=7i 3");
-        await test.WriteAsync("m v=\"a\" 2\nm v=\"b\" 3");
-        await (isCompacted ? test.Database.CompactAsync() : Task.CompletedTask);
+        await using TestDatabase test = await TestDatabase.OpenAsync("m v=1.5 1\nm v=3i 2\nm v=1e18 3\nm v=\"s\" 3");
 
-        Assert.That(await test.RunAsync("SELECT v::integer FROM m"), Is.EqualTo("m: 1 9007199254740993i, 3 7i"));
-        Assert.That(await test.RunAsync("SELECT count(v::integer), max(v::integer) FROM m"), Is.EqualTo("m: 0 2i 9007199254740993i"));
-        Assert.That(await test.RunAsync("SELECT count(v::string) FROM m"), Is.EqualTo("m: 0 2i"));
-        Assert.That(await test.HintsAsync("SELECT v::integer FROM m"), Has.One.Contains("in v that strings have overwritten"));
-    }
-
-    [Test]
-    public async Task Select_FieldWithFloatsToo_HasNoIntegerThatAStringHasOverwritten([Values("v", "v::float", "v::integer")] string field)
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync("m v=9007199254740993i 1\nm v=\"a\" 1\nm v=1e18 7200\nm v=\"b\" 7200");
-
-        Assert.That(await test.RunAsync($"SELECT {field} FROM m"), Does.Match("^m: 7200 [^,]+$"));
+        Assert.That(await test.RunAsync("SELECT count(v::float) FROM m"), Is.EqualTo("m: 0 3i"));
+        Assert.That(test.Export(), Does.Contain("m v=1E+18 "));
     }
 
     [Test]

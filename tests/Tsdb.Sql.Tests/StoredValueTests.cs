@@ -55,27 +55,6 @@ public sealed class StoredValueTests
         Assert.That(test.Query("SELECT s::text, s::double, s = 'b', s LIKE 'b%', s = '1' FROM m").ToString(), Is.EqualTo("b 1 True True False"));
     }
 
-    [Test]
-    public async Task MixedField_WithAStringOverAWideInteger_HasNoRoundedInteger()
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync("m s=9007199254740993i 1\nm s=9007199254740995i 2\nm s=\"b\" 2");
-
-        Assert.That(
-            TestDatabase.Modes.Select(mode => test.Query("SELECT count(s), max(s), max(s::text) FROM m", mode).ToString()),
-            Is.All.EqualTo("1i 9007199254740993i b"));
-    }
-
-    [Test]
-    public async Task MixedField_WithFloatsToo_HasNoIntegerThatAStringHasOverwritten([Values] bool isCompacted)
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync("m s=9007199254740993i 1\nm s=\"b\" 1\nm s=1.5 2");
-        await (isCompacted ? test.Database.CompactAsync() : Task.CompletedTask);
-
-        Assert.That(
-            TestDatabase.Modes.Select(mode => test.Query("SELECT count(s), max(s), max(s::bigint), max(s::text) FROM m", mode).ToString()),
-            Is.All.EqualTo("1i 1.5 1i b"));
-    }
-
     [TestCase("v > '100'")]
     [TestCase("v BETWEEN '10' AND '99'")]
     public async Task MixedField_OrderedAgainstAQuotedNumber_ComparesItsNumbersWithAWarning(string condition)

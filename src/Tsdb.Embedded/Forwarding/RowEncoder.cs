@@ -50,21 +50,14 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
     private void WriteRow(Column[] numbers, Column[] strings)
     {
         bool repeatsField = false;
-        List<(Column Column, byte[] Text)>? overwriting = null; // strings of other batches, which must again follow the wide integers that they overwrote
         foreach (Column column in numbers)
         {
             while (column.TimeNs == _timeNs)
             {
                 ForwardedSample sample = column.Take();
                 byte[]? twin = column.Twin?.TimeNs == _timeNs ? column.Twin.Current.Opaque : null;
-                byte[]? typed = twin ?? (MayHaveCopy(column, sample.Value) ? storage?.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs) : null);
-                repeatsField |= typed is [OpaqueValue.TextTag, ..];
-                if (twin is null && typed is [OpaqueValue.TextTag, ..])
-                {
-                    (overwriting ??= []).Add((column, typed));
-                }
-
-                if (sample.Opaque is not null || !TryWriteNumber(column, sample.Value, typed))
+                repeatsField |= twin is [OpaqueValue.TextTag, ..];
+                if (sample.Opaque is not null || !TryWriteNumber(column, sample.Value, twin))
                 {
                     (column.Rest ??= []).Add(sample);
                 }
@@ -74,11 +67,6 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
         if (repeatsField)
         {
             EndLine();
-        }
-
-        for (int i = 0; i < overwriting?.Count; i++)
-        {
-            WriteString(overwriting[i].Column, overwriting[i].Text.AsSpan(1));
         }
 
         // An exact copy is sent in place of its float, and is outdated without one.
@@ -93,13 +81,10 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
         EndLine();
     }
 
-    private static bool MayHaveCopy(Column column, double value) => Math.Abs(value) >= OpaqueValue.WideInteger && column.Layout.HasIntegers;
-
-    private bool TryWriteNumber(Column column, double value, byte[]? typed)
+    private bool TryWriteNumber(Column column, double value, byte[]? twin)
     {
         Span<byte> text = stackalloc byte[MaxNumberBytes];
-        bool isCopy = MayHaveCopy(column, value) && OpaqueValue.IsInteger(typed) && OpaqueValue.Decode(typed).AsDouble() == value;
-        int length = isCopy ? FormatCopy(typed!, text) : Format(value, column.Layout.TypeAt(_timeNs), text);
+        int length = CopyOf(column, value, twin) is { } copy ? FormatCopy(copy, text) : Format(value, column.Layout.TypeAt(_timeNs), text);
         if (length > 0)
         {
             BeginField(column, length);
@@ -107,6 +92,17 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
         }
 
         return length > 0;
+    }
+
+    private byte[]? CopyOf(Column column, double value, byte[]? twin)
+    {
+        if (!(Math.Abs(value) >= OpaqueValue.WideInteger) || !column.Layout.HasIntegers)
+        {
+            return null;
+        }
+
+        byte[]? copy = twin ?? storage?.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs);
+        return OpaqueValue.IsInteger(copy) && OpaqueValue.Decode(copy).AsDouble() == value ? copy : null;
     }
 
     private static int FormatCopy(byte[] copy, Span<byte> text) => copy[0] == OpaqueValue.SignedTag

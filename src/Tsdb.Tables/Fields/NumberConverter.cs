@@ -11,7 +11,7 @@ using Tsdb.Tables.Values;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns stored floats into values of a field's type. NaN, which includes staleness markers, is null. Not thread-safe.</summary>
-/// <param name="exactAt">Returns the exact copy of the wide integer in a row, given its float; or a string in its place, or null.</param>
+/// <param name="exactAt">Returns the exact copy of the wide integer in a row, given its float, or null.</param>
 /// <param name="identify">Returns the tags and the time of a row.</param>
 /// <param name="context">Is notified of what is left out.</param>
 internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
@@ -30,7 +30,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         StoredField field, ColumnBuffer values, ReadOnlySpan<long> timesNs, bool areSmallIntegers, bool isPlain, ReadOnlySpan<bool> isPresent = default)
     {
         Span<long> bits = values.Bits;
-        if (field.BooleanPeriods is null && !field.Request.IsWideOnly && TryConvertAll(field, bits, areSmallIntegers, isPlain))
+        if (field.BooleanPeriods is null && !field.Request.IsWideOnly && TryConvertAll(field.Request, bits, areSmallIntegers, isPlain))
         {
             return;
         }
@@ -44,14 +44,12 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         }
     }
 
-    private static bool TryConvertAll(StoredField field, Span<long> bits, bool areSmallIntegers, bool isPlain)
+    private static bool TryConvertAll(ScanField wanted, Span<long> bits, bool areSmallIntegers, bool isPlain)
     {
-        ScanField wanted = field.Request;
         switch (wanted.Type)
         {
             case FieldType.Float64:
-                bool needsCopies = wanted.IsInferred || field.HasIntegersAndStrings;
-                return areSmallIntegers || isPlain || Vectorized.AreWithin(bits, needsCopies ? OpaqueValue.WideInteger - 1 : double.PositiveInfinity);
+                return areSmallIntegers || isPlain || Vectorized.AreWithin(bits, wanted.IsInferred ? OpaqueValue.WideInteger - 1 : double.PositiveInfinity);
             case FieldType.Signed64 when areSmallIntegers:
                 Vectorized.ToIntegers(bits);
                 return true;
@@ -95,12 +93,6 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         {
             context.Notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
             return default;
-        }
-
-        if (field.HasIntegersAndStrings && Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(row, number).Type == FieldType.Text
-            && _unmatched.ResolveBesideString(field, row, number) is { } overwritten)
-        {
-            return FieldTypes.Cast(overwritten, wanted);
         }
 
         // A value that does not fit the catalog's type was stored before the catalog knew the field.

@@ -6,8 +6,7 @@ using Tsdb.Tables.Storage;
 
 namespace Tsdb.Tables.Fields;
 
-/// <summary>Reads the strings of a typed series, with their stored dictionaries if there are any, or else its exact integers.</summary>
-/// <remarks>Among strings, an integer is null. Among integers, a string is empty.</remarks>
+/// <summary>Reads the strings of a typed series, with their stored dictionaries if there are any, or else its exact integers. The others are null.</summary>
 internal sealed class OpaqueReader(BatchMemory memory, StatementContext context) : StoredReader(context)
 {
     private const int MaxRunSamples = 1024;
@@ -101,7 +100,7 @@ internal sealed class OpaqueReader(BatchMemory memory, StatementContext context)
         }
         else
         {
-            _values.Add(ReadsStrings ? default : isString ? FieldValue.From("") : OpaqueValue.Decode(encoded));
+            _values.Add(isString || ReadsStrings ? default : OpaqueValue.Decode(encoded));
         }
     }
 }

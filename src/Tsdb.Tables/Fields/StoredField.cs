@@ -35,9 +35,6 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>The type that its floats stand for.</summary>
     public FieldType StoredType { get; } = Request.IsInferred || Request.Type == FieldType.Bool ? Request.Type : Entry.NumericType;
 
-    /// <summary>True if a string may have taken the place of a wide integer's exact copy, and so have overwritten it.</summary>
-    public bool HasIntegersAndStrings { get; } = Entry.Types.Contains(FieldType.Text) && Entry.Types.Any(type => type.IsInteger);
-
     public string FieldLabel => (IsTyped && !IsColocated) || !Entry.OwnsMetricName ? Entry.Name : "";
 
     public RowField RowField => new(Entry.MetricName, FieldLabel, IsTyped);

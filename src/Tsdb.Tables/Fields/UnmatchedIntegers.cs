@@ -21,7 +21,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
     private StoredField? _withoutCopies;
     private StoredField? _withUnreadableCopies;
 
-    /// <summary>Returns its old or its present value, or none if it is deleted, overwritten or left out; null if only the float was stored.</summary>
+    /// <summary>Returns its old or its present value, or none if it is deleted or left out; null if the float is all that was stored.</summary>
     /// <param name="field">Its field.</param>
     /// <param name="row">Its row.</param>
     /// <param name="number">The float that was read.</param>
@@ -42,25 +42,14 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
         return Reread(field, tags, timeNs, number);
     }
 
-    /// <summary>As <see cref="Resolve"/>, for a float that has a string in the place of its copy. Returns null if it was written as a float.</summary>
-    public FieldValue? ResolveBesideString(StoredField field, int row, double number)
-    {
-        (LabelSet tags, long timeNs) = identify(row);
-        FieldType[] types = field.Entry.FloatTypesOverTime(tags[SchemaNames.PolicyLabel]).First(part => part.Range.Contains(timeNs)).Types;
-        return types.Any(type => type.IsInteger) ? Reread(field, tags, timeNs, number) : null;
-    }
-
     private static LabelSet Join(LabelSet tags, StoredField field) => LabelSet.Of([.. tags.Concat(field.Labels).Select(label => (label.Name, label.Value))]);
-
-    private static bool Matches(FieldValue copy, double? number) => copy.IsNumber && copy.AsDouble() == number;
 
     private FieldValue? Reread(StoredField field, LabelSet tags, long timeNs, double number)
     {
         for ((double?, FieldValue, FieldValue)? before = null; ;)
         {
             (double? current, FieldValue[] copies, bool isComplete) = ReadAll(field, tags, timeNs);
-            bool isOverwritten = copies[0].Type == FieldType.Text;
-            if (!isOverwritten && Array.Find(copies, copy => Matches(copy, number) || Matches(copy, current)) is { IsNumber: true } exact)
+            if (Array.Find(copies, copy => copy.IsNumber && (copy.AsDouble() == number || copy.AsDouble() == current)) is { IsNumber: true } exact)
             {
                 return exact;
             }
@@ -76,18 +65,11 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
                 return LeaveOut($"the exact copies of integers of 2^53 or more in {field.Entry.Name} cannot be read");
             }
 
-            bool isSettled = before == (current, copies[0], copies[1]); // shard groups have no common read point
-            if (isSettled && isOverwritten)
-            {
-                context.Notes.NoteOmitted($"the integers of 2^53 or more in {field.Entry.Name} that strings have overwritten, which PromQL reads rounded");
-                return LeftOut;
-            }
-
-            if (isSettled)
+            if (before == (current, copies[0], copies[1])) // shard groups have no common read point
             {
                 _withoutCopies = field;
                 context.Notes.Advise(
-                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a float has overwritten them, "
+                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a string or a float has overwritten them, "
                     + "or StoreStrings was off");
                 return null;
             }

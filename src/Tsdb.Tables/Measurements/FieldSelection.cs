@@ -142,7 +142,7 @@ internal sealed class FieldSelection : IDisposable
     private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs, double number)
     {
         FieldValue copy = (_exact ??= CreateCopies(isColocated: false)).Find(series, field.Column, timeNs);
-        return (copy.IsNumber && copy.AsDouble() == number) || copy.Type == FieldType.Text || !field.Entry.Types.Any(type => type.IsInteger)
+        return (copy.IsNumber && copy.AsDouble() == number) || !field.Entry.Types.Any(type => type.IsInteger)
             ? copy
             : (_colocated ??= CreateCopies(isColocated: true)).Find(series, field.Column, timeNs);
     }

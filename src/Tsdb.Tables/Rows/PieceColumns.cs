@@ -31,8 +31,7 @@ internal sealed class PieceColumns
 
     /// <summary>Returns true if statistics show that a field is null in no row.</summary>
     public bool IsDense(StoredField field) =>
-        field.Request is { Type: FieldType.Float64 or FieldType.Text, IsWideOnly: false } && !field.HasIntegersAndStrings
-        && _reader.IsDense(_fields.IndexOf(field.RowField));
+        field.Request is { Type: FieldType.Float64 or FieldType.Text, IsWideOnly: false } && _reader.IsDense(_fields.IndexOf(field.RowField));
 
     /// <summary>Returns a column, valid until the next piece.</summary>
     public ColumnVector Read(RowInput input)

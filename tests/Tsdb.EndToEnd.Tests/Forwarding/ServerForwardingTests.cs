@@ -40,31 +40,6 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
-    public async Task Forward_AWideIntegerThatAStringHasOverwritten_IsNotRoundedInShardGroups()
-    {
-        string[] peers = [$"127.0.0.1:{PeerProcess.FreePort()}", $"127.0.0.1:{PeerProcess.FreePort()}"];
-        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--cluster-init", "--cluster-listen", peers[0]);
-        using HttpResponseMessage created = await target.Client.PostAsync("/api/v1/admin/cluster/token", null);
-        string token = (await created.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("data").GetProperty("token").ToString();
-        await using ServerProcess second = await ServerProcess.StartAsync(
-            _directory["second"], "--cluster-listen", peers[1], "--cluster-join", peers[0], "--cluster-token", token, "--cluster-group", "b");
-        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
-        {
-            await Site.WriteAsync(earlier, "m v=9007199254740993i 1\nm v=9007199254740995i 2\nm v=\"b\" 2\nonly v=9007199254740995i 2\nonly v=\"b\" 2");
-        }
-
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{second.Client.BaseAddress}");
-        await Site.WriteAsync(source, "m v=9007199254740997i 3");
-        await Site.WriteAsync(source, "m v=\"c\" 3");
-        await Site.UntilSentAsync(source);
-
-        string integers = await second.Client.GetStringAsync("/query?db=plant&epoch=ns&q=SELECT v::integer FROM m, only");
-        Assert.That(integers, Does.Contain("\"values\":[[1,9007199254740993]]").And.Not.Contain("only"));
-        Assert.That(await SeriesAsync(second), Is.EqualTo(await SeriesAsync(source)));
-        await Exports.AssertEqualAsync(source, second, atLeast: 4);
-    }
-
-    [Test]
     public async Task Forward_OutageWithBackfillKillsARevokedTokenAndAFailover_GivesIdenticalExports()
     {
         (int hours, int kills, int devices) = (48, TestSize.Of(quick: 4, full: 10), TestSize.Of(quick: 2, full: Site.Devices));
