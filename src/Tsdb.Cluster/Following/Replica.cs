@@ -297,7 +297,7 @@ internal sealed partial class Replica : IAsyncDisposable
             await StopLoopAsync().ConfigureAwait(false);
             _source = null;
 
-            // Closing deletes the flushed WAL that nobody holds. In a pair, that may have a tail to merge, or the writes that outrank one.
+            // Closing deletes flushed WAL without a hold. A pair keeps its holds, since a merge needs the tail and the writes since the promotion.
             if (IsMember)
             {
                 source.Retention.Clear();

@@ -2,7 +2,7 @@ using Tsdb.Model.Schema;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>Assigns the samples of a WAL tail to passes over it, so that a wide integer's float and copies share one that fits in memory.</summary>
+/// <summary>Assigns each sample of a WAL tail to a merge pass. A wide integer's float and copies get the same pass, which fits in memory.</summary>
 /// <remarks>
 /// These samples can be far apart in the tail, and have only their time in common. All other samples come first, because a copy must not replace that of a
 /// float which is still to be overwritten.
