@@ -10,6 +10,7 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Postings;
+using Tsdb.Storage.Schema;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 
@@ -34,7 +35,9 @@ public sealed class TenantStore : ITenantData
         _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers, statistics.DeletedCounts);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
-        Schema = new TenantSchema(stored, _appender, Series, TypedSeries);
+        var schema = new TenantSchema(stored, _appender, Series, TypedSeries);
+        Schema = schema;
+        _appender.WithFieldValues = new CopyKeeper(stored.Appender, _labels, new SharingFields(schema, Series, TypedSeries)).Append;
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(stored.Databases, _labels);

@@ -1,3 +1,4 @@
+using Tsdb.InfluxQL;
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
@@ -44,6 +45,19 @@ public sealed class InterruptedIntegerTests
 
         await using TimeSeriesDatabase db = await OpenAsync(image);
         Assert.That(await ReadAsync(db), Is.Empty);
+    }
+
+    [Test]
+    public async Task Open_OneShardLostItsPartOfStrings_ReadsTheIntegersExactly([Range(0, ShardCount - 1)] int lost)
+    {
+        string strings = Lines(0, 1).Replace("0i", "\"text\"", StringComparison.Ordinal);
+        InMemoryFileSystem image = await CrashWithoutAsync(lost, _ => Task.CompletedTask, strings);
+
+        await using TimeSeriesDatabase db = await OpenAsync(image);
+        using InfluxResult result = await db.QueryInfluxQLAsync("SELECT min(v::integer), count(v::integer), count(v::string) FROM m");
+        var row = result.Statements[0].Series[0];
+        Assert.That((row[0, 1].AsInt64(), row[0, 2].AsInt64()), Is.EqualTo((Old, Devices)));
+        Assert.That(row[0, 3].IsNull, Is.EqualTo(lost == 0), "some strings are stored, but the catalog is in shard 0");
     }
 
     [Test]
@@ -145,7 +159,7 @@ public sealed class InterruptedIntegerTests
         CancellationToken.None);
 
     // Acknowledges rows, then overwrites them and adds others in a write that one shard cannot log.
-    private static async Task<InMemoryFileSystem> CrashWithoutAsync(int shard, Func<TimeSeriesDatabase, Task> beforeCrash)
+    private static async Task<InMemoryFileSystem> CrashWithoutAsync(int shard, Func<TimeSeriesDatabase, Task> beforeCrash, string? lines = null)
     {
         var disk = new InMemoryFileSystem();
         await using TimeSeriesDatabase db = await OpenAsync(disk);
@@ -157,7 +171,7 @@ public sealed class InterruptedIntegerTests
                 throw new DiskFullException(path);
             }
         };
-        await Assert.ThatAsync(() => WriteAsync(db, Lines(New, 1) + Lines(New, 2)), Throws.InstanceOf<UnavailableException>());
+        await Assert.ThatAsync(() => WriteAsync(db, lines ?? (Lines(New, 1) + Lines(New, 2))), Throws.InstanceOf<UnavailableException>());
         await beforeCrash(db);
         return disk.Crash();
     }

@@ -17,6 +17,8 @@ using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
+using Tsdb.Storage.Postings;
+using Tsdb.Storage.Schema;
 using Exemplar = Tsdb.Model.Exemplars.Exemplar;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -36,11 +38,11 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     private readonly RoutedSchema _schema =
         new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest, new ClusterSeriesSource(parts.Reader, allowsPartial: true, tenant.Id));
 
-    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
+    public IAppender Appender => field ??= AppenderOf(tenant.Labels);
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
 
-    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
+    public IAppender TypedAppender => field ??= AppenderOf(tenant.TypedLabels);
 
     public ISeriesSource TypedSeries { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id) { IsTyped = true };
 
@@ -111,6 +113,15 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
                orderby series.Key
                select new SeriesExemplars(series.Key, [.. series]),
         ];
+    }
+
+    private RoutedAppender AppenderOf(SeriesNamespace space)
+    {
+        var fields = new SharingFields(
+            _schema,
+            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id),
+            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id) { IsTyped = true });
+        return new RoutedAppender(tenant, space, parts.Table, parts.Writer, new RoutedCopyKeeper(tenant, fields, parts.Table, parts.Writer));
     }
 
     private List<ShardReadPart> Read(ShardRead request, ShardSet shards, CancellationToken cancellationToken)

@@ -31,7 +31,7 @@ internal sealed class BatchEncoder(ForwardedData data, ForwardReport report)
         }
 
         // No comment leads back to the series without a database, so they come first.
-        var rows = new RowEncoder(output, seeksCopies ? data : null);
+        var rows = new RowEncoder(output, data, seeksCopies);
         foreach (var context in batch.Series.Where(series => series.Samples!.Count > 0).GroupBy(series => (series.Layout!.Database, series.Layout.Policy))
             .OrderBy(context => context.Key.Database, StringComparer.Ordinal))
         {

@@ -50,15 +50,24 @@ internal sealed class ForwardedData(StorageEngine storage, DatabaseResolver data
         Tenant.Schema.OldestKeptNs(DatabaseOf(series), series[SchemaNames.PolicyLabel]));
 
     /// <summary>Returns the stored typed value of a field, given the labels of its float series; null if there is none.</summary>
-    public byte[]? FindTyped(LabelSet series, string field, long timeNs)
+    public byte[]? FindTyped(LabelSet series, string field, long timeNs) => Find(SchemaNames.WithField(series, field), ColocatedCopies.None, timeNs);
+
+    /// <summary>Returns the colocated copy of a float; null if there is none.</summary>
+    public byte[]? FindColocated(LabelSet series, long timeNs) => Find(series, ColocatedCopies.Only, timeNs);
+
+    private byte[]? Find(LabelSet series, LabelMatcher kind, long timeNs)
     {
-        (string, string)[] others = [.. series.Where(label => label.Name != SchemaNames.FieldLabel).Select(label => (label.Name, label.Value))];
-        var typed = LabelSet.Of([.. others, (SchemaNames.FieldLabel, field)]);
-        var selection = new SeriesSelection(SeriesCover.Of(typed).Matchers, new TimeRange(timeNs, timeNs)) { AsWritten = true, Notes = new() };
+        using IReadPoint? point = Tenant.TypedSeries.TakeReadPoint(); // waits for the other shards of a write
+        var selection = new SeriesSelection([.. SeriesCover.Of(series).Matchers, kind], new TimeRange(timeNs, timeNs))
+        {
+            AsWritten = true,
+            Notes = new(),
+            ReadPoint = point,
+        };
         using ISeriesCursor cursor = Tenant.TypedSeries.Select(selection, CancellationToken.None);
         while (cursor.MoveNext())
         {
-            if (cursor.Labels.SequenceEqual(typed.Canonical) && cursor.Histograms is var values && values.MoveNext())
+            if (ColocatedCopies.FloatOf(cursor.Labels).Equals(series) && cursor.Histograms is var values && values.MoveNext())
             {
                 return values.Encoded.ToArray();
             }

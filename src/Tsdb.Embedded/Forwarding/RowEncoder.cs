@@ -9,8 +9,9 @@ namespace Tsdb.Embedded.Forwarding;
 
 /// <summary>Joins the fields of one measurement and tag set by time, and writes them as lines. Not thread-safe.</summary>
 /// <param name="output">Receives the lines.</param>
-/// <param name="storage">Has the exact copies of integers that the batch lacks; null not to look there.</param>
-internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
+/// <param name="storage">Has the copies of integers that the batch lacks.</param>
+/// <param name="seeksCopies">False if the batch has all stored values of its times, other than colocated copies.</param>
+internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, bool seeksCopies)
 {
     private const int MaxLineBytes = 1 << 18; // fields that were written separately may not fit the limit of a line together
     private const int MaxNumberBytes = PrometheusNumber.MaxLength + 1;
@@ -49,14 +50,18 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
 
     private void WriteRow(Column[] numbers, Column[] strings)
     {
-        bool repeatsField = false;
+        List<(Column Column, byte[] Text)>? repeated = null; // the strings of fields that have a number too
         foreach (Column column in numbers)
         {
             while (column.TimeNs == _timeNs)
             {
                 ForwardedSample sample = column.Take();
-                byte[]? twin = column.Twin?.TimeNs == _timeNs ? column.Twin.Current.Opaque : null;
-                repeatsField |= twin is [OpaqueValue.TextTag, ..];
+                byte[]? twin = column.Twin?.TimeNs == _timeNs ? column.Twin.Take().Opaque : FindTwin(column, sample.Value);
+                if (twin is [OpaqueValue.TextTag, ..])
+                {
+                    (repeated ??= []).Add((column, twin));
+                }
+
                 if (sample.Opaque is not null || !TryWriteNumber(column, sample.Value, twin))
                 {
                     (column.Rest ??= []).Add(sample);
@@ -64,9 +69,14 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
             }
         }
 
-        if (repeatsField)
+        // These follow in a line of their own, since a wide integer replaces a string.
+        if (repeated is not null)
         {
             EndLine();
+            foreach ((Column column, byte[] text) in repeated)
+            {
+                WriteString(column, text.AsSpan(1));
+            }
         }
 
         // An exact copy is sent in place of its float, and is outdated without one.
@@ -94,14 +104,19 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
         return length > 0;
     }
 
+    private static bool MayHaveCopy(Column column, double value) => Math.Abs(value) >= OpaqueValue.WideInteger && column.Layout.HasIntegers;
+
+    private byte[]? FindTwin(Column column, double value) =>
+        seeksCopies && MayHaveCopy(column, value) ? storage.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs) : null;
+
     private byte[]? CopyOf(Column column, double value, byte[]? twin)
     {
-        if (!(Math.Abs(value) >= OpaqueValue.WideInteger) || !column.Layout.HasIntegers)
+        if (!MayHaveCopy(column, value))
         {
             return null;
         }
 
-        byte[]? copy = twin ?? storage?.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs);
+        byte[]? copy = twin is [OpaqueValue.TextTag, ..] ? storage.FindColocated(column.Series.Labels, _timeNs) : twin;
         return OpaqueValue.IsInteger(copy) && OpaqueValue.Decode(copy).AsDouble() == value ? copy : null;
     }
 
@@ -202,10 +217,8 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData? storage)
 
         public List<ForwardedSample>? Rest { get; set; }
 
-        public ForwardedSample Current => _samples[_next];
-
         /// <summary>The time of the next sample; after the last, one that no sample has.</summary>
-        public long TimeNs => _next < _samples.Count ? Current.TimeNs : long.MaxValue;
+        public long TimeNs => _next < _samples.Count ? _samples[_next].TimeNs : long.MaxValue;
 
         public ForwardedSample Take() => _samples[_next++];
     }

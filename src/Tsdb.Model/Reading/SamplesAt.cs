@@ -9,9 +9,16 @@ namespace Tsdb.Model.Reading;
 /// <summary>Reads the samples at some series and times, with one selection that narrows a given one. Those that do not exist are omitted.</summary>
 internal static class SamplesAt
 {
+    private static readonly ValueFilter Wide = new([(double.MinValue, -OpaqueValue.WideInteger), (OpaqueValue.WideInteger, double.MaxValue)], []);
+
     /// <summary>Returns floats.</summary>
     public static Dictionary<Point, FieldValue> Floats(ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
         Read(source, points, within, cursor => cursor.Columns.ReadSamples().Select(one => (one.TimestampNs, FieldValue.From(one.Value))), cancellationToken);
+
+    /// <summary>Returns the floats that may stand for wide integers. Runs whose statistics show none are not decoded.</summary>
+    public static Dictionary<Point, FieldValue> WideFloats(
+        ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
+        Read(source, points, within with { ValueFilter = Wide }, WideFloatsOf, cancellationToken);
 
     /// <summary>Returns strings and exact integers. A colocated copy is found by the labels of its float.</summary>
     public static Dictionary<Point, FieldValue> Values(ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
@@ -24,6 +31,22 @@ internal static class SamplesAt
         {
             yield return (values.TimestampNs, OpaqueValue.Decode(values.Encoded));
         }
+    }
+
+    private static List<(long TimestampNs, FieldValue Value)> WideFloatsOf(ISeriesCursor cursor)
+    {
+        List<(long, FieldValue)> wide = [];
+        for (IColumnReader runs = cursor.Columns; runs.MoveNext();)
+        {
+            if (runs.Current.Statistics is not { } known || Wide.Overlaps(known.Min, known.Max))
+            {
+                (long[] timesNs, double[] values) = (new long[runs.Current.Count], new double[runs.Current.Count]);
+                runs.Read(timesNs, values, hasTimestamps: false);
+                wide.AddRange(timesNs.Zip(values).Where(one => Wide.Contains(one.Second)).Select(one => (one.First, FieldValue.From(one.Second))));
+            }
+        }
+
+        return wide;
     }
 
     private static Dictionary<Point, FieldValue> Read(

@@ -1,3 +1,5 @@
+using Tsdb.Model.Labels;
+
 namespace Tsdb.Model.Schema;
 
 /// <summary>The names under which line protocol is stored.</summary>
@@ -28,6 +30,10 @@ internal static class SchemaNames
     /// <summary>The inverse of <see cref="MetricName"/>.</summary>
     public static string MeasurementOf(string metricName, string field) =>
         field == ValueField ? metricName : metricName.Length > field.Length + 1 ? metricName[..^(field.Length + 1)] : Prometheus;
+
+    /// <summary>Returns labels with another <see cref="FieldLabel"/>, or without it for an empty field.</summary>
+    public static LabelSet WithField(LabelSet series, string field) =>
+        LabelSet.Of([.. from label in series where label.Name != FieldLabel select (label.Name, label.Value), (FieldLabel, field)]);
 
     /// <summary>Returns every measurement and field that has a metric name, other than the field <c>value</c>.</summary>
     public static IEnumerable<(string Measurement, string Field)> Splits(string metricName) =>

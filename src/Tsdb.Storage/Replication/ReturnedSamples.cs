@@ -59,7 +59,7 @@ internal sealed class ReturnedSamples
     /// <summary>Divides the feed.</summary>
     public TailPasses Passes { private get; init; } = new(MaxDeferredBytes / EntryBytes);
 
-    /// <summary>The last state record of each key so far, which the caller merges at the end.</summary>
+    /// <summary>The last state record of each key so far. It is complete after the first pass, and the caller merges it.</summary>
     public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
 
     /// <summary>Returns the virtual shards whose samples are merged; null for all.</summary>
@@ -148,8 +148,7 @@ internal sealed class ReturnedSamples
         {
             _deferred.RemoveRange(earlier, _deferred.Count - earlier); // those of a first call
             later?.Read(cancellationToken);
-            count = FillBatch(later, defers, cancellationToken);
-            dropped = _batch.Count - count;
+            (count, dropped) = FillBatch(later, defers, cancellationToken);
             return _batch;
         });
         await _appender.Unreplicated.WaitAsync(_batch, Durability.Always, cancellationToken).ConfigureAwait(false);
@@ -158,12 +157,13 @@ internal sealed class ReturnedSamples
         return dropped;
     }
 
-    // Returns the number of samples that were missing or outdated.
-    private int FillBatch(LaterWrites? later, bool defers, CancellationToken cancellationToken)
+    // Returns the numbers of samples that were missing or outdated, and that have given way.
+    private (int Count, int Dropped) FillBatch(LaterWrites? later, bool defers, CancellationToken cancellationToken)
     {
         _batch.Reset();
-        int count = 0;
+        (int count, int dropped) = (0, 0);
         ShardSet? shards = Shards();
+        var integers = new ReturnedIntegers();
         foreach ((LabelSet labels, List<Entry> samples) in _samples.Where(series => ShardFilter.Includes(shards, series.Key.Canonical)))
         {
             Read(labels, samples, cancellationToken);
@@ -177,8 +177,12 @@ internal sealed class ReturnedSamples
                 if (!isDeleted && defers && (_pass > 0 || (differs && FindLater is not null)))
                 {
                     _deferred.Add((labels, sample));
+                    continue;
                 }
-                else if (!isDeleted && (existing is null || (differs && later?.Include(labels, sample.TimestampNs) == false)))
+
+                bool prevails = !isDeleted && (existing is null || later?.Include(labels, sample.TimestampNs) == false);
+                integers.Add(labels, sample.TimestampNs, sample.Value, sample.Opaque, prevails, givesWay: differs && !prevails);
+                if (prevails && (existing is null || differs))
                 {
                     Write(series, sample);
                     count++;
@@ -186,11 +190,13 @@ internal sealed class ReturnedSamples
                 else if (differs)
                 {
                     Write(series, existing!.Value);
+                    dropped++;
                 }
             }
         }
 
-        return count;
+        integers.KeepCopies(_appender, _batch);
+        return (count, dropped);
     }
 
     private Entry? ExistingAt(long timestampNs) => _opaque.TryGetValue(timestampNs, out byte[]? opaque) ? new Entry(timestampNs, 0, opaque)

@@ -32,6 +32,23 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     /// <inheritdoc/>
     public IReadOnlyCollection<string> DatabasesLackingTags => CachedWhere(schema => schema.LacksTags);
 
+    /// <summary>True if <see cref="FieldEntry.SharesTypedSeries"/> holds for any field. Never blocks.</summary>
+    public bool HasSharingFields
+    {
+        get
+        {
+            foreach (KeyValuePair<string, DatabaseSchema> database in Cached.Of(tenant).Databases)
+            {
+                if (database.Value.SharingFieldCount > 0)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }
 

@@ -69,8 +69,8 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
             {
                 _withoutCopies = field;
                 context.Notes.Advise(
-                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: their write was interrupted, a string or a float has overwritten them, "
-                    + "or StoreStrings was off");
+                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: a float has overwritten them, StoreStrings was off, "
+                    + "or their exact copies were lost");
                 return null;
             }
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Tests.Following;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Embedded;
@@ -100,6 +101,31 @@ public sealed class WideIntegerTests
     }
 
     [Test]
+    public void Strings_OverIntegers_LeaveThemExact([Values] bool haveColocatedCopies)
+    {
+        _cluster.Heal();
+        if (!haveColocatedCopies) // as release 0.5.0 has stored them
+        {
+            SeriesNamespace typed = SeriesNamespace.Of(TenantId.Default, isTyped: true);
+            IEnumerable<StorageEngine> engines = _cluster.Servers.Select(server => server.Running!.Database!.Storage);
+            foreach (StorageEngine engine in engines.Where(engine => engine.Replicas is InSyncReplicas))
+            {
+                Task deleted = engine.DeleteStoredAsync([[typed.Owner, typed.Colocated]], TimeRange.All, shards: null, CancellationToken.None);
+                _cluster.RunUntil(() => deleted.IsCompleted, "the deletion hangs");
+                deleted.GetAwaiter().GetResult();
+            }
+
+            Assert.That(CountColocated(), Is.Zero);
+        }
+
+        string lines = string.Join('\n', Enumerable.Range(0, Hosts).Select(host => $"m,host=h{host} n=\"text\" 1"));
+        WriteReport report = Route(allowsPartial: false, database => SendAsync(database, lines));
+
+        Assert.That(report.Errors, Is.Empty);
+        Assert.That(Read(timeNs: 1), Is.EqualTo((Repeat(First, Hosts), "")));
+    }
+
+    [Test]
     public void PartialRead_WithoutTheGroupOfSomeCopies_IsExact()
     {
         _cluster.RunUntil(() => _cluster.Servers[0].Running!.Member.Router.Health.ListOutages().Length > 0, "the group is not found down");
@@ -169,7 +195,7 @@ public sealed class WideIntegerTests
 
     private (string Values, string Warnings) Read(long timeNs, bool allowsPartial = false) => Route(allowsPartial, async database =>
     {
-        using InfluxResult result = await database.QueryInfluxQLAsync($"SELECT n FROM m WHERE time = {timeNs}", InDatabase);
+        using InfluxResult result = await database.QueryInfluxQLAsync($"SELECT n::integer FROM m WHERE time = {timeNs}", InDatabase);
         InfluxStatementResult statement = result.Statements[0];
         IEnumerable<string> values = statement.Series.SelectMany(series => Enumerable.Range(0, series.RowCount).Select(row => $"{series[row, 1]}"));
         return Tuple.Create(string.Join(' ', values.Order(StringComparer.Ordinal)), string.Concat(statement.Warnings.Concat(statement.Hints)));

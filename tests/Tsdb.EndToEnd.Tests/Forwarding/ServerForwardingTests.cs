@@ -40,6 +40,28 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
+    public async Task Forward_WideIntegersBesideStrings_FromStorageAndFromTheWal_AreExact()
+    {
+        await using ServerProcess target = await StartTargetAsync(false);
+        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
+        {
+            await Site.WriteAsync(earlier, "m v=9007199254740993i 1");
+            await Site.WriteAsync(earlier, "m v=\"a\" 1");
+        }
+
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await Site.WriteAsync(source, "m v=9007199254740995i 2\nm v=\"b\" 2\nm v=9007199254740997i 3");
+        await Site.WriteAsync(source, "m v=\"c\" 3");
+        await Site.UntilSentAsync(source);
+
+        Assert.That(
+            await target.Client.GetStringAsync("/query?db=plant&epoch=ns&q=SELECT v::integer, v::string FROM m"),
+            Does.Contain("""[[1,9007199254740993,"a"],[2,9007199254740995,"b"],[3,9007199254740997,"c"]]"""));
+        await Exports.AssertEqualAsync(source, target, atLeast: 6);
+        Assert.That((await Site.StatusAsync(source)).TryGetProperty("loss", out _), Is.False, source.Output);
+    }
+
+    [Test]
     public async Task Forward_OutageWithBackfillKillsARevokedTokenAndAFailover_GivesIdenticalExports()
     {
         (int hours, int kills, int devices) = (48, TestSize.Of(quick: 4, full: 10), TestSize.Of(quick: 2, full: Site.Devices));

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -129,14 +128,8 @@ public sealed class ReturnedSamplesTests
         await WriteIntegersAsync(former, hosts, New / 2, 1, 2, 4);
         await WriteIntegersAsync(former, hosts, New, 1, 3, 4, 5);
         await former.WriteAsync([.. hosts.Select(host => (host, 2L, 7.0))]);
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
-        List<(int Shard, byte[] Bytes)> tail = [];
-        while (feed.TryRead() is { } part)
-        {
-            tail.AddRange(part.Records.Select(records => (records.Shard, records.Bytes.ToArray())));
-        }
-
-        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], feed.Positions.Length)
+        List<(int Shard, byte[] Bytes)> tail = ReadTail(former);
+        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
         {
             FindLater = isAcknowledged ? samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples) : null,
             Passes = new TailPasses(samplesPerPass),
@@ -156,14 +149,72 @@ public sealed class ReturnedSamplesTests
         Assert.That(ReadIntegers(now, hosts), Is.All.EqualTo(isAcknowledged ? [New, 7, Old, New, New] : (long[])[Old, Old, Old, New, New]));
     }
 
+    [Test]
+    public async Task ReturnedSamples_WideIntegerWhoseCopyGivesWayToAString_GetsAColocatedCopy([Values] bool ownsMetricName, [Values] bool hadInteger)
+    {
+        const long Old = (1L << 60) + 1, New = (1L << 61) + 1;
+        LabelSet typed = LabelSet.OfMetric("m_id", (SchemaNames.FieldLabel, "id"));
+        LabelSet floats = ownsMetricName ? LabelSet.OfMetric("m_id") : typed;
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
+        await (hadInteger ? now.WriteAsync((floats, 1, Old)) : Task.CompletedTask);
+        WalPosition[] promotion = [.. now.Engine.Log.Ends];
+        await WriteOpaqueAsync(now, CopyOf(typed), [OpaqueValue.TextTag]);
+        await (hadInteger ? WriteOpaqueAsync(now, ColocatedLabels.Of(floats.Canonical), OpaqueValue.EncodeInteger(FieldValue.From(Old))) : Task.CompletedTask);
+        await former.WriteAsync((floats, 1, New));
+        await WriteOpaqueAsync(former, CopyOf(typed), OpaqueValue.EncodeInteger(FieldValue.From(New)));
+        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
+        {
+            FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
+        };
+
+        List<(int Shard, byte[] Bytes)> tail = ReadTail(former);
+        tail.ForEach(run => returned.Preview(run.Shard, run.Bytes));
+        while (!returned.IsComplete)
+        {
+            foreach ((int shard, byte[] bytes) in tail)
+            {
+                await returned.ApplyAsync(shard, bytes, CancellationToken.None);
+            }
+
+            await returned.FinishPassAsync(CancellationToken.None);
+        }
+
+        Assert.That(now.ReadAll()[floats], Is.EqualTo(new Sample[] { new(1, New) }));
+        Assert.That((Read(typed, ColocatedCopies.None), Read(floats, ColocatedCopies.Only)), Is.EqualTo((FieldValue.From(""), FieldValue.From(New))));
+
+        FieldValue Read(LabelSet series, LabelMatcher kind) => SamplesAt.Values(
+            now.Engine.Tenant(TenantId.Default).TypedSeries, [(series, 1)], new SeriesSelection([kind], TimeRange.All), CancellationToken.None).Single().Value;
+    }
+
+    private static List<(int Shard, byte[] Bytes)> ReadTail(EngineHarness former)
+    {
+        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
+        List<(int Shard, byte[] Bytes)> tail = [];
+        while (feed.TryRead() is { } part)
+        {
+            tail.AddRange(part.Records.Select(records => (records.Shard, records.Bytes.ToArray())));
+        }
+
+        return tail;
+    }
+
+    private static async Task WriteOpaqueAsync(EngineHarness harness, byte[] stored, byte[] encoded)
+    {
+        IAppender appender = harness.Engine.Stored.Appender;
+        var batch = new WriteBatch(appender.ShardCount);
+        batch.AddOpaque(appender.Resolve(stored), 1, encoded);
+        appender.Append(batch);
+        await appender.WaitAsync(batch, Durability.Always, CancellationToken.None);
+    }
+
     private static byte[] CopyOf(LabelSet series) => SeriesNamespace.Of(TenantId.Default, isTyped: true).Stored(series.Canonical, []).ToArray();
 
     private static async Task WriteIntegersAsync(EngineHarness harness, LabelSet[] series, long value, params long[] timesNs)
     {
         IAppender appender = harness.Engine.Stored.Appender;
         var batch = new WriteBatch(appender.ShardCount);
-        byte[] copy = [OpaqueValue.SignedTag, .. new byte[sizeof(long)]];
-        BinaryPrimitives.WriteInt64LittleEndian(copy.AsSpan(1), value);
+        byte[] copy = OpaqueValue.EncodeInteger(FieldValue.From(value));
         foreach ((LabelSet labels, long timeNs) in series.SelectMany(_ => timesNs, ValueTuple.Create))
         {
             batch.Add(appender.Resolve(labels.Canonical), timeNs, value);

@@ -25,9 +25,6 @@ internal sealed class CurrentValues(
         return InBatches(selections, KeepCurrent).Concat(InBatches(colocated, KeepUncopied)).Select(one => (one.Series, one.TimestampNs, one.Value));
     }
 
-    private static LabelSet WithField(LabelSet series, string field) => LabelSet.Of(
-        [.. from label in series where label.Name != SchemaNames.FieldLabel select (label.Name, label.Value), (SchemaNames.FieldLabel, field)]);
-
     private static bool Matches(FieldValue copy, FieldValue number) => copy.IsNumber && number.IsNumber && copy.AsDouble() == number.AsDouble();
 
     // Strings need no comparison, and are not held.
@@ -98,8 +95,8 @@ internal sealed class CurrentValues(
     {
         LabelSet labels = ColocatedCopies.Contains(typed) ? ColocatedCopies.FloatOf(typed) : LabelSet.FromTrusted(typed);
         string owner = schemaOf(labels).Owners.GetValueOrDefault(labels.MetricName)?.Name ?? "";
-        return labels[SchemaNames.FieldLabel] is "" ? (WithField(labels, owner), labels)
-            : (labels, labels[SchemaNames.FieldLabel] == owner ? WithField(labels, "") : labels);
+        return labels[SchemaNames.FieldLabel] is "" ? (SchemaNames.WithField(labels, owner), labels)
+            : (labels, labels[SchemaNames.FieldLabel] == owner ? SchemaNames.WithField(labels, "") : labels);
     }
 
     private readonly record struct Copy(LabelSet Series, LabelSet FloatSeries, long TimestampNs, FieldValue Value)

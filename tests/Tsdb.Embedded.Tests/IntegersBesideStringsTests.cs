@@ -1,0 +1,112 @@
+using Tsdb.InfluxQL;
+using Tsdb.Ingest.LineProtocol;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Embedded.Tests;
+
+/// <summary>A string takes the place of the exact copy of a wide integer with its series and time. The integer stays exact.</summary>
+public sealed class IntegersBesideStringsTests
+{
+    private const long Wide = (1L << 60) + 1; // no written value is a float
+
+    [Test]
+    public async Task Strings_OverStoredIntegers_LeaveThemExact([Values(3, 1500)] int devices, [Values] bool isCompacted)
+    {
+        var disk = new InMemoryFileSystem();
+        await using (TimeSeriesDatabase db = await OpenAsync(disk))
+        {
+            await WriteAsync(db, Enumerable.Range(0, devices).Select(i => $"m,device={i} v={Wide + (2 * i)}i,other=1 1"));
+            await (isCompacted ? db.CompactAsync() : Task.CompletedTask);
+        }
+
+        await using TimeSeriesDatabase reopened = await OpenAsync(disk);
+        await WriteAsync(reopened, Enumerable.Range(0, devices).Select(i => $"m,device={i} v=\"text\" 1"));
+        await WriteAsync(reopened, ["m,device=0 v=1.5 7200000000000"]); // a column of floats takes its wide integers from the copies alone
+        await (isCompacted ? reopened.CompactAsync() : Task.CompletedTask);
+
+        IEnumerable<string> written = Enumerable.Range(0, devices).Select(i => $"{Wide + (2 * i)}");
+        Assert.That((await SelectAsync(reopened, "v::integer FROM m WHERE time = 1")).Order(), Is.EqualTo(written));
+        Assert.That(await SelectAsync(reopened, "v::string FROM m"), Has.Count.EqualTo(devices).And.All.EqualTo("text"));
+        Assert.That(await SelectAsync(reopened, "last(v::integer) FROM m WHERE time = 1 AND device = '1'"), Is.EqualTo([$"{Wide + 2}"]));
+        Assert.That(await reopened.QuerySqlAsync<long>("SELECT count(*) FROM m").SingleAsync(), Is.EqualTo(devices + 1));
+        Assert.That(await reopened.QuerySqlAsync<string>("SELECT column_name FROM information_schema.columns WHERE table_name = 'm'").ToListAsync(),
+            Is.EquivalentTo(["time", "device", "other", "v"]));
+    }
+
+    [Test]
+    public async Task RandomOverwrites_OfFieldsWithOneMetricName_ReadTheLastNumberAndString([Values(null, "other")] string? database)
+    {
+        (string Measurement, string Field, string Type)[] fields = [("a", "b_c", "integer"), ("a_b", "c", "unsigned"), ("a_b_c", "value", "integer")];
+        var random = new Random(TestSize.Seed);
+        for (int round = 0; round < TestSize.Of(quick: 10, full: 300); round++)
+        {
+            await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+            Dictionary<(int Field, int TimeNs), string> numbers = [], strings = [];
+            for (int request = 0; request < 8; request++)
+            {
+                await WriteAsync(db, [.. Enumerable.Range(0, random.Next(1, 6)).Select(_ => NextLine())], database);
+                await (random.Next(4) == 0 ? db.CompactAsync() : Task.CompletedTask);
+                foreach ((int index, (string measurement, string field, string type)) in fields.Index())
+                {
+                    Assert.That(await SelectAsync(db, $"\"{field}\"::{type} FROM {measurement}", database), Is.EqualTo(Expected(numbers, index)));
+                    Assert.That(await SelectAsync(db, $"\"{field}\"::string FROM {measurement}", database), Is.EqualTo(Expected(strings, index)));
+                }
+            }
+
+            string NextLine()
+            {
+                (int Field, int TimeNs) at = (random.Next(fields.Length), random.Next(1, 3));
+                (string measurement, string field, string type) = fields[at.Field];
+                int kind = random.Next(5);
+                if (kind < 2)
+                {
+                    return $"{measurement} {field}=\"{strings[at] = $"s{random.Next()}"}\" {at.TimeNs}";
+                }
+
+                numbers[at] = $"{(kind == 2 ? 0 : Wide) + random.Next(1000)}"; // many round alike
+                if (kind > 2)
+                {
+                    strings.Remove(at);
+                }
+
+                return $"{measurement} {field}={numbers[at]}{type[0]} {at.TimeNs}";
+            }
+        }
+
+        static IEnumerable<string> Expected(Dictionary<(int Field, int TimeNs), string> values, int field) =>
+            from value in values where value.Key.Field == field orderby value.Key.TimeNs select value.Value;
+    }
+
+    [Test]
+    public async Task FirstStringAndFirstInteger_WrittenConcurrently_LeaveTheIntegerExact()
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+        for (int table = 0; table < TestSize.Of(quick: 100, full: 3000); table++)
+        {
+            string name = $"m{table}";
+            await Task.WhenAll(
+                from value in (string[])[$"{Wide}i", "\"text\""]
+                select Task.Run(() => WriteAsync(db, Enumerable.Range(1, 200).Select(timeNs => $"{name} v={value} {timeNs}"))));
+
+            Assert.That(await SelectAsync(db, $"v::integer FROM {name}"), Has.Count.EqualTo(200).And.All.EqualTo($"{Wide}"));
+        }
+    }
+
+    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files) =>
+        TimeSeriesDatabase.OpenAsync("/data", new() { FileSystem = files, Storage = new() { ShardCount = 3, LabelsDatabasesWhenNew = true } });
+
+    private static async Task WriteAsync(TimeSeriesDatabase db, IEnumerable<string> lines, string? database = null)
+    {
+        var text = System.IO.Pipelines.PipeReader.Create(new(System.Text.Encoding.UTF8.GetBytes(string.Join('\n', lines))));
+        Assert.That((await db.WriteLineProtocolAsync(text, new LineProtocolRequest { ReceivedNs = 1, DatabaseLabel = database })).Errors, Is.Empty);
+    }
+
+    private static async Task<List<string>> SelectAsync(TimeSeriesDatabase db, string query, string? database = null)
+    {
+        using InfluxResult result = await db.QueryInfluxQLAsync($"SELECT {query}", new InfluxQueryParameters { Database = database ?? "tsdb" });
+        InfluxStatementResult statement = result.Statements[0];
+        Assert.That(statement.Hints.Concat(statement.Warnings), Has.None.Contains("rounded"));
+        return [.. statement.Series.SelectMany(series => Enumerable.Range(0, series.RowCount).Select(row => $"{series[row, 1]}"))];
+    }
+}
