@@ -26,7 +26,11 @@ internal enum MessageFault
 /// <summary>The line protocol of one message, with a timestamp in nanoseconds on every line, and its faults. Reused; not thread-safe.</summary>
 internal sealed class MessageLines
 {
+    /// <summary>Starts the measurements of a message that may repeat an earlier one, and so is kept apart.</summary>
+    public const string UndecidedPrefix = "undecided_";
+
     private long _lastAssignedNs;
+    private bool _isUndecided;
 
     /// <summary>The finished lines.</summary>
     public ArrayBufferWriter<byte> Text { get; } = new();
@@ -38,9 +42,9 @@ internal sealed class MessageLines
 
     public long ReceivedNs { get; private set; }
 
-    public void Begin(long receivedNs)
+    public void Begin(long receivedNs, bool isUndecided = false)
     {
-        ReceivedNs = receivedNs;
+        (ReceivedNs, _isUndecided) = (receivedNs, isUndecided);
         Text.ResetWrittenCount();
         Faults.Clear();
     }
@@ -61,6 +65,11 @@ internal sealed class MessageLines
         // An open string would swallow the lines of other messages.
         if (LineProtocol.LineEnd.Find(Line.WrittenSpan, isFinal: false) == Line.WrittenCount)
         {
+            if (_isUndecided)
+            {
+                Encoding.UTF8.GetBytes(UndecidedPrefix, Text);
+            }
+
             Text.Write(Line.WrittenSpan);
         }
         else

@@ -15,7 +15,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
 
-    public bool IsReplay => Origin != MessageOrigin.Publication;
+    public bool IsReplay => Origin == MessageOrigin.Replay;
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;

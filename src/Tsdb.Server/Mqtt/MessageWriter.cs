@@ -76,7 +76,7 @@ internal sealed class MessageWriter
         {
             try
             {
-                _lines.Begin(delivery.ReceivedNs);
+                _lines.Begin(delivery.ReceivedNs, isUndecided: delivery.Origin == MessageOrigin.Undecided);
                 await _converters[pattern].ConvertAsync(topic, payload.IsSingleSegment ? payload.First : payload.ToArray(), _lines, cancellationToken);
                 break;
             }

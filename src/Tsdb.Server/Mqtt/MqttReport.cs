@@ -14,6 +14,8 @@ internal sealed partial class MqttReport
 {
     private const int MaxPayloadBytes = 1 << 20;
     private const int MaxExampleBytes = 1000;
+    private const string UndecidedReason = "it is either new or the replay of a retained message, and the broker's $SYS topics do not show which; "
+        + $"the name of its table starts with {MessageLines.UndecidedPrefix}";
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
@@ -40,6 +42,7 @@ internal sealed partial class MqttReport
         Count("mqtt_messages_unmatched", "Messages that match no pattern.", now => now.Unmatched);
         Count("mqtt_messages_invalid", "Messages that are too large, unreadable or have an unreadable row.", now => now.Patterns.Sum(one => one.Invalid));
         Count("mqtt_messages_retained", "Retained messages, which are not stored.", now => now.Patterns.Sum(one => one.Retained));
+        Count("mqtt_messages_undecided", "Messages that may be a replay, and are stored apart.", now => now.Patterns.Sum(one => one.Undecided));
         Count("mqtt_messages_dropped", "QoS 0 messages that were received but could not be kept.", now => now.Dropped);
         Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
@@ -144,6 +147,11 @@ internal sealed partial class MqttReport
             {
                 status.Invalid++;
                 Fail(status, message, "Skipped a message", $"it has {message.Payload.Length} bytes, and the limit is {MaxPayloadBytes}");
+            }
+            else if (delivery.Origin == MessageOrigin.Undecided)
+            {
+                status.Undecided++;
+                Fail(status, message, "Stored a message apart", UndecidedReason);
             }
 
             return !delivery.IsReplay && message.Payload.Length <= MaxPayloadBytes;

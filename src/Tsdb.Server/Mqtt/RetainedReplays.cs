@@ -12,8 +12,8 @@ internal enum MessageOrigin
     /// <summary>It was retained, and its filter has been subscribed since.</summary>
     Replay,
 
-    /// <summary>It is the rest of an earlier connection's replay, unless the broker is <see cref="BrokerProduct.Aedes"/>.</summary>
-    ResumedReplay,
+    /// <summary>It is the backlog of <see cref="BrokerProduct.Aedes"/>, or the rest of an earlier connection's replay from another broker.</summary>
+    Undecided,
 }
 
 /// <summary>Tells the retained messages that a subscription replays from those of the session's backlog. Safe for one receiver and one subscriber.</summary>
@@ -66,7 +66,7 @@ internal sealed class RetainedReplays(string[] filters)
         bool wasInterrupted = TopicFilters.OverlapsAny(topic, Earlier?.Replaying ?? []);
         if (precedesBarrier && TopicFilters.OverlapsAny(topic, Earlier!.Filters))
         {
-            return wasInterrupted && _beganWithDuplicate ? MessageOrigin.ResumedReplay : MessageOrigin.Publication;
+            return wasInterrupted && _beganWithDuplicate ? MessageOrigin.Undecided : MessageOrigin.Publication;
         }
 
         return wasInterrupted || TopicFilters.OverlapsAny(topic, _subscribed) ? MessageOrigin.Replay : MessageOrigin.Publication;

@@ -121,20 +121,24 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    private async Task<List<Delivery>> CorrectOriginsAsync(List<Delivery> batch)
+    private async Task<List<Delivery>> DecideOriginsAsync(List<Delivery> batch)
     {
         await _probe.IdentifyAsync();
-        return _probe.Product != BrokerProduct.Aedes
-            ? batch
-            : batch.ConvertAll(one => one.Origin == MessageOrigin.ResumedReplay ? one with { Origin = MessageOrigin.Publication } : one);
+        MessageOrigin origin = _probe.Product switch
+        {
+            BrokerProduct.Aedes => MessageOrigin.Publication,
+            BrokerProduct.Mosquitto => MessageOrigin.Replay,
+            _ => MessageOrigin.Undecided,
+        };
+        return batch.ConvertAll(one => one.Origin == MessageOrigin.Undecided ? one with { Origin = origin } : one);
     }
 
     private async Task StoreAsync()
     {
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            bool dependsOnBroker = batch.Exists(one => one.Origin == MessageOrigin.ResumedReplay);
-            await _writer.StoreAsync(dependsOnBroker ? await CorrectOriginsAsync(batch) : batch, _aborted.Token);
+            bool dependsOnBroker = batch.Exists(one => one.Origin == MessageOrigin.Undecided);
+            await _writer.StoreAsync(dependsOnBroker ? await DecideOriginsAsync(batch) : batch, _aborted.Token);
             await _connection.AcknowledgeAsync(batch, _aborted.Token);
         }
 

@@ -38,12 +38,12 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
     }
 
     /// <summary>Starts Aedes, which speaks only MQTT 3.1.1.</summary>
-    public static async Task<Broker> StartAedesAsync(string directory, int backlogStallSeconds = 0)
+    public static async Task<Broker> StartAedesAsync(string directory, int backlogStallSeconds = 0, bool hidesSys = false)
     {
         ClientProgram.Require("node", "npm", "mosquitto_pub");
         await ClientProgram.InstallNodeAsync("AedesNode", directory);
         var broker = new Broker(directory, "");
-        await broker.LaunchAsync("node", Path.Combine(directory, "program.mjs"), $"{broker.Port}", $"{backlogStallSeconds}");
+        await broker.LaunchAsync("node", Path.Combine(directory, "program.mjs"), $"{broker.Port}", $"{backlogStallSeconds}", hidesSys ? "1" : "0");
         return broker;
     }
 

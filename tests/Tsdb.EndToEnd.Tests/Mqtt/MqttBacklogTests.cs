@@ -89,9 +89,9 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_WhileAReplayIsDueOnAedes_StoresABacklogThatBeginsWithADuplicate()
+    public async Task Restart_WhileAReplayIsDueOnAedes_StoresABacklogThatBeginsWithADuplicate([Values] bool hidesSys)
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, hidesSys: hidesSys);
         await SubscribeAndStopAsync(broker, Topic, "3.1.1");
         using (var publisher = new TcpClient("127.0.0.1", broker.Port))
         {
@@ -105,7 +105,13 @@ public sealed class MqttBacklogTests
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
 
         await Subscriber.UntilHandledAsync(server, 10);
-        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(10));
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo(hidesSys ? (0, 10) : (10, 0)));
+        if (hidesSys)
+        {
+            const string copy = "SELECT * INTO m FROM undecided_m GROUP BY *; DROP MEASUREMENT undecided_m";
+            using HttpResponseMessage copied = await server.Client.PostAsync($"/query?db=home&q={Uri.EscapeDataString(copy)}", content: null);
+            Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(10), await copied.Content.ReadAsStringAsync());
+        }
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
@@ -135,10 +141,11 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay()
+    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay([Values] bool hidesSys)
     {
         const int retained = 200;
-        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n");
+        await using Broker broker = await Broker.StartAsync(_directory.Path, hidesSys ? $"acl_file {_directory["acl"]}" : "");
         for (int device = 0; device < retained; device++)
         {
             await broker.PublishAsync($"m/d{device}", ["{\"n\":1}"], retains: true);
@@ -163,6 +170,7 @@ public sealed class MqttBacklogTests
         await Subscriber.UntilHandledAsync(server, retained + 30);
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT count(n) FROM undecided_m"), hidesSys ? Is.Positive : Is.Zero);
     }
 
     [Test]

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import { Aedes } from 'aedes';
 
-const [port, stallSeconds] = process.argv.slice(2).map(Number);
+const [port, stallSeconds, hidesSys] = process.argv.slice(2).map(Number);
 const broker = await Aedes.createBroker();
 
 // A slow database, which stalls in each backlog before its third message.
@@ -18,6 +18,10 @@ async function* stalling(backlog) {
 
 if (stallSeconds > 0) {
   broker.persistence.outgoingStream = (client) => Readable.from(stalling(readBacklog(client)));
+}
+
+if (hidesSys) {
+  broker.authorizeForward = (_, packet) => (packet.topic.startsWith('$SYS') ? null : packet);
 }
 
 createServer(broker.handle).listen(port, '127.0.0.1');
