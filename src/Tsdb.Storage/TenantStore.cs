@@ -37,7 +37,8 @@ public sealed class TenantStore : ITenantData
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
         var schema = new TenantSchema(stored, _appender, Series, TypedSeries);
         Schema = schema;
-        _appender.WithFieldValues = new CopyKeeper(stored.Appender, _labels, new SharingFields(schema, Series, TypedSeries)).Append;
+        var days = new WideDays(schema, Series, () => stored.Appender.ForeignWideWrites);
+        _appender.WithFieldValues = new CopyKeeper(stored.Appender, _labels, new SharingFields(schema, Series, TypedSeries), days).Append;
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(stored.Databases, _labels);

@@ -35,6 +35,19 @@ public sealed class IntegersBesideStringsTests
     }
 
     [Test]
+    public async Task String_OnADayThatHadNoSuchInteger_LeavesItExact(
+        [Values(-86_400_000_000_001, -86_400_000_000_000, -1, 0, 86_399_999_999_999, 86_400_000_000_000)] long timeNs)
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+        await WriteAsync(db, [$"first v=1i {timeNs}", $"first v=\"text\" {timeNs}"]);
+        await WriteAsync(db, [$"second v={Wide}i {timeNs}"]);
+
+        await WriteAsync(db, [$"second v=\"text\" {timeNs}"]);
+
+        Assert.That(await SelectAsync(db, "v::integer FROM second"), Is.EqualTo([$"{Wide}"]));
+    }
+
+    [Test]
     public async Task RandomOverwrites_OfFieldsWithOneMetricName_ReadTheLastNumberAndString([Values(null, "other")] string? database)
     {
         (string Measurement, string Field, string Type)[] fields = [("a", "b_c", "integer"), ("a_b", "c", "unsigned"), ("a_b_c", "value", "integer")];

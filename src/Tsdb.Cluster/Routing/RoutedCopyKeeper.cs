@@ -15,22 +15,30 @@ namespace Tsdb.Cluster.Routing;
 /// <remarks>Those of release 0.5.0 or of a single server have none. One that exists is kept, since it may be that of a concurrent write.</remarks>
 /// <param name="tenant">The tenant in the local engine.</param>
 /// <param name="fields">Its fields with strings and integers, in all shard groups.</param>
+/// <param name="days">When they have wide numbers.</param>
 /// <param name="table">The series of all tenants.</param>
 /// <param name="writer">Sends the copies.</param>
-internal sealed class RoutedCopyKeeper(TenantStore tenant, SharingFields fields, RouteTable table, ShardWriter writer)
+internal sealed class RoutedCopyKeeper(TenantStore tenant, SharingFields fields, WideDays days, RouteTable table, ShardWriter writer)
 {
     /// <summary>Completes when the strings of a write may be sent. After a failure, its samples count as rejected.</summary>
     /// <exception cref="UnavailableException">A shard group is unavailable.</exception>
     public async ValueTask PrepareAsync(PendingWrite pending, CancellationToken cancellationToken)
     {
-        if (pending.Histograms.Count == 0 || !fields.Exist || !writer.WritesColocatedCopies || StringsOf(pending) is not { Count: > 0 } strings)
+        if (pending.Histograms.Count == 0 || !fields.Exist || !writer.WritesColocatedCopies)
+        {
+            return;
+        }
+
+        HashSet<long> written = [.. pending.Histograms.Where(one => one.Encoded[0] == OpaqueValue.TextTag).Select(one => WideDays.Of(one.TimestampNs))];
+        if (days.AreKnownEmpty(written))
         {
             return;
         }
 
         try
         {
-            PendingWrite copies = await DedicatedThread.RunAsync(() => FindCopies(strings, cancellationToken)).ConfigureAwait(false);
+            PendingWrite copies = await DedicatedThread.RunAsync(
+                () => FindCopies(days.AreEmpty(written, cancellationToken) ? [] : StringsOf(pending), cancellationToken)).ConfigureAwait(false);
             await writer.SendAsync(copies, table, Durability.Always, cancellationToken).ConfigureAwait(false);
         }
         catch (TsdbException)

@@ -117,11 +117,10 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
 
     private RoutedAppender AppenderOf(SeriesNamespace space)
     {
-        var fields = new SharingFields(
-            _schema,
-            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id),
-            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id) { IsTyped = true });
-        return new RoutedAppender(tenant, space, parts.Table, parts.Writer, new RoutedCopyKeeper(tenant, fields, parts.Table, parts.Writer));
+        var floats = new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id);
+        var fields = new SharingFields(_schema, floats, new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id) { IsTyped = true });
+        var days = new WideDays(_schema, floats, foreignWrites: () => 0); // every node of shard groups writes colocated copies
+        return new RoutedAppender(tenant, space, parts.Table, parts.Writer, new RoutedCopyKeeper(tenant, fields, days, parts.Table, parts.Writer));
     }
 
     private List<ShardReadPart> Read(ShardRead request, ShardSet shards, CancellationToken cancellationToken)

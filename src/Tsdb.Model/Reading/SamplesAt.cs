@@ -9,13 +9,14 @@ namespace Tsdb.Model.Reading;
 /// <summary>Reads the samples at some series and times, with one selection that narrows a given one. Those that do not exist are omitted.</summary>
 internal static class SamplesAt
 {
-    private static readonly ValueFilter Wide = new([(double.MinValue, -OpaqueValue.WideInteger), (OpaqueValue.WideInteger, double.MaxValue)], []);
+    /// <summary>The floats that may stand for wide integers.</summary>
+    public static ValueFilter Wide { get; } = new([(double.MinValue, -OpaqueValue.WideInteger), (OpaqueValue.WideInteger, double.MaxValue)], []);
 
     /// <summary>Returns floats.</summary>
     public static Dictionary<Point, FieldValue> Floats(ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
         Read(source, points, within, cursor => cursor.Columns.ReadSamples().Select(one => (one.TimestampNs, FieldValue.From(one.Value))), cancellationToken);
 
-    /// <summary>Returns the floats that may stand for wide integers. Runs whose statistics show none are not decoded.</summary>
+    /// <summary>Returns <see cref="Wide"/> floats.</summary>
     public static Dictionary<Point, FieldValue> WideFloats(
         ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
         Read(source, points, within with { ValueFilter = Wide }, WideFloatsOf, cancellationToken);
@@ -33,20 +34,24 @@ internal static class SamplesAt
         }
     }
 
-    private static List<(long TimestampNs, FieldValue Value)> WideFloatsOf(ISeriesCursor cursor)
+    /// <summary>Returns the <see cref="Wide"/> floats of a cursor's current series. Runs whose statistics show none are not decoded.</summary>
+    public static IEnumerable<(long TimestampNs, FieldValue Value)> WideFloatsOf(ISeriesCursor cursor)
     {
-        List<(long, FieldValue)> wide = [];
         for (IColumnReader runs = cursor.Columns; runs.MoveNext();)
         {
             if (runs.Current.Statistics is not { } known || Wide.Overlaps(known.Min, known.Max))
             {
                 (long[] timesNs, double[] values) = (new long[runs.Current.Count], new double[runs.Current.Count]);
-                runs.Read(timesNs, values, hasTimestamps: false);
-                wide.AddRange(timesNs.Zip(values).Where(one => Wide.Contains(one.Second)).Select(one => (one.First, FieldValue.From(one.Second))));
+                runs.Read(timesNs, values);
+                for (int i = 0; i < values.Length; i++)
+                {
+                    if (Wide.Contains(values[i]))
+                    {
+                        yield return (timesNs[i], FieldValue.From(values[i]));
+                    }
+                }
             }
         }
-
-        return wide;
     }
 
     private static Dictionary<Point, FieldValue> Read(

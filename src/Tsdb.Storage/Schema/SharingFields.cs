@@ -20,7 +20,7 @@ internal sealed record SharingSeries(LabelSet Typed, LabelSet Floats);
 internal sealed class SharingFields(SchemaView catalog, ISeriesSource floats, ISeriesSource typed)
 {
     /// <summary>True if the tenant has such a field.</summary>
-    public bool Exist => catalog.HasSharingFields;
+    public bool Exist => catalog.SharingFieldCount > 0;
 
     /// <summary>Returns null unless a stored series is the typed one of such a field.</summary>
     public SharingSeries? Find(ReadOnlySpan<byte> stored)

@@ -15,7 +15,8 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="stored">The appender for series in stored form.</param>
 /// <param name="space">The tenant's main namespace.</param>
 /// <param name="fields">Its fields with strings and integers.</param>
-internal sealed class CopyKeeper(EngineAppender stored, SeriesNamespace space, SharingFields fields)
+/// <param name="days">When they have wide numbers.</param>
+internal sealed class CopyKeeper(EngineAppender stored, SeriesNamespace space, SharingFields fields, WideDays days)
 {
     private const int MaxCachedLabels = 50_000;
 
@@ -43,9 +44,23 @@ internal sealed class CopyKeeper(EngineAppender stored, SeriesNamespace space, S
         }
     }
 
+    private static HashSet<long> DaysOf(WriteBatch batch)
+    {
+        HashSet<long> days = [];
+        foreach (ShardColumns shard in batch.Shards)
+        {
+            foreach (long timestampNs in shard.Histograms is { } opaque ? opaque.TimestampsNs : [])
+            {
+                days.Add(WideDays.Of(timestampNs));
+            }
+        }
+
+        return days;
+    }
+
     private WriteBatch WithCopies(WriteBatch batch)
     {
-        if (fields.Exist)
+        if (fields.Exist && (batch.HasWideIntegers || !days.AreEmpty(DaysOf(batch), CancellationToken.None)))
         {
             AddCopies(batch);
         }

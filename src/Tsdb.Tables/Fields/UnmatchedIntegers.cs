@@ -70,7 +70,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
                 _withoutCopies = field;
                 context.Notes.Advise(
                     $"integers of 2^53 or more in {field.Entry.Name} may be rounded: a float has overwritten them, StoreStrings was off, "
-                    + "or their exact copies were lost");
+                    + "or their exact copies were lost, as to a string in an earlier release");
                 return null;
             }
 

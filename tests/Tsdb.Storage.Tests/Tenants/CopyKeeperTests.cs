@@ -1,5 +1,8 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Tenants;
@@ -15,8 +18,9 @@ public sealed class CopyKeeperTests
     {
         await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
         TenantStore tenant = harness.Engine.Tenant(TenantId.Default);
-        var fields = new SharingFields((SchemaView)tenant.Schema, tenant.Series, tenant.TypedSeries);
-        var keeper = new CopyKeeper(harness.Engine.Stored.Appender, tenant.Labels, fields);
+        var schema = (SchemaView)tenant.Schema;
+        var fields = new SharingFields(schema, tenant.Series, tenant.TypedSeries);
+        var keeper = new CopyKeeper(harness.Engine.Stored.Appender, tenant.Labels, fields, new WideDays(schema, tenant.Series, () => 0));
         Task integer = Task.CompletedTask;
 
         keeper.Append(BatchOf([OpaqueValue.TextTag]), _ =>
@@ -26,6 +30,33 @@ public sealed class CopyKeeperTests
         });
 
         await integer;
+    }
+
+    [Test]
+    public async Task Append_StringOverAnIntegerFromAnotherNode_OnADayThatHadNone_KeepsItsCopy()
+    {
+        (LabelSet floats, LabelSet typed) = (LabelSet.OfMetric("m_v"), LabelSet.OfMetric("m_v", (SchemaNames.FieldLabel, "v")));
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem());
+        TenantStore tenant = harness.Engine.Tenant(TenantId.Default);
+        tenant.Schema.Register("", "m", "v", FieldType.Signed64);
+        tenant.Schema.Register("", "m", "v", FieldType.Text);
+        var batch = new WriteBatch(tenant.Appender.ShardCount);
+        WriteString();
+        batch.Add(tenant.Appender.Resolve(floats.Canonical), 1, long.MaxValue);
+        batch.AddOpaque(tenant.TypedAppender.Resolve(typed.Canonical), 1, OpaqueValue.EncodeInteger(FieldValue.From(long.MaxValue)));
+        harness.Engine.Stored.Appender.Append(batch);
+
+        WriteString();
+
+        var colocated = new SeriesSelection([ColocatedCopies.Only], TimeRange.All);
+        FieldValue kept = SamplesAt.Values(tenant.TypedSeries, [(floats, 1)], colocated, CancellationToken.None).Values.FirstOrDefault();
+        Assert.That(kept, Is.EqualTo(FieldValue.From(long.MaxValue)));
+
+        void WriteString()
+        {
+            batch.AddOpaque(tenant.TypedAppender.Resolve(typed.Canonical), 1, [OpaqueValue.TextTag]);
+            tenant.TypedAppender.Append(batch);
+        }
     }
 
     private static WriteBatch BatchOf(byte[] encoded)

@@ -37,6 +37,9 @@ internal sealed class EngineAppender(
     /// <summary>The number of head series of all tenants.</summary>
     public long SeriesCount => shards.Sum(shard => (long)shard.Series.Count);
 
+    /// <inheritdoc cref="WideWrites.ForeignCount"/>
+    public long ForeignWideWrites => wide.ForeignCount;
+
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public IWriteQuorum? Replicas { get; set; }
 
@@ -180,6 +183,11 @@ internal sealed class EngineAppender(
         finally
         {
             changes.Record(batch); // also after a failure, since some shards may have applied their part
+            if (withFieldValues is null && batch.HasWideIntegers)
+            {
+                wide.CountForeign();
+            }
+
             Gate.Leave();
             EndWrite();
         }
