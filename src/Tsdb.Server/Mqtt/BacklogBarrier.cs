@@ -4,8 +4,8 @@ namespace Tsdb.Server.Mqtt;
 
 /// <summary>Finds the end of a session's backlog, by a ping in one write with CONNECT. Safe for one reader and one writer.</summary>
 /// <remarks>
-/// Aedes, whose backlog cannot be told from replays, answers such a ping only after it has sent the whole backlog. It answers later pings at once. MQTTnet can
-/// neither send a ping that early nor report the response, so this reads the packet headers.
+/// Aedes, whose backlog cannot be told from replays, answers such a ping only after it has sent the whole backlog. It answers later pings at once, and so one
+/// that a relay has delayed. MQTTnet can neither send a ping that early nor report the response, so this reads the packet headers.
 /// </remarks>
 /// <param name="connection">The connection, above TLS.</param>
 internal sealed class BacklogBarrier(Stream connection) : SequentialStream

@@ -45,6 +45,9 @@ internal sealed class BrokerProbe
     /// <summary>What the broker has answered so far.</summary>
     public BrokerProduct Product => _answer.Task.IsCompleted ? _answer.Task.Result : BrokerProduct.Unknown;
 
+    /// <summary>True from the question until the broker has confirmed its end.</summary>
+    public bool IsUnfinished { get; private set; }
+
     /// <summary>Asks the broker, and waits a limited time for <see cref="Product"/>.</summary>
     public Task IdentifyAsync() => MayAsk && _filters is not [] ? _asking.Value : Task.CompletedTask;
 
@@ -66,9 +69,11 @@ internal sealed class BrokerProbe
     {
         try
         {
+            IsUnfinished = true;
             await connection.ProbeAsync(_filters, aborted);
             await Task.WhenAny(_answer.Task, Task.Delay(MaxWait, time, aborted));
             await connection.UnsubscribeAsync(_filters, aborted);
+            IsUnfinished = false;
         }
         catch (Exception error) when (error is MqttCommunicationException or OperationCanceledException && !aborted.IsCancellationRequested)
         {

@@ -15,6 +15,9 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
 
+    /// <summary>True if it has been counted and acknowledged as a replay, and is stored after all.</summary>
+    public bool WasSkipped { get; init; }
+
     public bool IsReplay => Origin == MessageOrigin.Replay;
 
     /// <summary>True if the broker has no copy.</summary>

@@ -14,8 +14,8 @@ internal sealed partial class MqttReport
 {
     private const int MaxPayloadBytes = 1 << 20;
     private const int MaxExampleBytes = 1000;
-    private const string UndecidedReason = "it is either new or the replay of a retained message, and the broker's $SYS topics do not show which; "
-        + $"the name of its table starts with {MessageLines.UndecidedPrefix}";
+    private const string UndecidedReason =
+        $"it is either new or the replay of a retained message, so the name of its table starts with {MessageLines.UndecidedPrefix}";
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
@@ -141,7 +141,7 @@ internal sealed partial class MqttReport
             }
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
-            status.Messages++;
+            status.Messages += delivery.WasSkipped ? 0 : 1;
             status.Retained += delivery.IsReplay ? 1 : 0;
             if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)
             {

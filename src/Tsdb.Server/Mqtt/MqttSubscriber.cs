@@ -22,6 +22,7 @@ internal sealed class MqttSubscriber(
     private volatile FilterUpdate? _filters; // of the last connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
+    private int _unfinishedProbes; // of those connections
 
     /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
     public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
@@ -73,7 +74,7 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _shortConnections < SuspiciousEnds - 1)
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < SuspiciousEnds - 1)
         {
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
@@ -83,10 +84,11 @@ internal sealed class MqttSubscriber(
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
         if (failure is null || wasStable)
         {
-            (_failures, _shortConnections) = (0, 0);
+            (_failures, _shortConnections, _unfinishedProbes) = (0, 0, 0);
         }
 
         _failures += failure is null ? 0 : 1;
+        _unfinishedProbes += subscription.EndedWhileProbing ? 1 : 0;
 
         // Not every broker says why it closes a connection.
         if (subscription.WasEndedByBroker && !wasStable && ++_shortConnections >= SuspiciousEnds)

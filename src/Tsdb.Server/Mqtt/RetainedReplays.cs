@@ -14,12 +14,15 @@ internal enum MessageOrigin
 
     /// <summary>It is the backlog of <see cref="BrokerProduct.Aedes"/>, or the rest of an earlier connection's replay from another broker.</summary>
     Undecided,
+
+    /// <summary>Its filter was in the session and has been subscribed again. It is a replay, unless the barrier has overtaken a backlog.</summary>
+    ProbableReplay,
 }
 
 /// <summary>Tells the retained messages that a subscription replays from those of the session's backlog. Safe for one receiver and one subscriber.</summary>
 /// <remarks>
-/// Aedes keeps the retain flag in a session, so the flag means a replay only if one is due. Aedes sends its whole backlog before the barrier. Other brokers
-/// may resume an interrupted replay there, and then begin with a message that they mark as a duplicate.
+/// Aedes keeps the retain flag in a session, so the flag means a replay only if one is due. Aedes sends its whole backlog before the barrier, unless a relay
+/// has delayed the ping. Other brokers may resume an interrupted replay there, and then begin with a message that they mark as a duplicate.
 /// </remarks>
 /// <param name="filters">The filters, which do not overlap.</param>
 internal sealed class RetainedReplays(string[] filters)
@@ -64,11 +67,14 @@ internal sealed class RetainedReplays(string[] filters)
     private MessageOrigin OriginOfRetained(string topic, bool precedesBarrier)
     {
         bool wasInterrupted = TopicFilters.OverlapsAny(topic, Earlier?.Replaying ?? []);
-        if (precedesBarrier && TopicFilters.OverlapsAny(topic, Earlier!.Filters))
+        bool isSubscribed = TopicFilters.OverlapsAny(topic, _subscribed);
+        if (!TopicFilters.OverlapsAny(topic, Earlier?.Filters ?? []))
         {
-            return wasInterrupted && _beganWithDuplicate ? MessageOrigin.Undecided : MessageOrigin.Publication;
+            return wasInterrupted || isSubscribed ? MessageOrigin.Replay : MessageOrigin.Publication;
         }
 
-        return wasInterrupted || TopicFilters.OverlapsAny(topic, _subscribed) ? MessageOrigin.Replay : MessageOrigin.Publication;
+        return isSubscribed && !precedesBarrier ? MessageOrigin.ProbableReplay
+            : wasInterrupted && (_beganWithDuplicate || !precedesBarrier) ? MessageOrigin.Undecided
+            : MessageOrigin.Publication;
     }
 }

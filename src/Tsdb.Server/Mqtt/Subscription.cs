@@ -50,6 +50,9 @@ internal sealed class Subscription : IDisposable
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
 
+    /// <inheritdoc cref="BrokerProbe.IsUnfinished"/>
+    public bool EndedWhileProbing => _probe.IsUnfinished;
+
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
     public async Task<string?> RunAsync(CancellationToken stopping)
@@ -121,24 +124,12 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    private async Task<List<Delivery>> DecideOriginsAsync(List<Delivery> batch)
-    {
-        await _probe.IdentifyAsync();
-        MessageOrigin origin = _probe.Product switch
-        {
-            BrokerProduct.Aedes => MessageOrigin.Publication,
-            BrokerProduct.Mosquitto => MessageOrigin.Replay,
-            _ => MessageOrigin.Undecided,
-        };
-        return batch.ConvertAll(one => one.Origin == MessageOrigin.Undecided ? one with { Origin = origin } : one);
-    }
-
     private async Task StoreAsync()
     {
+        var origins = new OriginResolver(_probe);
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            bool dependsOnBroker = batch.Exists(one => one.Origin == MessageOrigin.Undecided);
-            await _writer.StoreAsync(dependsOnBroker ? await DecideOriginsAsync(batch) : batch, _aborted.Token);
+            await _writer.StoreAsync(await origins.ResolveAsync(batch), _aborted.Token);
             await _connection.AcknowledgeAsync(batch, _aborted.Token);
         }
 

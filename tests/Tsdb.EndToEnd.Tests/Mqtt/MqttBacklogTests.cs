@@ -9,8 +9,10 @@ namespace Tsdb.EndToEnd.Tests.Mqtt;
 public sealed class MqttBacklogTests
 {
     private const string Topic = "m/{device}?db=home";
+    private const string Narrow = "m/a/{device}?db=home";
     private const string Widened = "m/{room}/{device}?db=home";
     private const string CountAll = "SELECT count(n) FROM m";
+    private const string CountUndecided = "SELECT count(n) FROM undecided_m";
     private const byte Subscribe = 0x82;
     private const byte Ping = 0xC0;
 
@@ -40,7 +42,7 @@ public sealed class MqttBacklogTests
     public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
     {
         await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
-        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", "3.1.1");
+        await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");
 
@@ -53,7 +55,7 @@ public sealed class MqttBacklogTests
     {
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await broker.PublishAsync("m/a/old", ["{\"n\":1}"], retains: true);
-        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", protocol);
+        await SubscribeAndStopAsync(broker, Narrow, protocol);
         await broker.PublishAsync("m/a/busy", Enumerable.Repeat("{\"n\":1}", 3000));
 
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", protocol);
@@ -72,7 +74,7 @@ public sealed class MqttBacklogTests
     {
         await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n"); // which hides $SYS
         await using Broker broker = await Broker.StartAsync(_directory.Path, $"acl_file {_directory["acl"]}");
-        await SubscribeAndStopAsync(broker, "m/a/{device}?db=home", protocol);
+        await SubscribeAndStopAsync(broker, Narrow, protocol);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", protocol);
 
         await Subscriber.UntilFailsAsync(server, "the session has m/a/+ instead of m/+/+");
@@ -112,6 +114,31 @@ public sealed class MqttBacklogTests
             using HttpResponseMessage copied = await server.Client.PostAsync($"/query?db=home&q={Uri.EscapeDataString(copy)}", content: null);
             Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(10), await copied.Content.ReadAsStringAsync());
         }
+    }
+
+    [TestCase(Narrow, 8, 0)]
+    [TestCase(Widened, 2, 7, Description = "The replacement of the filter replays one message among the rest")]
+    public async Task Restart_ThroughARelayThatDelaysThePing_LosesNoneOfTheBacklogOfAedes(string topic, int stored, int undecided)
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 5);
+        await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
+        await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await using ServerProcess server = await StartAsync(listener, topic);
+
+        using TcpClient client = await listener.AcceptTcpClientAsync();
+        using var upstream = new TcpClient("127.0.0.1", broker.Port);
+        await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
+        for (int packet = 0; packet < 3; packet++) // CONNACK, and the messages before the stall
+        {
+            await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
+        }
+
+        _ = Task.WhenAll(client.GetStream().CopyToAsync(upstream.GetStream()), upstream.GetStream().CopyToAsync(client.GetStream()));
+
+        await Subscriber.UntilHandledAsync(server, stored + undecided);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((stored, undecided)));
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
@@ -170,7 +197,7 @@ public sealed class MqttBacklogTests
         await Subscriber.UntilHandledAsync(server, retained + 30);
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT count(n) FROM undecided_m"), hidesSys ? Is.Positive : Is.Zero);
+        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), hidesSys ? Is.Positive : Is.Zero);
     }
 
     [Test]
@@ -189,6 +216,7 @@ public sealed class MqttBacklogTests
 
         using TcpClient second = await listener.AcceptTcpClientAsync();
         await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0, .. Retained(1)]);
+        await AnswerAsMosquittoAsync(second.GetStream());
 
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
@@ -202,7 +230,15 @@ public sealed class MqttBacklogTests
         return response.StatusCode;
     }
 
-    private static async Task GrantAsync(NetworkStream stream)
+    private static async Task AnswerAsMosquittoAsync(NetworkStream stream)
+    {
+        await GrantAsync(stream, filters: 2);
+        await stream.WriteAsync((byte[])[0x31, 40, 0, 19, .. "$SYS/broker/version"u8, .. "mosquitto version 2"u8]);
+        byte[] unsubscribe = await ReadPacketAsync(stream);
+        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+    }
+
+    private static async Task GrantAsync(NetworkStream stream, int filters = 1)
     {
         byte[] packet;
         while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
@@ -211,7 +247,7 @@ public sealed class MqttBacklogTests
             await stream.WriteAsync(packet[0] == Ping ? (byte[])[0xD0, 0] : []);
         }
 
-        await stream.WriteAsync((byte[])[0x90, 3, packet[2], packet[3], 1]);
+        await stream.WriteAsync((byte[])[0x90, (byte)(2 + filters), packet[2], packet[3], .. Enumerable.Repeat<byte>(1, filters)]);
     }
 
     // Of up to 129 bytes.
