@@ -35,7 +35,7 @@ internal sealed class ReturnedSamples
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
     private readonly Dictionary<long, byte[]> _opaque = [];
-    private readonly List<(LabelSet Series, Entry Sample)> _deferred = []; // conflicts with existing samples, or all samples of a later pass
+    private readonly List<(LabelSet Series, Entry Sample)> _deferred = []; // conflicts with existing samples, or all samples of a wide pass
     private WalDecoder _decoder;
     private long _deferredBytes;
     private int _pass;
@@ -92,7 +92,7 @@ internal sealed class ReturnedSamples
         _samples.Clear();
         _decoder.Read(shard, records.Span);
         await MergeAsync(later: null, defers: true, cancellationToken).ConfigureAwait(false);
-        if (_pass == 0 && _deferredBytes >= MaxDeferredBytes)
+        if (!Passes.IsWide(_pass) && _deferredBytes >= MaxDeferredBytes)
         {
             await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -174,7 +174,7 @@ internal sealed class ReturnedSamples
                 Entry? existing = ExistingAt(sample.TimestampNs);
                 bool isDeleted = Array.Exists(deletions, deletion => deletion.Range.Contains(sample.TimestampNs));
                 bool differs = existing?.HasValueOf(sample) == false;
-                if (!isDeleted && defers && (_pass > 0 || (differs && FindLater is not null)))
+                if (!isDeleted && defers && (Passes.IsWide(_pass) || (differs && FindLater is not null)))
                 {
                     _deferred.Add((labels, sample));
                     continue;

@@ -168,7 +168,40 @@ public sealed class ReturnedSamplesTests
             FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
         };
 
-        List<(int Shard, byte[] Bytes)> tail = ReadTail(former);
+        await MergeAsync(ReadTail(former), returned);
+
+        Assert.That(now.ReadAll()[floats], Is.EqualTo(new Sample[] { new(1, New) }));
+        Assert.That(Read(now, typed, ColocatedCopies.None), Is.EqualTo(FieldValue.From("")));
+        Assert.That(Read(now, floats, ColocatedCopies.Only), Is.EqualTo(FieldValue.From(New)));
+    }
+
+    [Test]
+    public async Task ReturnedSamples_StringOverAReplicatedInteger_FollowsItsColocatedCopy()
+    {
+        const long Wide = (1L << 60) + 1;
+        LabelSet series = LabelSet.OfMetric("id");
+        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
+        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
+        await WriteIntegersAsync(now, [series], Wide, 1);
+        WalPosition[] promotion = [.. now.Engine.Log.Ends];
+        await WriteOpaqueAsync(former, CopyOf(series), [OpaqueValue.TextTag]);
+        await WriteOpaqueAsync(former, ColocatedLabels.Of(series.Canonical), OpaqueValue.EncodeInteger(FieldValue.From(Wide)));
+        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
+        {
+            FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
+        };
+
+        await MergeAsync(ReadTail(former), returned, afterPass: () => Assert.That(
+            (FieldValue[])[Read(now, series, ColocatedCopies.None), Read(now, series, ColocatedCopies.Only)], Has.Some.EqualTo(FieldValue.From(Wide))));
+
+        Assert.That(Read(now, series, ColocatedCopies.None), Is.EqualTo(FieldValue.From("")));
+    }
+
+    private static FieldValue Read(EngineHarness harness, LabelSet series, LabelMatcher kind) => SamplesAt.Values(
+        harness.Engine.Tenant(TenantId.Default).TypedSeries, [(series, 1)], new SeriesSelection([kind], TimeRange.All), default).Values.FirstOrDefault();
+
+    private static async Task MergeAsync(List<(int Shard, byte[] Bytes)> tail, ReturnedSamples returned, Action? afterPass = null)
+    {
         tail.ForEach(run => returned.Preview(run.Shard, run.Bytes));
         while (!returned.IsComplete)
         {
@@ -178,13 +211,8 @@ public sealed class ReturnedSamplesTests
             }
 
             await returned.FinishPassAsync(CancellationToken.None);
+            afterPass?.Invoke();
         }
-
-        Assert.That(now.ReadAll()[floats], Is.EqualTo(new Sample[] { new(1, New) }));
-        Assert.That((Read(typed, ColocatedCopies.None), Read(floats, ColocatedCopies.Only)), Is.EqualTo((FieldValue.From(""), FieldValue.From(New))));
-
-        FieldValue Read(LabelSet series, LabelMatcher kind) => SamplesAt.Values(
-            now.Engine.Tenant(TenantId.Default).TypedSeries, [(series, 1)], new SeriesSelection([kind], TimeRange.All), CancellationToken.None).Single().Value;
     }
 
     private static List<(int Shard, byte[] Bytes)> ReadTail(EngineHarness former)
