@@ -10,13 +10,14 @@ internal sealed class IdleSessions<TSession>(Func<TSession> create)
     private const int MaxIdle = 64;
     private const int MaxReusedBytes = 8 << 20; // buffers grow with the input, and idle sessions are outside any memory budget
 
-    private readonly ConcurrentBag<TSession> _idle = [];
+    // A ConcurrentBag would keep a closed database in memory: threads hold its items, and a session refers back to it.
+    private readonly ConcurrentStack<TSession> _idle = new();
 
     /// <summary>How many are idle.</summary>
     public int Count => _idle.Count;
 
     /// <summary>Rents a session, which must be returned even if the request fails.</summary>
-    public TSession Rent() => _idle.TryTake(out TSession? session) ? session : create();
+    public TSession Rent() => _idle.TryPop(out TSession? session) ? session : create();
 
     /// <summary>Keeps a session for the next request, unless there are many or its buffers may be large.</summary>
     /// <param name="session">The session.</param>
@@ -25,7 +26,7 @@ internal sealed class IdleSessions<TSession>(Func<TSession> create)
     {
         if (largestInputBytes <= MaxReusedBytes && _idle.Count < MaxIdle)
         {
-            _idle.Add(session);
+            _idle.Push(session);
         }
     }
 }
