@@ -31,10 +31,15 @@ internal sealed class TailPasses(int maxWideSamples)
     }
 
     /// <summary>Returns the pass of a sample, from 0.</summary>
-    public int Of(long timestampNs, double value, ReadOnlySpan<byte> encoded) =>
-        _hasCopies && IsWide(value, encoded) ? 1 + (int)((uint)HashCode.Combine(timestampNs) % WideCount)
-        : encoded.StartsWith(OpaqueValue.TextTag) ? Count - 1
-        : 0;
+    public int Of(long timestampNs, double value, ReadOnlySpan<byte> encoded)
+    {
+        if (_hasCopies && IsWide(value, encoded))
+        {
+            return 1 + (int)((uint)HashCode.Combine(timestampNs) % WideCount);
+        }
+
+        return encoded.StartsWith(OpaqueValue.TextTag) ? Count - 1 : 0;
+    }
 
     private static bool IsWide(double value, ReadOnlySpan<byte> encoded) =>
         encoded.IsEmpty ? Math.Abs(value) >= OpaqueValue.WideInteger : OpaqueValue.IsInteger(encoded);

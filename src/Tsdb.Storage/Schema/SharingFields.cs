@@ -35,9 +35,13 @@ internal sealed class SharingFields(SchemaView catalog, ISeriesSource floats, IS
         string measurement = SchemaNames.MeasurementOf(labels.MetricName, name);
 
         // Where databases share their series, the database label is only a tag.
-        return (FieldIn(labels[SchemaNames.DatabaseLabel]) ?? FieldIn("")) is { SharesTypedSeries: true } field
-            ? new SharingSeries(labels, field.OwnsMetricName ? SchemaNames.WithField(labels, "") : labels)
-            : null;
+        FieldEntry? field = FieldIn(labels[SchemaNames.DatabaseLabel]) ?? FieldIn("");
+        if (field is not { SharesTypedSeries: true })
+        {
+            return null;
+        }
+
+        return new SharingSeries(labels, field.OwnsMetricName ? SchemaNames.WithField(labels, "") : labels);
 
         FieldEntry? FieldIn(string database) => catalog.ReadCached(database).FieldsOf(measurement).GetValueOrDefault(name);
     }

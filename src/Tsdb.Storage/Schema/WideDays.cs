@@ -47,11 +47,14 @@ internal sealed class WideDays(SchemaView catalog, ISeriesSource floats, Func<lo
         return days.All(isEmpty.GetValueOrDefault);
     }
 
+    // Division rounds toward zero, so a day before the epoch ends at its multiple of DayNs.
+    private static long FirstNsOf(long day) => day > 0 ? day * DayNs : Timestamps.AddSaturating(day * DayNs, 1 - DayNs);
+
+    private static long LastNsOf(long day) => day < 0 ? day * DayNs : Timestamps.AddSaturating(day * DayNs, DayNs - 1);
+
     private HashSet<long> FindEmpty(long[] days, CancellationToken cancellationToken)
     {
-        (long firstNs, long lastNs) = (days[0] * DayNs, days[^1] * DayNs);
-        var range = new TimeRange(
-            firstNs > 0 ? firstNs : Timestamps.AddSaturating(firstNs, 1 - DayNs), lastNs < 0 ? lastNs : Timestamps.AddSaturating(lastNs, DayNs - 1));
+        var range = new TimeRange(FirstNsOf(days[0]), LastNsOf(days[^1]));
         var selection = new SeriesSelection([LabelMatcher.OneOf(LabelNames.MetricName, catalog.SharingMetrics)], range)
         {
             AsWritten = true,
