@@ -35,6 +35,45 @@ public sealed class IntegersBesideStringsTests
     }
 
     [Test]
+    public async Task Strings_OverIntegersThatCorruptionHides_LeaveNoneRounded([Values(3, 1500)] int devices, [Values] bool isCompacted)
+    {
+        var disk = new InMemoryFileSystem();
+        await using (TimeSeriesDatabase db = await OpenAsync(disk))
+        {
+            await WriteAsync(db, Enumerable.Range(0, devices).Select(i => $"m,device={i} v={Wide}i 1"));
+            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=3i 2", "mixed v=1.5 3", "mixed v=1e18 4"]);
+            await db.CompactAsync();
+        }
+
+        Dictionary<string, byte[]> blockFiles = PathsIn("/data/blocks").Where(disk.DirectoryExists).SelectMany(PathsIn).ToDictionary(f => f, disk.ReadAllBytes);
+        blockFiles.ToList().ForEach(file => disk.WriteAllBytes(file.Key, new byte[file.Value.Length]));
+        await using (TimeSeriesDatabase db = await OpenAsync(disk))
+        {
+            await WriteAsync(db, Enumerable.Range(1, devices - 1).Select(i => $"m,device={i} v=\"text\" 1"));
+            await WriteAsync(db, ["mixed v=\"text\" 1", "mixed v=\"text\" 2"]);
+        }
+
+        blockFiles.ToList().ForEach(file => disk.WriteAllBytes(file.Key, file.Value));
+        await using TimeSeriesDatabase repaired = await OpenAsync(disk);
+        await (isCompacted ? repaired.CompactAsync() : Task.CompletedTask);
+
+        using InfluxResult result = await repaired.QueryInfluxQLAsync("SELECT v::integer FROM m", new InfluxQueryParameters { Database = "tsdb" });
+        Assert.That(result.Statements[0].Hints, Has.One.Contains("left out: integers of 2^53 or more in v that a string may have overwritten"));
+        Assert.That(await SelectAsync(repaired, "v::integer FROM m"), Is.EqualTo([$"{Wide}"]));
+        Assert.That(await SelectAsync(repaired, "v::float FROM m"), Has.Count.EqualTo(devices));
+        Assert.That(await SelectAsync(repaired, "v::string FROM m"), Has.Count.EqualTo(devices - 1));
+        Assert.That(await SelectAsync(repaired, "v::integer FROM mixed"), Is.EqualTo(["3", "1", "1000000000000000000"]));
+        Assert.That(await SqlAsync("v FROM m WHERE v IS NOT NULL"), Is.EqualTo([Wide]));
+        Assert.That(await SqlAsync("count(v) FROM m"), Is.EqualTo([1]));
+        Assert.That(await SqlAsync("count(*) FROM m"), Is.EqualTo([devices]));
+        Assert.That(await SqlAsync("coalesce(v::bigint, -1) FROM mixed WHERE v <> 1.5 ORDER BY time"), Is.EqualTo([-1, 3, 1_000_000_000_000_000_000]));
+
+        IEnumerable<string> PathsIn(string directory) => disk.List(directory).Select(name => $"{directory}/{name}");
+
+        ValueTask<List<long>> SqlAsync(string query) => repaired.QuerySqlAsync<long>("SELECT " + query, onWarning: _ => { }).ToListAsync();
+    }
+
+    [Test]
     public async Task String_OnADayThatHadNoSuchInteger_LeavesItExact(
         [Values(-86_400_000_000_001, -86_400_000_000_000, -1, 0, 86_399_999_999_999, 86_400_000_000_000)] long timeNs)
     {

@@ -4,6 +4,7 @@ using System.Buffers.Text;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded.Forwarding;
 
@@ -94,7 +95,14 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
     private bool TryWriteNumber(Column column, double value, byte[]? twin)
     {
         Span<byte> text = stackalloc byte[MaxNumberBytes];
-        int length = CopyOf(column, value, twin) is { } copy ? FormatCopy(copy, text) : Format(value, column.Layout.TypeAt(_timeNs), text);
+        byte[]? copy = CopyOf(column, value, twin);
+        FieldType type = column.Layout.TypeAt(_timeNs);
+        if (copy is null && type.IsInteger && twin is [OpaqueValue.TextTag, ..] && MayHaveCopy(column, value))
+        {
+            return false; // the string has overwritten the integer, and the target would take its float for exact
+        }
+
+        int length = copy is null ? Format(value, type, text) : FormatCopy(copy, text);
         if (length > 0)
         {
             BeginField(column, length);

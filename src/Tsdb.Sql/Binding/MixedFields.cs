@@ -1,3 +1,4 @@
+using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Types;
@@ -37,7 +38,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         {
             // The other numeric variants are the integers that the column rounds.
             Expr[] numbers = [.. variants.Reverse().Where(variant => variant.Type.IsNumber).Select(variant => variant.To(type, isTry))];
-            return numbers.Length > 1 && type != value.Type ? new Coalesce([.. numbers]) : numbers[^1];
+            if (numbers.Length == 1 || type == value.Type)
+            {
+                return numbers[^1];
+            }
+
+            return new Coalesce([.. numbers[..^1], UnlessOverwritten(numbers[^1], variants)]);
         }
 
         return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
@@ -71,6 +77,21 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         };
 
         Expr BindWith(Expr replacement) => bind([.. operands[..place], replacement, .. operands[(place + 1)..]]);
+    }
+
+    // A wide float that has a string in the place of its exact copy may be a rounded integer.
+    private static Expr UnlessOverwritten(Expr cast, IReadOnlyList<ColumnRef> variants)
+    {
+        if (variants.FirstOrDefault(variant => variant.Type == SqlType.Text) is not { } text)
+        {
+            return cast;
+        }
+
+        const double wide = OpaqueValue.WideInteger;
+        var isNarrow = new Logical(IsAnd: true, [Bound(Comparator.Greater, -wide), Bound(Comparator.Less, wide)]);
+        return new Case([new IsNull(text), isNarrow], [cast, cast, Constant.Null(cast.Type)]);
+
+        Compare Bound(Comparator comparator, double limit) => new(comparator, variants[0], Constant.Of(FieldValue.From(limit)));
     }
 
     private static bool IsNumberText(Expr value) =>

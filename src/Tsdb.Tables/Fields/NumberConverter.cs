@@ -11,7 +11,7 @@ using Tsdb.Tables.Values;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns stored floats into values of a field's type. NaN, which includes staleness markers, is null. Not thread-safe.</summary>
-/// <param name="exactAt">Returns the exact copy of the wide integer in a row, given its float, or null.</param>
+/// <param name="exactAt">Returns the exact copy of the wide integer in a row, given its float; or else what is in its place.</param>
 /// <param name="identify">Returns the tags and the time of a row.</param>
 /// <param name="context">Is notified of what is left out.</param>
 internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Func<int, (LabelSet Tags, long TimeNs)> identify, StatementContext context)
@@ -81,7 +81,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
 
         if (field.Request.IsWideOnly)
         {
-            return ExactCopyOf(row, number) is var wide && wide.Type == wanted ? wide : default;
+            return IntegerOf(field, row, number) is { } wide && wide.Type == wanted ? wide : default;
         }
 
         if (field.BooleanPeriods is not null && !IsAmongBooleans(field, timesNs[row], number))
@@ -101,15 +101,9 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
             return FieldValue.From(number);
         }
 
-        if (ExactCopyOf(row, number) is { IsNumber: true } exact)
+        if (IntegerOf(field, row, number) is { } exact)
         {
             return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
-        }
-
-        if (Math.Abs(number) >= OpaqueValue.WideInteger && field.StoredType.IsInteger
-            && _unmatched.Resolve(field, row, number) is { } current)
-        {
-            return current.IsNull || wanted == FieldType.Float64 ? current : FieldTypes.Cast(current, wanted);
         }
 
         return wanted == FieldType.Bool ? FieldValue.From(number != 0) : FieldTypes.Cast(FieldValue.From(number), wanted);
@@ -124,7 +118,23 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         }
     }
 
-    // An exact copy that does not round to the float is outdated.
-    private FieldValue ExactCopyOf(int row, double number) =>
-        Math.Abs(number) >= OpaqueValue.WideInteger && exactAt(row, number) is { IsNumber: true } copy && copy.AsDouble() == number ? copy : default;
+    // Returns the wide integer that a float stands for, or no value if that is left out; null if the float is the value.
+    private FieldValue? IntegerOf(StoredField field, int row, double number)
+    {
+        if (Math.Abs(number) < OpaqueValue.WideInteger)
+        {
+            return null;
+        }
+
+        FieldValue copy = exactAt(row, number);
+        if (copy.RoundsTo(number))
+        {
+            return copy;
+        }
+
+        bool hasString = copy.Type == FieldType.Text;
+        bool expectsCopy = (field.StoredType.IsInteger && !field.Request.IsWideOnly)
+            || (hasString && field.Request.Type.IsInteger && field.Entry.SharesTypedSeries);
+        return expectsCopy ? _unmatched.Resolve(field, row, number, hasString) : null;
+    }
 }

@@ -8,7 +8,7 @@ using Tsdb.Tables.Storage;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Turns the float samples of a field into values of its type. NaN, which includes staleness markers, is null. Notes what it skips.</summary>
-/// <param name="exactAt">Returns the exact copy of a wide integer, given its time and its float, or null.</param>
+/// <param name="exactAt">Returns the exact copy of a wide integer, given its time and its float; or else what is in its place.</param>
 /// <param name="memory">Owns the buffers.</param>
 /// <param name="context">The statement's context.</param>
 internal sealed class NumberReader(Func<SourceSeries, StoredField, long, double, FieldValue> exactAt, BatchMemory memory, StatementContext context)

@@ -6,7 +6,8 @@ using Tsdb.Tables.Storage;
 
 namespace Tsdb.Tables.Fields;
 
-/// <summary>Reads the strings of a typed series, with their stored dictionaries if there are any, or else its exact integers. The others are null.</summary>
+/// <summary>Reads the strings of a typed series, with their stored dictionaries if there are any, or else its exact integers.</summary>
+/// <remarks>Among strings, an integer is null. Among integers, a string is empty.</remarks>
 internal sealed class OpaqueReader(BatchMemory memory, StatementContext context) : StoredReader(context)
 {
     private const int MaxRunSamples = 1024;
@@ -93,14 +94,13 @@ internal sealed class OpaqueReader(BatchMemory memory, StatementContext context)
 
     private void Add(ReadOnlySpan<byte> encoded)
     {
-        bool isString = encoded.StartsWith(OpaqueValue.TextTag);
-        if (isString && ReadsStrings)
+        if (encoded.StartsWith(OpaqueValue.TextTag))
         {
-            _values.Extend(1, FieldType.Text)[0] = _values.Strings.Add(encoded[1..]);
+            _values.Extend(1, FieldType.Text)[0] = _values.Strings.Add(ReadsStrings ? encoded[1..] : []);
         }
         else
         {
-            _values.Add(isString || ReadsStrings ? default : OpaqueValue.Decode(encoded));
+            _values.Add(ReadsStrings ? default : OpaqueValue.Decode(encoded));
         }
     }
 }

@@ -19,21 +19,23 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
     private static readonly FieldValue? LeftOut = default(FieldValue);
 
     private StoredField? _withoutCopies;
+    private StoredField? _withOverwrittenCopies;
     private StoredField? _withUnreadableCopies;
 
     /// <summary>Returns its old or its present value, or none if it is deleted or left out; null if the float is all that was stored.</summary>
     /// <param name="field">Its field.</param>
     /// <param name="row">Its row.</param>
     /// <param name="number">The float that was read.</param>
-    public FieldValue? Resolve(StoredField field, int row, double number)
+    /// <param name="hasString">True if a string was read in the place of its copy.</param>
+    public FieldValue? Resolve(StoredField field, int row, double number, bool hasString)
     {
-        if (ReferenceEquals(_withUnreadableCopies, field))
+        if (ReferenceEquals(_withUnreadableCopies, field) || (hasString && ReferenceEquals(_withOverwrittenCopies, field)))
         {
             return LeftOut;
         }
 
         bool mayBeUnreadable = context.Store.WritesCopies && context.Notes.Warnings.Count > 0;
-        if (ReferenceEquals(_withoutCopies, field) && !mayBeUnreadable)
+        if (ReferenceEquals(_withoutCopies, field) && !hasString && !mayBeUnreadable)
         {
             return null;
         }
@@ -49,7 +51,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
         for ((double?, FieldValue, FieldValue)? before = null; ;)
         {
             (double? current, FieldValue[] copies, bool isComplete) = ReadAll(field, tags, timeNs);
-            if (Array.Find(copies, copy => copy.IsNumber && (copy.AsDouble() == number || copy.AsDouble() == current)) is { IsNumber: true } exact)
+            if (Array.Find(copies, copy => copy.RoundsTo(number) || copy.RoundsTo(current)) is { IsNumber: true } exact)
             {
                 return exact;
             }
@@ -67,15 +69,27 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
 
             if (before == (current, copies[0], copies[1])) // shard groups have no common read point
             {
-                _withoutCopies = field;
-                context.Notes.Advise(
-                    $"integers of 2^53 or more in {field.Entry.Name} may be rounded: a float has overwritten them, StoreStrings was off, "
-                    + "or their exact copies were lost, as to a string in an earlier release");
-                return null;
+                return copies[0].Type == FieldType.Text ? OmitOverwritten(field) : KeepFloat(field);
             }
 
             before = (current, copies[0], copies[1]);
         }
+    }
+
+    private FieldValue? OmitOverwritten(StoredField field)
+    {
+        _withOverwrittenCopies = field;
+        context.Notes.NoteOmitted($"integers of 2^53 or more in {field.Entry.Name} that a string may have overwritten; their nearest floats remain");
+        return LeftOut;
+    }
+
+    private FieldValue? KeepFloat(StoredField field)
+    {
+        _withoutCopies = field;
+        context.Notes.Advise(
+            $"integers of 2^53 or more in {field.Entry.Name} may be rounded: a float has overwritten them, StoreStrings was off, "
+            + "or their exact copies were lost");
+        return null;
     }
 
     private FieldValue? LeaveOut(string problem)

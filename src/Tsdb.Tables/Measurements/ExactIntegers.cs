@@ -15,7 +15,7 @@ internal sealed class ExactIntegers(MeasurementTable table, StoredField[] fields
     private FieldSelection[] _selections = [];
     private IFieldSet? _copies;
 
-    /// <summary>Returns null if there is no copy.</summary>
+    /// <summary>Returns the copy, an empty string if a string is in its place, or else null.</summary>
     public FieldValue Find(SourceSeries series, int column, long timeNs)
     {
         _copies ??= Open();

@@ -142,9 +142,13 @@ internal sealed class FieldSelection : IDisposable
     private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs, double number)
     {
         FieldValue copy = (_exact ??= CreateCopies(isColocated: false)).Find(series, field.Column, timeNs);
-        return (copy.IsNumber && copy.AsDouble() == number) || !field.Entry.Types.Any(type => type.IsInteger)
-            ? copy
-            : (_colocated ??= CreateCopies(isColocated: true)).Find(series, field.Column, timeNs);
+        if (copy.RoundsTo(number) || !field.Entry.Types.Any(type => type.IsInteger))
+        {
+            return copy;
+        }
+
+        FieldValue colocated = (_colocated ??= CreateCopies(isColocated: true)).Find(series, field.Column, timeNs);
+        return colocated.RoundsTo(number) ? colocated : copy;
     }
 
     private ExactIntegers CreateCopies(bool isColocated) =>

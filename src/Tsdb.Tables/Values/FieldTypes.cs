@@ -22,6 +22,12 @@ internal static class FieldTypes
         };
     }
 
+    extension(FieldValue copy)
+    {
+        /// <summary>Returns true if it is the exact copy of a float. One that does not round to it is outdated.</summary>
+        public bool RoundsTo(double? number) => copy.IsNumber && copy.AsDouble() == number;
+    }
+
     extension(FieldEntry entry)
     {
         /// <summary>The type of the values in the field's float series; none if it has only strings.</summary>

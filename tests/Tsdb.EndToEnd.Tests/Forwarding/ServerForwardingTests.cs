@@ -62,6 +62,34 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
+    public async Task ForwardAndExport_IntegerThatAStringHasOverwritten_CarryItsFloatButNoInteger()
+    {
+        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
+        {
+            await Site.WriteAsync(earlier, "m v=9007199254740993i 1\nm v=9007199254740995i 2");
+            (await earlier.Client.PostAsync("/api/v1/admin/tsdb/compact", content: null)).EnsureSuccessStatusCode();
+        }
+
+        string block = Directory.GetDirectories(Path.Combine(_directory["source"], "blocks")).Single();
+        Directory.Move(block, _directory["away"]);
+        await using (ServerProcess incomplete = await ServerProcess.StartAsync(_directory["source"]))
+        {
+            await Site.WriteAsync(incomplete, "m v=\"a\" 1");
+        }
+
+        Directory.Move(_directory["away"], block);
+        await using ServerProcess target = await StartTargetAsync(false);
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await Site.UntilSentAsync(source);
+
+        Assert.That(
+            await target.Client.GetStringAsync("/query?db=plant&epoch=ns&q=SELECT v::integer, v::string FROM m"),
+            Does.Contain("""[[1,null,"a"],[2,9007199254740995,null]]"""));
+        Assert.That(await Exports.OfAsync(source), Has.One.Contains("9007199254740992").And.None.Contains("9007199254740992i"));
+        await Exports.AssertEqualAsync(source, target, atLeast: 3);
+    }
+
+    [Test]
     public async Task Forward_OutageWithBackfillKillsARevokedTokenAndAFailover_GivesIdenticalExports()
     {
         (int hours, int kills, int devices) = (48, TestSize.Of(quick: 4, full: 10), TestSize.Of(quick: 2, full: Site.Devices));

@@ -25,6 +25,7 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
         var json = new JsonText(line);
         var writer = new JsonLineWriter(new JsonValues(IsLossless: true, WritesStaleAsText: true));
         var samples = new ExportedSeries(SamplesPerLine, withMarkers: true);
+        var overwritten = new OverwrittenIntegers(database, selection with { Matchers = [] }, cancellationToken);
         (long[] timestampsNs, double[] values) = (new long[SamplesPerLine], new double[SamplesPerLine]);
         foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.Series, [selection with { Matchers = matchers }], cancellationToken))
         {
@@ -33,7 +34,7 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
             writer.BeginSeries(LabelSet.Of([.. labels.Where(label => !IsContext(label)).Select(label => (label.Name, label.Value))]).Canonical);
             for (samples.Begin(); samples.MoveNext(cursor.Columns);)
             {
-                if (CopyRemaining(samples, hasLines, timestampsNs, values) is > 0 and int count)
+                if (CopyRemaining(samples, hasLines, overwritten.TimesIn(labels, samples), timestampsNs, values) is > 0 and int count)
                 {
                     yield return Comment(() => writer.Write(json, timestampsNs.AsSpan(0, count), values.AsSpan(0, count)));
                 }
@@ -56,13 +57,13 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
         }
     }
 
-    private static int CopyRemaining(ExportedSeries samples, bool hasLines, long[] timestampsNs, double[] values)
+    private static int CopyRemaining(ExportedSeries samples, bool hasLines, HashSet<long>? omittedNs, long[] timestampsNs, double[] values)
     {
         int count = 0;
         ReadOnlySpan<double> all = samples.Values;
         for (int i = 0; i < all.Length; i++)
         {
-            if (!hasLines || !double.IsFinite(all[i]))
+            if (!hasLines || !double.IsFinite(all[i]) || omittedNs?.Contains(samples.TimestampsNs[i]) == true)
             {
                 (timestampsNs[count], values[count]) = (samples.TimestampsNs[i], all[i]);
                 count++;
