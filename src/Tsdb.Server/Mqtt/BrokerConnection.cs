@@ -104,13 +104,13 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Returns once the broker has read all that was sent.</summary>
     public Task PingAsync(CancellationToken cancellationToken) => _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
 
-    /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
+    /// <summary>Acknowledges messages in order, except those that are withheld. If the connection has ended, the broker repeats them.</summary>
     public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
     {
         try
         {
             _dialer.Stream!.Cork();
-            foreach (Delivery delivery in stored.TakeWhile(_ => _client.IsConnected))
+            foreach (Delivery delivery in stored.Where(one => one.Origin != MessageOrigin.Withheld).TakeWhile(_ => _client.IsConnected))
             {
                 await delivery.Received.AcknowledgeAsync(cancellationToken);
             }

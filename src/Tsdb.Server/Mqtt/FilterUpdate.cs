@@ -4,6 +4,14 @@ using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Mqtt;
 
+/// <summary>The subscriptions that the broker has answered.</summary>
+/// <param name="Filters">Their filters.</param>
+/// <param name="Refusal">What it has not granted; null if nothing.</param>
+internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
+{
+    public static AnsweredFilters None { get; } = new([], null);
+}
+
 /// <summary>Gives the session the filters of the patterns, on one connection. Single use.</summary>
 /// <remarks>
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
@@ -17,7 +25,13 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private volatile string[] _outdated = [];
     private volatile bool _isConfirmed;
     private MqttSession _session = null!;
-    private string? _refusal;
+    private volatile Task _change = Task.CompletedTask;
+
+    /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
+    public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
+
+    /// <summary>Completes when no subscription is on its way.</summary>
+    public Task WhenAnswered => _change;
 
     public required SessionSilence Silence { private get; init; }
 
@@ -39,10 +53,11 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         string[] replacing = Array.FindAll(wanted, filter => TopicFilters.OverlapsAny(filter, _outdated));
-        string[] recorded = options.IsVersion5 ? [] : [.. wanted.Intersect(kept).Except(replacing)];
+        string[] needed = [.. wanted.Except(replacing).Except(Answered.Filters.Intersect(kept))];
+        string[] recorded = options.IsVersion5 ? [] : [.. needed.Intersect(kept)];
         try
         {
-            await ChangeAsync([.. wanted.Except(replacing).Except(recorded)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
+            await ChangeAsync([.. needed.Except(recorded)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
             await (_outdated is [] ? Task.CompletedTask : probe.IdentifyAsync());
             do
             {
@@ -51,7 +66,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
                 {
                     await ChangeAsync(replacing, _outdated, cancellationToken);
                     _outdated = [];
-                    report(_refusal);
+                    report(Answered.Refusal);
                     _replacement.SetResult(true);
                 }
                 else if (isSilent && recorded is not [])
@@ -65,7 +80,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
                     await EndReplayAsync(cancellationToken);
                 }
 
-                report(_outdated is [] ? _refusal : DescribeWait(replacing));
+                report(_outdated is [] ? Answered.Refusal : DescribeWait(replacing));
             }
             while ((_outdated is not [] || recorded is not [] || _session.Replaying is not null) && await TryPauseAsync());
         }
@@ -92,13 +107,16 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         : $"the session has {string.Join(", ", _outdated)} instead of {string.Join(", ", replacing)}, because this broker may discard the backlog of a "
             + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
 
+    private Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken) => _change = SendAsync(added, removed, cancellationToken);
+
     // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
-    private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
+    private async Task SendAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
         _session = await _session.WithAsync([.. _session.Filters.Union(added)], state, cancellationToken);
         _session = options.IsVersion5 ? _session : await _session.WithReplayingAsync([.. (_session.Replaying ?? []).Union(added)], state, cancellationToken);
         replays.Expect(added);
-        _refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken) ?? _refusal;
+        string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
+        Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
         _session = await _session.WithAsync([.. _session.Filters.Except(removed)], state, cancellationToken);
         Silence.Restart();
     }

@@ -15,10 +15,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
 
-    /// <summary>True if it has been counted and acknowledged as a replay, and is stored after all.</summary>
-    public bool WasSkipped { get; init; }
-
-    public bool IsReplay => Origin == MessageOrigin.Replay;
+    public bool IsReplay => Origin is MessageOrigin.Replay or MessageOrigin.Withheld;
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
@@ -34,8 +31,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// </remarks>
 internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 {
-    public const int MaxBytes = 32 << 20;
-
+    private const int MaxBytes = 32 << 20;
     private const int MaxBatchBytes = 2 << 20;
 
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });

@@ -14,8 +14,10 @@ internal sealed partial class MqttReport
 {
     private const int MaxPayloadBytes = 1 << 20;
     private const int MaxExampleBytes = 1000;
-    private const string UndecidedReason =
-        $"it is either new or the replay of a retained message, so the name of its table starts with {MessageLines.UndecidedPrefix}";
+
+    private static readonly string UndecidedReason =
+        $"it is either new or the replay of a retained message, so the name of its table starts with {MessageLines.UndecidedPrefix}; "
+        + $"let the server read $SYS on Aedes, or else set {MqttSettings.TrustRetainFlag.Option}";
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
@@ -141,7 +143,7 @@ internal sealed partial class MqttReport
             }
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
-            status.Messages += delivery.WasSkipped ? 0 : 1;
+            status.Messages++;
             status.Retained += delivery.IsReplay ? 1 : 0;
             if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)
             {

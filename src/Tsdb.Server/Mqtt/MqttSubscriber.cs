@@ -20,6 +20,7 @@ internal sealed class MqttSubscriber(
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
     private volatile FilterUpdate? _filters; // of the last connection
+    private AnsweredFilters _answered = AnsweredFilters.None; // for the next connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // of those connections
@@ -80,7 +81,9 @@ internal sealed class MqttSubscriber(
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
         _filters = subscription.Filters;
+        subscription.Filters.Answered = _answered;
         string? failure = await subscription.RunAsync(_stopping.Token);
+        _answered = subscription.HasWithheld ? subscription.Filters.Answered : AnsweredFilters.None;
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
         if (failure is null || wasStable)
         {

@@ -1,20 +1,17 @@
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>Decides the messages of one connection that may be a backlog or a replay, as far as that is possible. Not thread-safe.</summary>
-/// <remarks>
-/// A subscription replays one message of a topic, and a topic with a flagged backlog always has one. So a second probable replay shows that the first, which
-/// was skipped, may have been backlog.
-/// </remarks>
+/// <remarks>Aedes repeats an unacknowledged message on the next connection, unless it is a replay. So that connection decides those of Aedes.</remarks>
 /// <param name="probe">Identifies the broker.</param>
 internal sealed class OriginResolver(BrokerProbe probe)
 {
-    private readonly Dictionary<string, Delivery?> _skipped = []; // by topic; null once it has had a second
-    private long _skippedBytes;
+    /// <summary>True once a message is left to the next connection. So are all later ones that the broker can repeat, which keeps their order.</summary>
+    public bool IsWithholding { get; private set; }
 
-    /// <summary>Returns the messages to store, without <see cref="MessageOrigin.ProbableReplay"/>. They may include some of earlier batches.</summary>
+    /// <summary>Returns the messages for this connection, without <see cref="MessageOrigin.ProbableReplay"/>.</summary>
     public async ValueTask<List<Delivery>> ResolveAsync(List<Delivery> batch)
     {
-        if (!batch.Exists(one => one.Origin is MessageOrigin.Undecided or MessageOrigin.ProbableReplay))
+        if (!IsWithholding && !batch.Exists(one => one.Origin is MessageOrigin.Undecided or MessageOrigin.ProbableReplay))
         {
             return batch;
         }
@@ -25,26 +22,17 @@ internal sealed class OriginResolver(BrokerProbe probe)
             MessageOrigin origin = delivery.Origin switch
             {
                 MessageOrigin.Undecided => await AskBrokerAsync(onAedes: MessageOrigin.Publication),
-                MessageOrigin.ProbableReplay => TrySkip(delivery) ? MessageOrigin.Replay : await AskBrokerAsync(onAedes: MessageOrigin.Undecided),
+                MessageOrigin.ProbableReplay => await AskBrokerAsync(onAedes: MessageOrigin.Withheld),
                 _ => delivery.Origin,
             };
-            if (origin == MessageOrigin.Undecided && _skipped.GetValueOrDefault(delivery.Message.Topic) is { } first)
+            IsWithholding |= origin == MessageOrigin.Withheld;
+            if (!IsWithholding || origin != MessageOrigin.Publication || delivery.IsUnrepeatable)
             {
-                _skipped[delivery.Message.Topic] = null;
-                resolved.Add(first with { Origin = origin, WasSkipped = true });
+                resolved.Add(delivery with { Origin = origin });
             }
-
-            resolved.Add(delivery with { Origin = origin });
         }
 
         return resolved;
-    }
-
-    private bool TrySkip(Delivery delivery)
-    {
-        bool isFirst = _skippedBytes + delivery.SizeBytes <= MessageQueue.MaxBytes && _skipped.TryAdd(delivery.Message.Topic, delivery);
-        _skippedBytes += isFirst ? delivery.SizeBytes : 0;
-        return isFirst;
     }
 
     private async ValueTask<MessageOrigin> AskBrokerAsync(MessageOrigin onAedes)

@@ -1,4 +1,5 @@
 using MQTTnet;
+using MQTTnet.Protocol;
 using Tsdb.Ingest.Messages;
 
 namespace Tsdb.Server.Mqtt;
@@ -15,8 +16,11 @@ internal enum MessageOrigin
     /// <summary>It is the backlog of <see cref="BrokerProduct.Aedes"/>, or the rest of an earlier connection's replay from another broker.</summary>
     Undecided,
 
-    /// <summary>Its filter was in the session and has been subscribed again. It is a replay, unless the barrier has overtaken a backlog.</summary>
+    /// <summary>Its filter has been subscribed in a resumed session. It is a replay, unless it is a backlog that is late or was not expected.</summary>
     ProbableReplay,
+
+    /// <summary>It is a probable replay from <see cref="BrokerProduct.Aedes"/>, which is skipped but not acknowledged.</summary>
+    Withheld,
 }
 
 /// <summary>Tells the retained messages that a subscription replays from those of the session's backlog. Safe for one receiver and one subscriber.</summary>
@@ -25,7 +29,8 @@ internal enum MessageOrigin
 /// has delayed the ping. Other brokers may resume an interrupted replay there, and then begin with a message that they mark as a duplicate.
 /// </remarks>
 /// <param name="filters">The filters, which do not overlap.</param>
-internal sealed class RetainedReplays(string[] filters)
+/// <param name="trustsFlag">True if the broker sets the flag on replays alone.</param>
+internal sealed class RetainedReplays(string[] filters, bool trustsFlag)
 {
     private volatile string[] _silent = filters;
     private volatile string[] _subscribed = [];
@@ -35,6 +40,9 @@ internal sealed class RetainedReplays(string[] filters)
 
     /// <summary>The session as it was before this connection. Set before connecting.</summary>
     public MqttSession? Earlier { private get; set; }
+
+    /// <summary>True if the broker has kept the session. Set before subscribing.</summary>
+    public bool IsResumed { private get; set; }
 
     /// <summary>The number of messages that had the retain flag or were duplicates.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
@@ -61,20 +69,25 @@ internal sealed class RetainedReplays(string[] filters)
             Interlocked.Increment(ref _flaggedCount);
         }
 
-        return message.Retain ? OriginOfRetained(message.Topic, precedesBarrier: _count <= barrier?.MessagesBefore) : MessageOrigin.Publication;
+        return message.Retain ? OriginOfRetained(message, precedesBarrier: _count <= barrier?.MessagesBefore) : MessageOrigin.Publication;
     }
 
-    private MessageOrigin OriginOfRetained(string topic, bool precedesBarrier)
+    private MessageOrigin OriginOfRetained(MqttApplicationMessage message, bool precedesBarrier)
     {
-        bool wasInterrupted = TopicFilters.OverlapsAny(topic, Earlier?.Replaying ?? []);
-        bool isSubscribed = TopicFilters.OverlapsAny(topic, _subscribed);
-        if (!TopicFilters.OverlapsAny(topic, Earlier?.Filters ?? []))
+        bool isSubscribed = TopicFilters.OverlapsAny(message.Topic, _subscribed);
+        bool mayBeResumedReplay = TopicFilters.OverlapsAny(message.Topic, Earlier?.Replaying ?? []) && (_beganWithDuplicate || !precedesBarrier);
+        bool isUnqueued = message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce; // by Aedes
+        if (trustsFlag || (isSubscribed && !IsResumed) || (isUnqueued && (isSubscribed || mayBeResumedReplay)))
         {
-            return wasInterrupted || isSubscribed ? MessageOrigin.Replay : MessageOrigin.Publication;
+            return MessageOrigin.Replay;
         }
 
-        return isSubscribed && !precedesBarrier ? MessageOrigin.ProbableReplay
-            : wasInterrupted && (_beganWithDuplicate || !precedesBarrier) ? MessageOrigin.Undecided
-            : MessageOrigin.Publication;
+        // Only a filter that the session is known to have waits for the barrier before it is subscribed.
+        if (isSubscribed && !(precedesBarrier && TopicFilters.OverlapsAny(message.Topic, Earlier?.Filters ?? [])))
+        {
+            return MessageOrigin.ProbableReplay;
+        }
+
+        return mayBeResumedReplay ? MessageOrigin.Undecided : MessageOrigin.Publication;
     }
 }

@@ -20,6 +20,7 @@ internal sealed class Subscription : IDisposable
     private readonly MessageQueue _queue;
     private readonly BrokerConnection _connection;
     private readonly BrokerProbe _probe;
+    private readonly OriginResolver _origins;
     private readonly CancellationTokenSource _aborted;
     private Task _storing = Task.CompletedTask;
     private CancellationToken _stopping;
@@ -28,10 +29,11 @@ internal sealed class Subscription : IDisposable
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        _replays = new RetainedReplays(options.Filters);
+        _replays = new RetainedReplays(options.Filters, options.TrustsRetainFlag);
         _queue = new MessageQueue(report, time);
         _connection = new BrokerConnection(options, Receive, _queue.Close);
         _probe = new BrokerProbe(_connection, options.Filters, time, _aborted.Token) { MayAsk = mayProbe };
+        _origins = new OriginResolver(_probe);
         Filters = new FilterUpdate(options, _connection, _replays, _probe, state)
         {
             Silence = new SessionSilence(_queue, _replays, report, time),
@@ -49,6 +51,9 @@ internal sealed class Subscription : IDisposable
 
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
+
+    /// <summary>True if it has left messages to the next connection, and has ended for that.</summary>
+    public bool HasWithheld => _origins.IsWithholding;
 
     /// <inheritdoc cref="BrokerProbe.IsUnfinished"/>
     public bool EndedWhileProbing => _probe.IsUnfinished;
@@ -105,6 +110,7 @@ internal sealed class Subscription : IDisposable
             _report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
         }
 
+        _replays.IsResumed = isPresent;
         _storing = StoreAsync();
         await Filters.RunAsync(session, isPresent, missing => _report.Connected(session.ClientId, _queue, missing), _aborted.Token);
     }
@@ -126,14 +132,20 @@ internal sealed class Subscription : IDisposable
 
     private async Task StoreAsync()
     {
-        var origins = new OriginResolver(_probe);
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            await _writer.StoreAsync(await origins.ResolveAsync(batch), _aborted.Token);
-            await _connection.AcknowledgeAsync(batch, _aborted.Token);
+            List<Delivery> resolved = await _origins.ResolveAsync(batch);
+            await _writer.StoreAsync(resolved, _aborted.Token);
+            await _connection.AcknowledgeAsync(resolved, _aborted.Token);
+            if (HasWithheld)
+            {
+                // The queue stays open until the connection has ended, for the QoS 0 messages.
+                await Filters.WhenAnswered;
+                await _connection.CloseAsync(_aborted.Token);
+            }
         }
 
-        WasEndedByBroker = _connection.EndReason is not null;
+        WasEndedByBroker = _connection.EndReason is not null && !HasWithheld;
         if (!WasEndedByBroker)
         {
             await _connection.CloseAsync(_aborted.Token);

@@ -116,29 +116,71 @@ public sealed class MqttBacklogTests
         }
     }
 
-    [TestCase(Narrow, 8, 0)]
-    [TestCase(Widened, 2, 7, Description = "The replacement of the filter replays one message among the rest")]
-    public async Task Restart_ThroughARelayThatDelaysThePing_LosesNoneOfTheBacklogOfAedes(string topic, int stored, int undecided)
+    [Test]
+    public async Task Restart_ThroughARelayThatDelaysThePing_StoresTheBacklogOfAedes([Values(Narrow, Widened)] string topic)
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 5);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3);
         await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using ServerProcess server = await StartAsync(listener, topic);
+        await using var relay = new PingDelayingRelay(broker.Port);
+        await using ServerProcess server = await StartAsync(relay.Listener, topic);
 
-        using TcpClient client = await listener.AcceptTcpClientAsync();
-        using var upstream = new TcpClient("127.0.0.1", broker.Port);
-        await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
-        for (int packet = 0; packet < 3; packet++) // CONNACK, and the messages before the stall
+        await Subscriber.UntilNumberAsync(server, CountAll, 8);
+        await broker.PublishAsync("m/a/last", ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = 'last'", 1);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((9, 0)));
+    }
+
+    [Test]
+    public async Task Crash_BetweenALateBacklogOfAedesAndItsReplay_LosesNothing()
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3, replayDelaySeconds: 600);
+        await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
+        for (int device = 0; device < 4; device++)
         {
-            await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
+            await broker.PublishAsync($"m/a/d{device}", [$"{{\"n\":1,\"ts\":{Subscriber.FirstMs}}}"], retains: true);
         }
 
-        _ = Task.WhenAll(client.GetStream().CopyToAsync(upstream.GetStream()), upstream.GetStream().CopyToAsync(client.GetStream()));
+        await using (var relay = new PingDelayingRelay(broker.Port))
+        await using (ServerProcess first = await StartAsync(relay.Listener, Widened))
+        {
+            await Subscriber.UntilHandledAsync(first, 4);
+        }
 
-        await Subscriber.UntilHandledAsync(server, stored + undecided);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((stored, undecided)));
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");
+        await broker.PublishAsync("m/a/last", ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(server, CountAll, 5);
+        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), Is.Zero);
+    }
+
+    [Test]
+    public async Task Start_WithTheClientIdOfALostState_StoresTheRetainedBacklogOfAedes()
+    {
+        string[] options = ["--mqtt-protocol", "3.1.1", "--mqtt-client-id", "earlier"];
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 1);
+        await (await Subscriber.StartAsync(_directory["lost"], broker, [Topic], options)).DisposeAsync();
+        await broker.PublishAsync("m/a", Subscriber.Readings(0, 50), retains: true);
+
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], options);
+
+        await Subscriber.UntilNumberAsync(server, CountAll, 50);
+        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), Is.Zero);
+    }
+
+    [Test]
+    public async Task Restart_WithAnAddedPatternOnAnUnknownBroker_KeepsItsReplayApartUnlessTheFlagIsTrusted([Values] bool trusts)
+    {
+        await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n");
+        await using Broker broker = await Broker.StartAsync(_directory.Path, $"acl_file {_directory["acl"]}");
+        await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
+        await broker.PublishAsync("m/b/queued", ["{\"n\":1}"], retains: true);
+        await broker.PublishAsync("m/b/unqueued", ["{\"n\":1}"], qos: 0, retains: true);
+
+        await using ServerProcess server = await Subscriber.StartAsync(
+            _directory["data"], broker, [Narrow, "m/b/{device}?db=home"], "--mqtt-protocol", "3.1.1", "--mqtt-trust-retain-flag", trusts ? "true" : "false");
+
+        await Subscriber.UntilHandledAsync(server, 2);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((0, trusts ? 0 : 1)));
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
@@ -162,6 +204,7 @@ public sealed class MqttBacklogTests
         await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0]); // CONNACK and PINGRESP
         await (hasBacklog ? Task.Delay(TimeSpan.FromSeconds(3)) : GrantAsync(second.GetStream()));
         await second.GetStream().WriteAsync(Retained(1));
+        await (hasBacklog ? Task.CompletedTask : AnswerAsMosquittoAsync(second.GetStream()));
 
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That(await Subscriber.NumberAsync(server, "SELECT count(value) FROM m"), Is.EqualTo(hasBacklog ? 1 : 0));

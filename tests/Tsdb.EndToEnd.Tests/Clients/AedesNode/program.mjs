@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import { Aedes } from 'aedes';
 
-const [port, stallSeconds, hidesSys] = process.argv.slice(2).map(Number);
+const [port, stallSeconds, hidesSys, replayDelaySeconds] = process.argv.slice(2).map(Number);
 const broker = await Aedes.createBroker();
 
 // A slow database, which stalls in each backlog before its third message.
@@ -18,6 +18,16 @@ async function* stalling(backlog) {
 
 if (stallSeconds > 0) {
   broker.persistence.outgoingStream = (client) => Readable.from(stalling(readBacklog(client)));
+}
+
+const readRetained = broker.persistence.createRetainedStreamCombi.bind(broker.persistence);
+async function* delayed(retained) {
+  await setTimeout(replayDelaySeconds * 1000);
+  yield* retained;
+}
+
+if (replayDelaySeconds > 0) {
+  broker.persistence.createRetainedStreamCombi = (filters) => Readable.from(delayed(readRetained(filters)));
 }
 
 if (hidesSys) {
