@@ -46,7 +46,8 @@ internal static class MqttSettings
     };
 
     public static Setting<bool> TrustRetainFlag { get; } = SettingTypes.Flag(
-        "Mqtt:TrustRetainFlag", false, "Skip every message with the retain flag as a replay, as the standard intends. Not for Aedes, whose backlog has that flag.");
+        "Mqtt:TrustRetainFlag", false,
+        "Skip every message with the retain flag as a replay, as the standard intends. Not for Aedes, whose backlog has that flag.");
 
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",

@@ -31,10 +31,11 @@ internal sealed class PingDelayingRelay : IAsyncDisposable
         {
             using TcpClient client = await Listener.AcceptTcpClientAsync(_stop.Token);
             using var broker = new TcpClient("127.0.0.1", brokerPort);
-            await CopyPacketAsync(client.GetStream(), broker.GetStream());
-            await CopyPacketAsync(broker.GetStream(), client.GetStream());
+            (NetworkStream down, NetworkStream up) = (client.GetStream(), broker.GetStream());
+            await CopyPacketAsync(down, up);
+            await CopyPacketAsync(up, down);
             await Task.Delay(TimeSpan.FromMilliseconds(200), _stop.Token); // until the broker has begun its backlog
-            await Task.WhenAny(client.GetStream().CopyToAsync(broker.GetStream(), _stop.Token), broker.GetStream().CopyToAsync(client.GetStream(), _stop.Token));
+            await Task.WhenAny(down.CopyToAsync(up, _stop.Token), up.CopyToAsync(down, _stop.Token));
         }
     }
 
