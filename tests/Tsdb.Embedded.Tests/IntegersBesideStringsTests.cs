@@ -41,7 +41,7 @@ public sealed class IntegersBesideStringsTests
         await using (TimeSeriesDatabase db = await OpenAsync(disk))
         {
             await WriteAsync(db, Enumerable.Range(0, devices).Select(i => $"m,device={i} v={Wide}i 1"));
-            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=3i 2", "mixed v=1.5 3", "mixed v=1e18 4"]);
+            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=3i 2", "mixed v=1e18 7200000000000", $"signs v={Wide}i 1", "signs v=3u 2"]);
             await db.CompactAsync();
         }
 
@@ -50,7 +50,7 @@ public sealed class IntegersBesideStringsTests
         await using (TimeSeriesDatabase db = await OpenAsync(disk))
         {
             await WriteAsync(db, Enumerable.Range(1, devices - 1).Select(i => $"m,device={i} v=\"text\" 1"));
-            await WriteAsync(db, ["mixed v=\"text\" 1", "mixed v=\"text\" 2"]);
+            await WriteAsync(db, ["mixed v=\"text\" 1", "mixed v=\"text\" 2", "mixed v=\"text\" 7200000000000", "signs v=\"text\" 1"]);
         }
 
         blockFiles.ToList().ForEach(file => disk.WriteAllBytes(file.Key, file.Value));
@@ -58,19 +58,30 @@ public sealed class IntegersBesideStringsTests
         await (isCompacted ? repaired.CompactAsync() : Task.CompletedTask);
 
         using InfluxResult result = await repaired.QueryInfluxQLAsync("SELECT v::integer FROM m", new InfluxQueryParameters { Database = "tsdb" });
-        Assert.That(result.Statements[0].Hints, Has.One.Contains("left out: integers of 2^53 or more in v that a string may have overwritten"));
+        Assert.That(result.Statements[0].Hints, Has.One.Contains("left out: integers of 2^53 or more in v that a string has overwritten"));
         Assert.That(await SelectAsync(repaired, "v::integer FROM m"), Is.EqualTo([$"{Wide}"]));
         Assert.That(await SelectAsync(repaired, "v::float FROM m"), Has.Count.EqualTo(devices));
         Assert.That(await SelectAsync(repaired, "v::string FROM m"), Has.Count.EqualTo(devices - 1));
-        Assert.That(await SelectAsync(repaired, "v::integer FROM mixed"), Is.EqualTo(["3", "1", "1000000000000000000"]));
+        Assert.That(await SelectAsync(repaired, "v::integer FROM mixed"), Is.EqualTo(["3", "1000000000000000000"]));
+        Assert.That(await SelectAsync(repaired, "v FROM signs"), Is.EqualTo(["3"]));
         Assert.That(await SqlAsync("v FROM m WHERE v IS NOT NULL"), Is.EqualTo([Wide]));
         Assert.That(await SqlAsync("count(v) FROM m"), Is.EqualTo([1]));
         Assert.That(await SqlAsync("count(*) FROM m"), Is.EqualTo([devices]));
-        Assert.That(await SqlAsync("coalesce(v::bigint, -1) FROM mixed WHERE v <> 1.5 ORDER BY time"), Is.EqualTo([-1, 3, 1_000_000_000_000_000_000]));
+        Assert.That(await SqlAsync("coalesce(v::bigint, -1) FROM mixed ORDER BY time"), Is.EqualTo([-1, 3, 1_000_000_000_000_000_000]));
 
         IEnumerable<string> PathsIn(string directory) => disk.List(directory).Select(name => $"{directory}/{name}");
 
         ValueTask<List<long>> SqlAsync(string query) => repaired.QuerySqlAsync<long>("SELECT " + query, onWarning: _ => { }).ToListAsync();
+    }
+
+    [Test]
+    public async Task Cast_OfAWideFloatBesideAString_InAnHourWithIntegers_ReturnsIt()
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+        await WriteAsync(db, ["m v=2e18 1", "m v=3i 2", "m v=\"text\" 1"]);
+
+        Assert.That(await SelectAsync(db, "v::integer FROM m"), Is.EqualTo(["2000000000000000000", "3"]));
+        Assert.That(await db.QuerySqlAsync<long>("SELECT v::bigint FROM m ORDER BY time").ToListAsync(), Is.EqualTo([2_000_000_000_000_000_000, 3]));
     }
 
     [Test]

@@ -25,10 +25,6 @@ internal sealed record DatabaseSchema
     /// <summary>The number of fields for which <see cref="FieldEntry.SharesTypedSeries"/> holds.</summary>
     public int SharingFieldCount { get; private init; }
 
-    /// <summary>Those fields.</summary>
-    public IEnumerable<FieldEntry> SharingFields =>
-        SharingFieldCount == 0 ? [] : Measurements.Values.SelectMany(fields => fields.Values).Where(one => one.SharesTypedSeries);
-
     /// <summary>By measurement.</summary>
     public ImmutableDictionary<string, DatabaseTagEntry> DatabaseTags { get; private init; } = [];
 

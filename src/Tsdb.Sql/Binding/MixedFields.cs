@@ -2,6 +2,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Types;
+using Tsdb.Tables.Scanning;
 
 namespace Tsdb.Sql.Binding;
 
@@ -38,12 +39,9 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         {
             // The other numeric variants are the integers that the column rounds.
             Expr[] numbers = [.. variants.Reverse().Where(variant => variant.Type.IsNumber).Select(variant => variant.To(type, isTry))];
-            if (numbers.Length == 1 || type == value.Type)
-            {
-                return numbers[^1];
-            }
-
-            return new Coalesce([.. numbers[..^1], UnlessOverwritten(numbers[^1], variants)]);
+            return numbers.Length > 1 && type != value.Type
+                ? NullIfOmitted(new Coalesce([.. numbers]), variants.Last(variant => variant.Type.IsNumber))
+                : numbers[^1];
         }
 
         return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
@@ -79,20 +77,8 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         Expr BindWith(Expr replacement) => bind([.. operands[..place], replacement, .. operands[(place + 1)..]]);
     }
 
-    // A wide float that has a string in the place of its exact copy may be a rounded integer.
-    private static Expr UnlessOverwritten(Expr cast, IReadOnlyList<ColumnRef> variants)
-    {
-        if (variants.FirstOrDefault(variant => variant.Type == SqlType.Text) is not { } text)
-        {
-            return cast;
-        }
-
-        const double wide = OpaqueValue.WideInteger;
-        var isNarrow = new Logical(IsAnd: true, [Bound(Comparator.Greater, -wide), Bound(Comparator.Less, wide)]);
-        return new Case([new IsNull(text), isNarrow], [cast, cast, Constant.Null(cast.Type)]);
-
-        Compare Bound(Comparator comparator, double limit) => new(comparator, variants[0], Constant.Of(FieldValue.From(limit)));
-    }
+    private static Case NullIfOmitted(Expr cast, ColumnRef wide) => new(
+        [new Compare(Comparator.Equal, wide, Constant.Of(FieldValue.From(ScanField.OmittedWide)))], [Constant.Null(cast.Type), cast]);
 
     private static bool IsNumberText(Expr value) =>
         value is Constant { Type.Kind: SqlKind.Text } && value.To(SqlType.Float64, isTry: true) is Constant { Value.IsNull: false };

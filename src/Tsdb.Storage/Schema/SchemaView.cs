@@ -48,8 +48,9 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     }
 
     /// <summary>The metric names of those fields. Never blocks.</summary>
-    public IEnumerable<string> SharingMetrics =>
-        Cached.Of(tenant).Databases.Values.SelectMany(schema => schema.SharingFields).Select(one => one.MetricName).Distinct();
+    public IEnumerable<string> SharingMetrics => Cached.Of(tenant).Databases.Values.Where(schema => schema.SharingFieldCount > 0)
+        .SelectMany(schema => schema.Measurements.Values.SelectMany(fields => fields.Values))
+        .Where(entry => entry.SharesTypedSeries).Select(entry => entry.MetricName).Distinct();
 
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }

@@ -2,6 +2,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 using Tsdb.Tables.Scanning;
@@ -22,7 +23,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
     /// <summary>Converts a column in place.</summary>
     /// <param name="field">The field.</param>
     /// <param name="values">The bits of the floats, with the wanted type.</param>
-    /// <param name="timesNs">The time of each row. Needed only if the field has <see cref="StoredField.BooleanPeriods"/>.</param>
+    /// <param name="timesNs">The time of each row. Needed only if the field has periods of Booleans or of integers.</param>
     /// <param name="areSmallIntegers">See <see cref="ColumnRun.AreSmallIntegers"/>.</param>
     /// <param name="isPlain">True if statistics show that no float is NaN or a wide integer.</param>
     /// <param name="isPresent">The rows that have a value; empty if all do. The others are left as they are.</param>
@@ -68,7 +69,9 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
     };
 
     private static bool IsAmongBooleans(StoredField field, long timeNs, double number) =>
-        (field.Request.IsInferred || Fits(number, FieldType.Bool)) && Array.Exists(field.BooleanPeriods!, period => period.Contains(timeNs));
+        (field.Request.IsInferred || Fits(number, FieldType.Bool)) && IsInAny(field.BooleanPeriods!, timeNs);
+
+    private static bool IsInAny(TimeRange[] periods, long timeNs) => Array.Exists(periods, period => period.Contains(timeNs));
 
     private FieldValue ValueOf(StoredField field, int row, double number, ReadOnlySpan<long> timesNs)
     {
@@ -81,7 +84,12 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
 
         if (field.Request.IsWideOnly)
         {
-            return IntegerOf(field, row, number) is { } wide && wide.Type == wanted ? wide : default;
+            return IntegerOf(field, row, number, timesNs) switch
+            {
+                { IsNull: true } => FieldTypes.Cast(FieldValue.From(ScanField.OmittedWide), wanted),
+                { } wide when wide.Type == wanted => wide,
+                _ => default,
+            };
         }
 
         if (field.BooleanPeriods is not null && !IsAmongBooleans(field, timesNs[row], number))
@@ -101,7 +109,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
             return FieldValue.From(number);
         }
 
-        if (IntegerOf(field, row, number) is { } exact)
+        if (IntegerOf(field, row, number, timesNs) is { } exact)
         {
             return wanted == FieldType.Float64 ? exact : FieldTypes.Cast(exact, wanted);
         }
@@ -119,7 +127,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
     }
 
     // Returns the wide integer that a float stands for, or no value if that is left out; null if the float is the value.
-    private FieldValue? IntegerOf(StoredField field, int row, double number)
+    private FieldValue? IntegerOf(StoredField field, int row, double number, ReadOnlySpan<long> timesNs)
     {
         if (Math.Abs(number) < OpaqueValue.WideInteger)
         {
@@ -133,8 +141,9 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         }
 
         bool hasString = copy.Type == FieldType.Text;
-        bool expectsCopy = (field.StoredType.IsInteger && !field.Request.IsWideOnly)
-            || (hasString && field.Request.Type.IsInteger && field.Entry.SharesTypedSeries);
+        bool expectsCopy = hasString && field.IntegerPeriods is { } periods
+            ? IsInAny(periods, timesNs[row])
+            : field.StoredType.IsInteger && !field.Request.IsWideOnly;
         return expectsCopy ? _unmatched.Resolve(field, row, number, hasString) : null;
     }
 }

@@ -28,6 +28,9 @@ internal sealed record StoredField(int Column, ScanField Request, FieldEntry Ent
     /// <summary>Set if Booleans are read from a field that has numbers too: the periods in which they were written.</summary>
     public TimeRange[]? BooleanPeriods { get; init; }
 
+    /// <summary>Set if the field has strings and integers: the periods in which a wide float can only stand for an integer.</summary>
+    public TimeRange[]? IntegerPeriods { get; init; }
+
     /// <summary>The stored values that are needed. A cast changes the values that a condition is about.</summary>
     public ValueFilter? Needed { get; init; } =
         Request.Type is FieldType.Float64 or FieldType.Text || Request.IsInferred || Request.Type == Entry.NumericType ? Request.Required : null;

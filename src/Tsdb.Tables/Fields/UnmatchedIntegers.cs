@@ -79,7 +79,7 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
     private FieldValue? OmitOverwritten(StoredField field)
     {
         _withOverwrittenCopies = field;
-        context.Notes.NoteOmitted($"integers of 2^53 or more in {field.Entry.Name} that a string may have overwritten; their nearest floats remain");
+        context.Notes.NoteOmitted($"integers of 2^53 or more in {field.Entry.Name} that a string has overwritten; their nearest floats remain");
         return LeftOut;
     }
 

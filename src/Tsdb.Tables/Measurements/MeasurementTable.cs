@@ -55,6 +55,7 @@ internal sealed class MeasurementTable(
         return new StoredField(column, field, entry)
         {
             BooleanPeriods = hasNumbersToo ? FindBooleans(entry) : null,
+            IntegerPeriods = field.Type.IsNumber && entry.SharesTypedSeries ? FindIntegers(entry) : null,
             IsMetric = field.Name == SchemaNames.ValueField || !isInCatalog,
             IsInCatalog = isInCatalog,
         };
@@ -163,6 +164,13 @@ internal sealed class MeasurementTable(
 
     private IEnumerable<LabelMatcher> MatchersOf(IReadOnlyList<Group> groups) =>
         groups[0].Tags.Select((tag, i) => LabelMatcher.OneOf(LabelOf(tag.Name), groups.Select(group => group.Tags[i].Value).Distinct()));
+
+    private TimeRange[] FindIntegers(FieldEntry field) =>
+    [
+        .. from period in field.FloatTypesOverTime(measurement.Scope.Policy!)
+           where period.Types.Any(type => type.IsInteger) && !period.Types.Contains(FieldType.Float64)
+           select period.Range,
+    ];
 
     private TimeRange[] FindBooleans(FieldEntry field)
     {

@@ -31,7 +31,8 @@ internal sealed class PieceColumns
 
     /// <summary>Returns true if statistics show that a field is null in no row.</summary>
     public bool IsDense(StoredField field) =>
-        field.Request is { Type: FieldType.Float64 or FieldType.Text, IsWideOnly: false } && _reader.IsDense(_fields.IndexOf(field.RowField));
+        field is { Request: { Type: FieldType.Float64 or FieldType.Text, IsWideOnly: false }, IntegerPeriods: null }
+        && _reader.IsDense(_fields.IndexOf(field.RowField));
 
     /// <summary>Returns a column, valid until the next piece.</summary>
     public ColumnVector Read(RowInput input)
@@ -102,7 +103,7 @@ internal sealed class PieceColumns
         RowColumn stored = _reader.ReadField(_fields.IndexOf(field.RowField));
         stored.Bits.CopyTo(values.Reset(Count, field.Request.Type));
         _converting = (field, Copies: null);
-        ReadOnlySpan<long> timesNs = field.BooleanPeriods is null ? [] : _reader.ReadTimes();
+        ReadOnlySpan<long> timesNs = field is { BooleanPeriods: null, IntegerPeriods: null } ? [] : _reader.ReadTimes();
         _numbers.Convert(field, values, timesNs, areSmallIntegers: false, isPlain: false, stored.IsPresent);
         values.KeepPresent(stored.IsPresent);
     }

@@ -7,6 +7,9 @@ namespace Tsdb.Tables.Scanning;
 /// <summary>A field, with the type to read it as.</summary>
 internal sealed record ScanField(string Name, FieldType Type)
 {
+    /// <summary>What <see cref="IsWideOnly"/> reads for an integer that is omitted, so that its float does not stand in for it.</summary>
+    public const long OmittedWide = 0;
+
     /// <summary>True if the type is not a cast, so that a value which does not fit it keeps its own.</summary>
     public bool IsInferred { get; init; }
 

@@ -13,13 +13,15 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 /// <param name="cancellationToken">Cancels the reads.</param>
 internal sealed class OverwrittenIntegers(OpenDatabase database, SeriesSelection any, CancellationToken cancellationToken)
 {
-    private readonly ILookup<string, string> _fields = // by metric name
-        database.Data.Schema.Databases.SelectMany(name => database.Data.Schema.Read(name).SharingFields).ToLookup(one => one.MetricName, one => one.Name);
+    // The names of the fields with integers, by metric name. An older catalog may not know of their strings.
+    private readonly ILookup<string, string> _fields = database.Data.Schema.Databases
+        .SelectMany(name => database.Data.Schema.Read(name).Entries.OfType<FieldEntry>())
+        .Where(one => one.Types.Any(type => type.IsInteger)).ToLookup(one => one.MetricName, one => one.Name);
 
-    /// <summary>Returns their times among the current samples of a series; null if its field cannot have any.</summary>
+    /// <summary>Returns their times among the current samples of a series; null if there can be none.</summary>
     public HashSet<long>? TimesIn(LabelSet series, ExportedSeries samples)
     {
-        if (!_fields.Contains(series.MetricName))
+        if (!_fields.Contains(series.MetricName) || !HasWide(samples.Values))
         {
             return null;
         }
@@ -37,6 +39,19 @@ internal sealed class OverwrittenIntegers(OpenDatabase database, SeriesSelection
                where current.Value.AsDouble() == number && !copies.GetValueOrDefault(current.Key).RoundsTo(number)
                select current.Key.TimestampNs,
         ];
+    }
+
+    private static bool HasWide(ReadOnlySpan<double> values)
+    {
+        foreach (double value in values)
+        {
+            if (Math.Abs(value) >= OpaqueValue.WideInteger)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private Dictionary<Point, FieldValue> ReadTyped(List<Point> points, SeriesSelection within) =>
