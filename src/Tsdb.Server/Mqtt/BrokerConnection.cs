@@ -43,15 +43,10 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Null while the connection lasts.</summary>
     public string? EndReason { get; private set; }
 
-    /// <summary>Set in MQTT 3.1.1, if the session may have a backlog.</summary>
-    public BacklogBarrier? Barrier => _dialer.Barrier;
-
     /// <summary>Connects, and returns true if the broker has kept the session.</summary>
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
     public async Task<bool> ConnectAsync(MqttSession session, CancellationToken cancellationToken)
     {
-        _dialer.WantsBarrier = !_options.IsVersion5 && session.Filters is not [];
-
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions
         {
@@ -101,16 +96,13 @@ internal sealed class BrokerConnection : IDisposable
         ? Task.CompletedTask
         : _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [.. filters] }, CancellationToken.None).WaitAsync(cancellationToken);
 
-    /// <summary>Returns once the broker has read all that was sent.</summary>
-    public Task PingAsync(CancellationToken cancellationToken) => _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
-
-    /// <summary>Acknowledges messages in order, except those that are withheld. If the connection has ended, the broker repeats them.</summary>
+    /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
     public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
     {
         try
         {
             _dialer.Stream!.Cork();
-            foreach (Delivery delivery in stored.Where(one => one.Origin != MessageOrigin.Withheld).TakeWhile(_ => _client.IsConnected))
+            foreach (Delivery delivery in stored.TakeWhile(_ => _client.IsConnected))
             {
                 await delivery.Received.AcknowledgeAsync(cancellationToken);
             }
@@ -128,7 +120,7 @@ internal sealed class BrokerConnection : IDisposable
     {
         if (_client.IsConnected)
         {
-            await PingAsync(cancellationToken);
+            await _client.PingAsync(CancellationToken.None).WaitAsync(cancellationToken);
             await _client.DisconnectAsync(new MqttClientDisconnectOptions(), cancellationToken);
         }
     }

@@ -14,21 +14,8 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
     /// <summary>The connection, below TLS; null until it is open.</summary>
     public BrokerStream? Stream { get; private set; }
 
-    /// <summary>True to give the connection a <see cref="Barrier"/>.</summary>
-    public bool WantsBarrier { private get; set; }
-
-    public BacklogBarrier? Barrier { get; private set; }
-
     /// <inheritdoc/>
     public async Task<Stream> ConnectAsync(EndPoint brokerEndPoint, CancellationToken cancellationToken)
-    {
-        Stream connection = await OpenAsync(brokerEndPoint, cancellationToken);
-        return WantsBarrier ? Barrier = new BacklogBarrier(connection) : connection;
-    }
-
-    private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";
-
-    private async Task<Stream> OpenAsync(EndPoint brokerEndPoint, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
@@ -53,4 +40,6 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
             throw;
         }
     }
+
+    private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";
 }

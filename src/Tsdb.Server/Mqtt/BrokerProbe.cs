@@ -42,14 +42,18 @@ internal sealed class BrokerProbe
     /// <summary>False if the broker may end a connection for such a subscription.</summary>
     public required bool MayAsk { private get; init; }
 
-    /// <summary>What the broker has answered so far.</summary>
-    public BrokerProduct Product => _answer.Task.IsCompleted ? _answer.Task.Result : BrokerProduct.Unknown;
+    /// <summary>True once the broker has answered.</summary>
+    public bool IsAnswered => _answer.Task.IsCompleted;
 
     /// <summary>True from the question until the broker has confirmed its end.</summary>
     public bool IsUnfinished { get; private set; }
 
-    /// <summary>Asks the broker, and waits a limited time for <see cref="Product"/>.</summary>
-    public Task IdentifyAsync() => MayAsk && _filters is not [] ? _asking.Value : Task.CompletedTask;
+    /// <summary>Asks the broker, waits a limited time, and returns what it has answered so far.</summary>
+    public async Task<BrokerProduct> IdentifyAsync()
+    {
+        await (MayAsk && _filters is not [] ? _asking.Value : Task.CompletedTask);
+        return IsAnswered ? await _answer.Task : BrokerProduct.Unknown;
+    }
 
     /// <summary>Returns true if a message is an answer, and so not to be stored.</summary>
     public bool TryTake(MqttApplicationMessage message)

@@ -8,14 +8,15 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>A message that has not been acknowledged.</summary>
 /// <param name="Received">The message.</param>
 /// <param name="ReceivedNs">The time of its receipt.</param>
-/// <param name="Origin">Why the broker has sent it.</param>
-internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs, MessageOrigin Origin)
+internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs)
 {
     private const int OverheadBytes = 700;
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
 
-    public bool IsReplay => Origin is MessageOrigin.Replay or MessageOrigin.Withheld;
+    public MessageOrigin Origin { get; init; }
+
+    public bool IsReplay => Origin == MessageOrigin.Replay;
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
@@ -37,19 +38,14 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
     private long _bytes;
-    private long _count;
 
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>The number of messages that have arrived.</summary>
-    public long Count => Volatile.Read(ref _count);
-
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
-    public void Add(MqttApplicationMessageReceivedEventArgs received, MessageOrigin origin)
+    public void Add(MqttApplicationMessageReceivedEventArgs received)
     {
         received.AutoAcknowledge = false;
-        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), origin);
-        Interlocked.Increment(ref _count);
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
         {
@@ -57,7 +53,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         }
         else if (delivery.IsUnrepeatable)
         {
-            report.Dropped(1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
+            report.Dropped(delivery.Message.Retain ? 0 : 1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
         }
         else
         {
@@ -90,7 +86,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             _batch.Add(next);
         }
 
-        report.Dropped(_batch.Count(delivery => delivery.IsUnrepeatable), "they could not be stored before the subscriber stopped");
+        report.Dropped(_batch.Count(delivery => delivery is { IsUnrepeatable: true, Message.Retain: false }), "they could not be stored before the subscriber stopped");
         _batch.Clear();
         Volatile.Write(ref _bytes, 0);
     }

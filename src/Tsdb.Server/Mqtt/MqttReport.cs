@@ -17,7 +17,7 @@ internal sealed partial class MqttReport
 
     private static readonly string UndecidedReason =
         $"it is either new or the replay of a retained message, so the name of its table starts with {MessageLines.UndecidedPrefix}; "
-        + $"let the server read $SYS on Aedes, or else set {MqttSettings.TrustRetainFlag.Option}";
+        + $"let the server read $SYS on Aedes or Mosquitto, and for other brokers set {MqttSettings.TrustRetainFlag.Option}";
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
@@ -63,8 +63,6 @@ internal sealed partial class MqttReport
     }
 
     public bool IsConnected => Read().Connected;
-
-    public bool IsWriteFailing => Volatile.Read(ref _writeError) is not null;
 
     public MqttStatus Read()
     {

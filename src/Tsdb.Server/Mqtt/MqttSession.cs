@@ -15,10 +15,6 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 {
     private const int CurrentVersion = 1;
 
-    /// <summary>The filters whose retained messages the broker may still be replaying; null for none.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string[]? Replaying { get; init; }
-
     /// <summary>Returns the stored session, or stores a new one.</summary>
     /// <param name="state">The state.</param>
     /// <param name="clientId">The configured ID; null for any.</param>
@@ -51,14 +47,6 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     {
         MqttSession changed = this with { Filters = filters };
         await (filters.SequenceEqual(Filters) ? Task.CompletedTask : changed.SaveAsync(state, cancellationToken));
-        return changed;
-    }
-
-    /// <summary>Returns the session with another <see cref="Replaying"/>, once that is durable.</summary>
-    public async Task<MqttSession> WithReplayingAsync(string[] filters, IHomeState state, CancellationToken cancellationToken)
-    {
-        MqttSession changed = this with { Replaying = filters is [] ? null : filters };
-        await (filters.SequenceEqual(Replaying ?? []) ? Task.CompletedTask : changed.SaveAsync(state, cancellationToken));
         return changed;
     }
 

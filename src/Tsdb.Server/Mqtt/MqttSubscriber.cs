@@ -23,7 +23,7 @@ internal sealed class MqttSubscriber(
     private AnsweredFilters _answered = AnsweredFilters.None; // for the next connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
-    private int _unfinishedProbes; // of those connections
+    private int _unfinishedProbes; // of those connections, since the last answer
 
     /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
     public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
@@ -75,7 +75,7 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < SuspiciousEnds - 1)
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < SuspiciousEnds)
         {
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
@@ -83,7 +83,7 @@ internal sealed class MqttSubscriber(
         _filters = subscription.Filters;
         subscription.Filters.Answered = _answered;
         string? failure = await subscription.RunAsync(_stopping.Token);
-        _answered = subscription.HasWithheld ? subscription.Filters.Answered : AnsweredFilters.None;
+        _answered = subscription.HasWithheld && failure is null ? subscription.Filters.Answered : AnsweredFilters.None;
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
         if (failure is null || wasStable)
         {
@@ -91,7 +91,11 @@ internal sealed class MqttSubscriber(
         }
 
         _failures += failure is null ? 0 : 1;
-        _unfinishedProbes += subscription.EndedWhileProbing ? 1 : 0;
+        _unfinishedProbes += subscription.Probe.IsUnfinished ? 1 : 0;
+        if (subscription.Probe.IsAnswered)
+        {
+            _unfinishedProbes = 0;
+        }
 
         // Not every broker says why it closes a connection.
         if (subscription.WasEndedByBroker && !wasStable && ++_shortConnections >= SuspiciousEnds)

@@ -16,30 +16,24 @@ internal sealed class Subscription : IDisposable
     private readonly MessageWriter _writer;
     private readonly MqttReport _report;
     private readonly TimeProvider _time;
-    private readonly RetainedReplays _replays;
     private readonly MessageQueue _queue;
     private readonly BrokerConnection _connection;
-    private readonly BrokerProbe _probe;
     private readonly OriginResolver _origins;
     private readonly CancellationTokenSource _aborted;
     private Task _storing = Task.CompletedTask;
-    private CancellationToken _stopping;
 
     public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        _replays = new RetainedReplays(options.Filters, options.TrustsRetainFlag);
         _queue = new MessageQueue(report, time);
         _connection = new BrokerConnection(options, Receive, _queue.Close);
-        _probe = new BrokerProbe(_connection, options.Filters, time, _aborted.Token) { MayAsk = mayProbe };
-        _origins = new OriginResolver(_probe);
-        Filters = new FilterUpdate(options, _connection, _replays, _probe, state)
-        {
-            Silence = new SessionSilence(_queue, _replays, report, time),
-            TryPauseAsync = TryPauseAsync,
-        };
+        Probe = new BrokerProbe(_connection, options.Filters, time, _aborted.Token) { MayAsk = mayProbe };
+        Filters = new FilterUpdate(options, _connection, Probe, state);
+        _origins = new OriginResolver(Probe, Filters);
     }
+
+    public BrokerProbe Probe { get; }
 
     public FilterUpdate Filters { get; }
 
@@ -52,17 +46,14 @@ internal sealed class Subscription : IDisposable
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
 
-    /// <summary>True if it has left messages to the next connection, and has ended for that.</summary>
+    /// <summary>True if it has left messages to the next connection.</summary>
     public bool HasWithheld => _origins.IsWithholding;
-
-    /// <inheritdoc cref="BrokerProbe.IsUnfinished"/>
-    public bool EndedWhileProbing => _probe.IsUnfinished;
 
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
     public async Task<string?> RunAsync(CancellationToken stopping)
     {
-        Task draining = DrainAfterAsync(_stopping = stopping);
+        Task draining = DrainAfterAsync(stopping);
         Task roleWatch = AbortUnlessPrimaryAsync();
         try
         {
@@ -103,34 +94,37 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         MqttSession session = await MqttSession.OpenAsync(_state, _options.ClientId, _aborted.Token);
-        _replays.Earlier = session;
         bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
         if (!isPresent && (session.Filters is not [] || MayHaveLostState()))
         {
             _report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
         }
 
-        _replays.IsResumed = isPresent;
-        _storing = StoreAsync();
-        await Filters.RunAsync(session, isPresent, missing => _report.Connected(session.ClientId, _queue, missing), _aborted.Token);
-    }
-
-    private async Task<bool> TryPauseAsync()
-    {
-        await Task.WhenAny(_storing, Task.Delay(RoleCheckInterval, _time, _aborted.Token));
-        return !_storing.IsCompleted && !_stopping.IsCancellationRequested && !_aborted.IsCancellationRequested;
+        _origins.TrustsFlag = _options.TrustsRetainFlag || !isPresent; // a new session has no backlog
+        Task subscribing = Filters.SubscribeAsync(session, isPresent, _aborted.Token);
+        _storing = StoreAsync(subscribing);
+        try
+        {
+            await subscribing;
+            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
+            await Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token);
+            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
+        }
+        finally
+        {
+            Filters.Finish();
+        }
     }
 
     private void Receive(MqttApplicationMessageReceivedEventArgs received)
     {
-        MessageOrigin origin = _replays.OriginOf(received.ApplicationMessage, _connection.Barrier);
-        if (!_probe.TryTake(received.ApplicationMessage))
+        if (!Probe.TryTake(received.ApplicationMessage))
         {
-            _queue.Add(received, origin);
+            _queue.Add(received);
         }
     }
 
-    private async Task StoreAsync()
+    private async Task StoreAsync(Task subscribing)
     {
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
@@ -140,12 +134,12 @@ internal sealed class Subscription : IDisposable
             if (HasWithheld)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.
-                await Filters.WhenAnswered;
+                await subscribing;
                 await _connection.CloseAsync(_aborted.Token);
             }
         }
 
-        WasEndedByBroker = _connection.EndReason is not null && !HasWithheld;
+        WasEndedByBroker = _connection.EndReason is not null && (!HasWithheld || Probe.IsUnfinished);
         if (!WasEndedByBroker)
         {
             await _connection.CloseAsync(_aborted.Token);

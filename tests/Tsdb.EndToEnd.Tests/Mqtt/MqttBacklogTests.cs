@@ -14,7 +14,6 @@ public sealed class MqttBacklogTests
     private const string CountAll = "SELECT count(n) FROM m";
     private const string CountUndecided = "SELECT count(n) FROM undecided_m";
     private const byte Subscribe = 0x82;
-    private const byte Ping = 0xC0;
 
     private TemporaryDirectory _directory = null!;
 
@@ -34,20 +33,18 @@ public sealed class MqttBacklogTests
         await using ServerProcess server =
             await Subscriber.StartAsync(_directory["data"], broker, [Topic, "added/{device}?db=home&measurement=m"], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, 1501);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((1500, 1)));
+        await AssertStoresAsync(server, broker, "m/last", rows: 1500);
     }
 
     [Test]
     public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3);
         await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, 9);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "retained")), Is.EqualTo((8, 1)));
+        await AssertStoresAsync(server, broker, "m/a/last", rows: 8);
     }
 
     [Test]
@@ -91,23 +88,15 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_WhileAReplayIsDueOnAedes_StoresABacklogThatBeginsWithADuplicate([Values] bool hidesSys)
+    public async Task Restart_OnAedes_StoresTheRetainedBacklog_ApartIfTheBrokerIsUnknown([Values] bool hidesSys)
     {
         await using Broker broker = await Broker.StartAedesAsync(_directory.Path, hidesSys: hidesSys);
         await SubscribeAndStopAsync(broker, Topic, "3.1.1");
-        using (var publisher = new TcpClient("127.0.0.1", broker.Port))
-        {
-            await publisher.GetStream().WriteAsync((byte[])[0x10, 13, 0, 4, .. "MQTT"u8, 4, 2, 0, 60, 0, 1, .. "p"u8]);
-            await ReadPacketAsync(publisher.GetStream());
-            await publisher.GetStream().WriteAsync((byte[])[0x3B, 14, 0, 3, .. "m/a"u8, 0, 1, .. "{\"n\":1}"u8]); // DUP, QoS 1 and RETAIN
-            Assert.That((await ReadPacketAsync(publisher.GetStream()))[0], Is.EqualTo(0x40), "PUBACK");
-        }
-
-        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 9), retains: true);
+        await broker.PublishAsync("m/a", Subscriber.Readings(0, 10), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, 10);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo(hidesSys ? (0, 10) : (10, 0)));
+        await Subscriber.UntilHandledAsync(server, hidesSys ? 11 : 10); // with the replay, which overwrites its row
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo(hidesSys ? (0, 11) : (10, 0)));
         if (hidesSys)
         {
             const string copy = "SELECT * INTO m FROM undecided_m GROUP BY *; DROP MEASUREMENT undecided_m";
@@ -117,40 +106,18 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_ThroughARelayThatDelaysThePing_StoresTheBacklogOfAedes([Values(Narrow, Widened)] string topic)
+    public async Task Restart_WhileAedesDelaysTheReplay_StoresTheOnlyBacklogOfEachTopic()
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3);
-        await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
-        await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
-        await using var relay = new PingDelayingRelay(broker.Port);
-        await using ServerProcess server = await StartAsync(relay.Listener, topic);
-
-        await Subscriber.UntilNumberAsync(server, CountAll, 8);
-        await broker.PublishAsync("m/a/last", ["{\"n\":1}"]);
-        await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = 'last'", 1);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((9, 0)));
-    }
-
-    [Test]
-    public async Task Crash_BetweenALateBacklogOfAedesAndItsReplay_LosesNothing()
-    {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3, replayDelaySeconds: 600);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 1, replayDelaySeconds: 600);
         await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         for (int device = 0; device < 4; device++)
         {
-            await broker.PublishAsync($"m/a/d{device}", [$"{{\"n\":1,\"ts\":{Subscriber.FirstMs}}}"], retains: true);
-        }
-
-        await using (var relay = new PingDelayingRelay(broker.Port))
-        await using (ServerProcess first = await StartAsync(relay.Listener, Widened))
-        {
-            await Subscriber.UntilHandledAsync(first, 4);
+            await broker.PublishAsync($"m/a/d{device}", ["{\"n\":1}"], retains: true);
         }
 
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");
-        await broker.PublishAsync("m/a/last", ["{\"n\":1}"]);
-        await Subscriber.UntilNumberAsync(server, CountAll, 5);
-        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), Is.Zero);
+
+        await AssertStoresAsync(server, broker, "m/a/last", rows: 4);
     }
 
     [Test]
@@ -163,8 +130,7 @@ public sealed class MqttBacklogTests
 
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], options);
 
-        await Subscriber.UntilNumberAsync(server, CountAll, 50);
-        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), Is.Zero);
+        await AssertStoresAsync(server, broker, "m/last", rows: 50);
     }
 
     [Test]
@@ -184,9 +150,8 @@ public sealed class MqttBacklogTests
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
-    [TestCase(false, Description = "The session has lost the filter, which is subscribed again, and replays a message")]
-    [TestCase(true, Description = "A backlog with the retain flag starts late")]
-    public async Task Reconnect_WithAPresentSession_TellsTheBacklogFromAReplay(bool hasBacklog)
+    [Test]
+    public async Task Reconnect_WithAPresentSession_SubscribesDespiteItsTraffic_AndStoresNoReplayAfterACutProbe()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -195,19 +160,25 @@ public sealed class MqttBacklogTests
         {
             await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
             await GrantAsync(first.GetStream());
-            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Ping));
-            await first.GetStream().WriteAsync((byte[])[0xD0, 0]);
-            await Task.Delay(TimeSpan.FromSeconds(5)); // until no replay is due any more
         }
 
-        using TcpClient second = await listener.AcceptTcpClientAsync();
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0]); // CONNACK and PINGRESP
-        await (hasBacklog ? Task.Delay(TimeSpan.FromSeconds(3)) : GrantAsync(second.GetStream()));
-        await second.GetStream().WriteAsync(Retained(1));
-        await (hasBacklog ? Task.CompletedTask : AnswerAsMosquittoAsync(second.GetStream()));
+        using (TcpClient second = await listener.AcceptTcpClientAsync())
+        {
+            await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8]); // CONNACK, and a QoS 0 message
+            await GrantAsync(second.GetStream());
+            await second.GetStream().WriteAsync(Retained(1));
+            Assert.That((await ReadPacketAsync(second.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
+        }
 
-        await Subscriber.UntilHandledAsync(server, 1);
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT count(value) FROM m"), Is.EqualTo(hasBacklog ? 1 : 0));
+        using TcpClient third = await listener.AcceptTcpClientAsync();
+        await third.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0]);
+        await GrantAsync(third.GetStream());
+        await third.GetStream().WriteAsync(Retained(1));
+        await AnswerAsMosquittoAsync(third.GetStream());
+
+        await Subscriber.UntilHandledAsync(server, 2);
+        Assert.That((await Subscriber.SumAsync(server, "retained"), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo((1, 0)));
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(7));
     }
 
     [Test]
@@ -237,35 +208,22 @@ public sealed class MqttBacklogTests
         await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 30), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, retained + 30);
+        await Subscriber.UntilHandledAsync(server, (2 * retained) + 31); // the rest of the first replay, the backlog, and the second replay
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountUndecided), hidesSys ? Is.Positive : Is.Zero);
     }
 
-    [Test]
-    public async Task Reconnect_AfterASilenceOfTheLink_StillExpectsTheReplay()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using ServerProcess server = await StartAsync(listener, Topic);
-        using (TcpClient first = await listener.AcceptTcpClientAsync())
-        {
-            await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await GrantAsync(first.GetStream());
-            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Ping));
-            await Task.Delay(TimeSpan.FromSeconds(2)); // in which the server must not end the replay
-        }
-
-        using TcpClient second = await listener.AcceptTcpClientAsync();
-        await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0xD0, 0, .. Retained(1)]);
-        await AnswerAsMosquittoAsync(second.GetStream());
-
-        await Subscriber.UntilHandledAsync(server, 1);
-        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
-    }
-
     private static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+
+    // A last message shows that nothing else follows the expected rows.
+    private static async Task AssertStoresAsync(ServerProcess server, Broker broker, string lastTopic, int rows)
+    {
+        await Subscriber.UntilNumberAsync(server, CountAll, rows);
+        await broker.PublishAsync(lastTopic, ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = 'last'", 1);
+        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((rows + 1, 0)));
+    }
 
     private static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
     {
@@ -287,7 +245,6 @@ public sealed class MqttBacklogTests
         while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
         {
             Assert.That(packet[0], Is.Not.EqualTo(0xA2), "UNSUBSCRIBE");
-            await stream.WriteAsync(packet[0] == Ping ? (byte[])[0xD0, 0] : []);
         }
 
         await stream.WriteAsync((byte[])[0x90, (byte)(2 + filters), packet[2], packet[3], .. Enumerable.Repeat<byte>(1, filters)]);

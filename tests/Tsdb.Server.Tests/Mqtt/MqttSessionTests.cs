@@ -5,16 +5,14 @@ namespace Tsdb.Server.Tests.Mqtt;
 
 public sealed class MqttSessionTests
 {
-    [TestCase("mqtt-session-1.json", null)]
-    [TestCase("mqtt-session-1-replaying.json", "tele/#")]
-    public void GoldenFile_IsReadAndWrittenUnchanged(string file, string? replaying)
+    [Test]
+    public void GoldenFile_IsReadAndWrittenUnchanged()
     {
-        byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", file));
+        byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", "mqtt-session-1.json"));
 
         var session = MqttSession.Decode(golden);
 
         Assert.That($"{session.ClientId} {string.Join(' ', session.Filters)}", Is.EqualTo("tsdb0123456789abcdef zigbee2mqtt/+ tele/#"));
-        Assert.That(session.Replaying?.Single(), Is.EqualTo(replaying));
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 
