@@ -86,7 +86,8 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             _batch.Add(next);
         }
 
-        report.Dropped(_batch.Count(delivery => delivery is { IsUnrepeatable: true, Message.Retain: false }), "they could not be stored before the subscriber stopped");
+        int lost = _batch.Count(delivery => delivery is { IsUnrepeatable: true, Message.Retain: false }); // a replay is no loss
+        report.Dropped(lost, "they could not be stored before the subscriber stopped");
         _batch.Clear();
         Volatile.Write(ref _bytes, 0);
     }
