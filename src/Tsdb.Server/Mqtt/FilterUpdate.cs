@@ -26,6 +26,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private volatile string[] _outdated = [];
     private volatile bool _hasSubscribed;
     private MqttSession _session = null!;
+    private string[] _deferred = [];
 
     /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
@@ -33,10 +34,13 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>True from before the first subscription is sent.</summary>
     public bool HasSubscribed => _hasSubscribed;
 
+    /// <summary>True if <see cref="RenewAsync"/> is due.</summary>
+    public bool HasDeferred => _deferred is not [];
+
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
     /// <summary>Makes the changes that need no operator.</summary>
-    /// <remarks>It subscribes to the recorded filters too: the broker may lack one, as after a refusal, a crash or a restore.</remarks>
+    /// <remarks>The broker may lack a recorded filter, as after a refusal, a crash or a restore. In 3.1.1, those alone can wait for the backlog.</remarks>
     /// <param name="session">The stored session.</param>
     /// <param name="isPresent">True if the broker has kept it.</param>
     /// <param name="cancellationToken">Aborts the update.</param>
@@ -44,13 +48,17 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     {
         (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
-        await ChangeAsync(
-            [.. wanted.Except(Replacing).Except(Answered.Filters.Intersect(kept))], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
+        string[] needed = [.. wanted.Except(Replacing).Except(Answered.Filters.Intersect(kept))];
+        _deferred = options.IsVersion5 || _outdated is not [] || needed.Except(kept).Any() ? [] : needed;
+        await ChangeAsync([.. needed.Except(_deferred)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
         if (_outdated is not [] && await probe.IdentifyAsync() != BrokerProduct.Unknown)
         {
             await ReplaceAsync(cancellationToken);
         }
     }
+
+    /// <summary>Subscribes to the recorded filters that were deferred.</summary>
+    public Task RenewAsync(CancellationToken cancellationToken) => ChangeAsync(_deferred, [], cancellationToken);
 
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing() => _outdated is []

@@ -38,14 +38,19 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
     private long _bytes;
+    private long _count;
 
     public long Bytes => Volatile.Read(ref _bytes);
+
+    /// <summary>The number of messages that have arrived.</summary>
+    public long Count => Volatile.Read(ref _count);
 
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public void Add(MqttApplicationMessageReceivedEventArgs received)
     {
         received.AutoAcknowledge = false;
         var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
+        Interlocked.Increment(ref _count);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
         {

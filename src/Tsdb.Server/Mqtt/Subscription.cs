@@ -20,6 +20,7 @@ internal sealed class Subscription : IDisposable
     private readonly BrokerConnection _connection;
     private readonly OriginResolver _origins;
     private readonly CancellationTokenSource _aborted;
+    private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
 
     public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
@@ -101,18 +102,27 @@ internal sealed class Subscription : IDisposable
         }
 
         _origins.TrustsFlag = _options.TrustsRetainFlag || !isPresent; // a new session has no backlog
-        Task subscribing = Filters.SubscribeAsync(session, isPresent, _aborted.Token);
-        _storing = StoreAsync(subscribing);
+        _subscribing = Filters.SubscribeAsync(session, isPresent, _aborted.Token);
+        _storing = StoreAsync();
         try
         {
-            await subscribing;
-            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
-            await Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token);
-            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
+            await ReportAfterAsync(_subscribing);
+            if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, _time))
+            {
+                await ReportAfterAsync(_subscribing = Filters.RenewAsync(_aborted.Token));
+            }
+
+            await ReportAfterAsync(Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token));
         }
         finally
         {
             Filters.Finish();
+        }
+
+        async Task ReportAfterAsync(Task change)
+        {
+            await change;
+            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
         }
     }
 
@@ -124,7 +134,7 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    private async Task StoreAsync(Task subscribing)
+    private async Task StoreAsync()
     {
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
@@ -134,7 +144,7 @@ internal sealed class Subscription : IDisposable
             if (HasWithheld)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.
-                await subscribing;
+                await _subscribing;
                 await _connection.CloseAsync(_aborted.Token);
             }
         }
