@@ -40,7 +40,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
     /// <summary>Makes the changes that need no operator.</summary>
-    /// <remarks>The broker may lack a recorded filter, as after a refusal, a crash or a restore. In 3.1.1, those alone can wait for the backlog.</remarks>
+    /// <remarks>The broker may lack a recorded filter, as after a refusal, a crash or a restore. In 3.1.1, a mere renewal is deferred.</remarks>
     /// <param name="session">The stored session.</param>
     /// <param name="isPresent">True if the broker has kept it.</param>
     /// <param name="cancellationToken">Aborts the update.</param>
@@ -49,7 +49,8 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         string[] needed = [.. wanted.Except(Replacing).Except(Answered.Filters.Intersect(kept))];
-        _deferred = options.IsVersion5 || _outdated is not [] || needed.Except(kept).Any() ? [] : needed;
+        bool isOnlyRenewal = _outdated is [] && needed.All(kept.Contains);
+        _deferred = isOnlyRenewal && !options.IsVersion5 ? needed : [];
         await ChangeAsync([.. needed.Except(_deferred)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
         if (_outdated is not [] && await probe.IdentifyAsync() != BrokerProduct.Unknown)
         {
