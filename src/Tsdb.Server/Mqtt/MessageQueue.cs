@@ -56,13 +56,13 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         {
             Interlocked.Add(ref _bytes, delivery.SizeBytes);
         }
-        else if (delivery.IsUnrepeatable)
-        {
-            report.Dropped(delivery.Message.Retain ? 0 : 1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
-        }
-        else
+        else if (!delivery.IsUnrepeatable)
         {
             Close();
+        }
+        else if (!delivery.Message.Retain) // a replay is no loss
+        {
+            report.Dropped(1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
         }
     }
 

@@ -39,7 +39,7 @@ public sealed class MqttBacklogTests
     [Test]
     public async Task Restart_WhileAedesStallsInARetainedBacklog_StoresAllOfItButNoReplay()
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 3);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 14);
         await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         await broker.PublishAsync("m/a/one", Enumerable.Repeat("{\"n\":1}", 8), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", "3.1.1");

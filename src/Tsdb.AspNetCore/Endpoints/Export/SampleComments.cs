@@ -14,6 +14,8 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
 {
     private const int SamplesPerLine = 1000; // far below the limit of a line
 
+    private OverwrittenIntegers Overwritten => field ??= new(database, selection with { Matchers = [] }, cancellationToken);
+
     /// <summary>Finds the series that neither lines nor comments hold.</summary>
     public IEnumerable<LabelSet> Missing() => LabelsIn(database.Data.Series).Where(series => !HasContext(series))
         .Concat(LabelsIn(database.Data.TypedSeries).Where(series => !HasContext(series) || !FitsLine(series)));
@@ -25,7 +27,6 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
         var json = new JsonText(line);
         var writer = new JsonLineWriter(new JsonValues(IsLossless: true, WritesStaleAsText: true));
         var samples = new ExportedSeries(SamplesPerLine, withMarkers: true);
-        var overwritten = new OverwrittenIntegers(database, selection with { Matchers = [] }, cancellationToken);
         (long[] timestampsNs, double[] values) = (new long[SamplesPerLine], new double[SamplesPerLine]);
         foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.Series, [selection with { Matchers = matchers }], cancellationToken))
         {
@@ -34,7 +35,7 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
             writer.BeginSeries(LabelSet.Of([.. labels.Where(label => !IsContext(label)).Select(label => (label.Name, label.Value))]).Canonical);
             for (samples.Begin(); samples.MoveNext(cursor.Columns);)
             {
-                if (CopyRemaining(samples, hasLines, overwritten.TimesIn(labels, samples), timestampsNs, values) is > 0 and int count)
+                if (CopyRemaining(samples, hasLines, Overwritten.TimesIn(labels, samples), timestampsNs, values) is > 0 and int count)
                 {
                     yield return Comment(() => writer.Write(json, timestampsNs.AsSpan(0, count), values.AsSpan(0, count)));
                 }
