@@ -10,7 +10,6 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Postings;
-using Tsdb.Storage.Schema;
 using Tsdb.Storage.Statistics;
 using Tsdb.Storage.Tenants;
 
@@ -35,10 +34,7 @@ public sealed class TenantStore : ITenantData
         _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers, statistics.DeletedCounts);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
-        var schema = new TenantSchema(stored, _appender, Series, TypedSeries);
-        Schema = schema;
-        var days = new WideDays(schema, Series, () => stored.Appender.ForeignWideWrites);
-        _appender.WithFieldValues = new CopyKeeper(stored.Appender, _labels, new SharingFields(schema, Series, TypedSeries), days).Append;
+        Schema = new TenantSchema(stored, _appender, Series, TypedSeries);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(stored.Databases, _labels);

@@ -5,7 +5,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>A string takes the place of the exact copy of a wide integer with its series and time. The integer stays exact.</summary>
+/// <summary>A string shadows the exact copy of a wide integer with its series and time. The integer stays exact.</summary>
 public sealed class IntegersBesideStringsTests
 {
     private const long Wide = (1L << 60) + 1; // no written value is a float
@@ -35,13 +35,13 @@ public sealed class IntegersBesideStringsTests
     }
 
     [Test]
-    public async Task Strings_OverIntegersThatCorruptionHides_LeaveNoneRounded([Values(3, 1500)] int devices, [Values] bool isCompacted)
+    public async Task Strings_OverIntegersThatCorruptionHides_LeaveThemExact([Values(3, 1500)] int devices, [Values] bool isCompacted)
     {
         var disk = new InMemoryFileSystem();
         await using (TimeSeriesDatabase db = await OpenAsync(disk))
         {
             await WriteAsync(db, Enumerable.Range(0, devices).Select(i => $"m,device={i} v={Wide}i 1"));
-            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=3i 2", "mixed v=1e18 7200000000000", $"signs v={Wide}i 1", "signs v=3u 2"]);
+            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=1.5 2"]);
             await db.CompactAsync();
         }
 
@@ -49,29 +49,51 @@ public sealed class IntegersBesideStringsTests
         blockFiles.ToList().ForEach(file => disk.WriteAllBytes(file.Key, new byte[file.Value.Length]));
         await using (TimeSeriesDatabase db = await OpenAsync(disk))
         {
-            await WriteAsync(db, Enumerable.Range(1, devices - 1).Select(i => $"m,device={i} v=\"text\" 1"));
-            await WriteAsync(db, ["mixed v=\"text\" 1", "mixed v=\"text\" 2", "mixed v=\"text\" 7200000000000", "signs v=\"text\" 1"]);
+            await WriteAsync(db, [.. Enumerable.Range(0, devices).Select(i => $"m,device={i} v=\"text\" 1"), "mixed v=\"text\" 1"]);
         }
 
         blockFiles.ToList().ForEach(file => disk.WriteAllBytes(file.Key, file.Value));
         await using TimeSeriesDatabase repaired = await OpenAsync(disk);
         await (isCompacted ? repaired.CompactAsync() : Task.CompletedTask);
 
-        using InfluxResult result = await repaired.QueryInfluxQLAsync("SELECT v::integer FROM m", new InfluxQueryParameters { Database = "tsdb" });
+        Assert.That(await SelectAsync(repaired, "v::integer FROM m"), Has.Count.EqualTo(devices).And.All.EqualTo($"{Wide}"));
+        Assert.That(await SelectAsync(repaired, "v::string FROM m WHERE v::string = 'text'"), Has.Count.EqualTo(devices));
+        Assert.That(await SelectAsync(repaired, "v::integer FROM mixed WHERE time = 1"), Is.EqualTo([$"{Wide}"]));
+        Assert.That(await SelectAsync(repaired, "v FROM (SELECT v::integer FROM mixed WHERE time = 1)"), Is.EqualTo([$"{Wide}"]));
+        Assert.That(await repaired.QuerySqlAsync<long>("SELECT v FROM m", onWarning: _ => { }).ToListAsync(), Has.Count.EqualTo(devices).And.All.EqualTo(Wide));
+
+        IEnumerable<string> PathsIn(string directory) => disk.List(directory).Select(name => $"{directory}/{name}");
+    }
+
+    [Test]
+    public async Task Strings_InPlaceOfExactCopies_LeaveNoIntegerRounded([Values(3, 1500)] int devices, [Values] bool isCompacted)
+    {
+        // The result is what a compaction of release 0.5.0 leaves.
+        var disk = new InMemoryFileSystem();
+        await using (TimeSeriesDatabase db = await OpenAsync(disk, storesCopies: false))
+        {
+            await WriteAsync(db, Enumerable.Range(1, devices - 1).Select(i => $"m,device={i} v={Wide}i 1"));
+            await WriteAsync(db, [$"mixed v={Wide}i 1", "mixed v=3i 2", "mixed v=1e18 7200000000000", $"signs v={Wide}i 1", "signs v=3u 2"]);
+        }
+
+        await using TimeSeriesDatabase upgraded = await OpenAsync(disk);
+        await WriteAsync(upgraded, [$"m,device=0 v={Wide}i 1", .. Enumerable.Range(1, devices - 1).Select(i => $"m,device={i} v=\"text\" 1")]);
+        await WriteAsync(upgraded, ["mixed v=\"text\" 1", "mixed v=\"text\" 2", "mixed v=\"text\" 7200000000000", "signs v=\"text\" 1"]);
+        await (isCompacted ? upgraded.CompactAsync() : Task.CompletedTask);
+
+        using InfluxResult result = await upgraded.QueryInfluxQLAsync("SELECT v::integer FROM m", new InfluxQueryParameters { Database = "tsdb" });
         Assert.That(result.Statements[0].Hints, Has.One.Contains("left out: integers of 2^53 or more in v that a string has overwritten"));
-        Assert.That(await SelectAsync(repaired, "v::integer FROM m"), Is.EqualTo([$"{Wide}"]));
-        Assert.That(await SelectAsync(repaired, "v::float FROM m"), Has.Count.EqualTo(devices));
-        Assert.That(await SelectAsync(repaired, "v::string FROM m"), Has.Count.EqualTo(devices - 1));
-        Assert.That(await SelectAsync(repaired, "v::integer FROM mixed"), Is.EqualTo(["3", "1000000000000000000"]));
-        Assert.That(await SelectAsync(repaired, "v FROM signs"), Is.EqualTo(["3"]));
+        Assert.That(await SelectAsync(upgraded, "v::integer FROM m"), Is.EqualTo([$"{Wide}"]));
+        Assert.That(await SelectAsync(upgraded, "v::float FROM m"), Has.Count.EqualTo(devices));
+        Assert.That(await SelectAsync(upgraded, "v::string FROM m"), Has.Count.EqualTo(devices - 1));
+        Assert.That(await SelectAsync(upgraded, "v::integer FROM mixed"), Is.EqualTo(["3", "1000000000000000000"]));
+        Assert.That(await SelectAsync(upgraded, "v FROM signs"), Is.EqualTo(["3"]));
         Assert.That(await SqlAsync("v FROM m WHERE v IS NOT NULL"), Is.EqualTo([Wide]));
         Assert.That(await SqlAsync("count(v) FROM m"), Is.EqualTo([1]));
         Assert.That(await SqlAsync("count(*) FROM m"), Is.EqualTo([devices]));
         Assert.That(await SqlAsync("coalesce(v::bigint, -1) FROM mixed ORDER BY time"), Is.EqualTo([-1, 3, 1_000_000_000_000_000_000]));
 
-        IEnumerable<string> PathsIn(string directory) => disk.List(directory).Select(name => $"{directory}/{name}");
-
-        ValueTask<List<long>> SqlAsync(string query) => repaired.QuerySqlAsync<long>("SELECT " + query, onWarning: _ => { }).ToListAsync();
+        ValueTask<List<long>> SqlAsync(string query) => upgraded.QuerySqlAsync<long>("SELECT " + query, onWarning: _ => { }).ToListAsync();
     }
 
     [Test]
@@ -82,19 +104,6 @@ public sealed class IntegersBesideStringsTests
 
         Assert.That(await SelectAsync(db, "v::integer FROM m"), Is.EqualTo(["2000000000000000000", "3"]));
         Assert.That(await db.QuerySqlAsync<long>("SELECT v::bigint FROM m ORDER BY time").ToListAsync(), Is.EqualTo([2_000_000_000_000_000_000, 3]));
-    }
-
-    [Test]
-    public async Task String_OnADayThatHadNoSuchInteger_LeavesItExact(
-        [Values(-86_400_000_000_001, -86_400_000_000_000, -1, 0, 86_399_999_999_999, 86_400_000_000_000)] long timeNs)
-    {
-        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
-        await WriteAsync(db, [$"first v=1i {timeNs}", $"first v=\"text\" {timeNs}"]);
-        await WriteAsync(db, [$"second v={Wide}i {timeNs}"]);
-
-        await WriteAsync(db, [$"second v=\"text\" {timeNs}"]);
-
-        Assert.That(await SelectAsync(db, "v::integer FROM second"), Is.EqualTo([$"{Wide}"]));
     }
 
     [Test]
@@ -156,8 +165,9 @@ public sealed class IntegersBesideStringsTests
         }
     }
 
-    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files) =>
-        TimeSeriesDatabase.OpenAsync("/data", new() { FileSystem = files, Storage = new() { ShardCount = 3, LabelsDatabasesWhenNew = true } });
+    private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, bool storesCopies = true) => TimeSeriesDatabase.OpenAsync(
+        "/data",
+        new() { FileSystem = files, Storage = new() { ShardCount = 3, LabelsDatabasesWhenNew = true }, LineProtocol = new() { StoreStrings = storesCopies } });
 
     private static async Task WriteAsync(TimeSeriesDatabase db, IEnumerable<string> lines, string? database = null)
     {

@@ -9,6 +9,9 @@ internal readonly record struct PageItem(long TimeNs, double Value, ByteString? 
     /// <summary>For the first opaque value of a series: the one before it, which may be empty.</summary>
     public ByteString? Preceding { get; init; }
 
+    /// <summary>The integer beneath an opaque value that is a string; mostly empty.</summary>
+    public ReadOnlyMemory<byte> ShadowedInteger { get; init; }
+
     /// <summary>Several floats, in place of the single one.</summary>
     public FloatRun? Floats { get; init; }
 

@@ -93,7 +93,11 @@ internal static class SeriesPages
         for (bool isFirst = true; values.MoveNext(); isFirst = false)
         {
             ByteString? preceding = isFirst ? ByteString.CopyFrom(values.Preceding) : null;
-            yield return new PageItem(values.TimestampNs, 0, ByteString.CopyFrom(values.Encoded)) { Preceding = preceding };
+            yield return new PageItem(values.TimestampNs, 0, ByteString.CopyFrom(values.Encoded))
+            {
+                Preceding = preceding,
+                ShadowedInteger = values.ShadowedInteger.ToArray(),
+            };
         }
     }
 
@@ -116,6 +120,11 @@ internal static class SeriesPages
 
             for (int i = 0; i < series.HistogramTimesNs.Count; i++)
             {
+                if (ShadowedIntegerAt(series, i) is { IsEmpty: false } integer)
+                {
+                    batch.AddOpaque(handle, series.HistogramTimesNs[i], integer);
+                }
+
                 batch.AddHistogram(handle, series.HistogramTimesNs[i], series.Histograms[i].Span);
             }
         }
@@ -123,6 +132,10 @@ internal static class SeriesPages
         appender.Append(batch);
         return CountOf(page);
     }
+
+    /// <summary>Returns the integer beneath one of the opaque values of a series; mostly empty.</summary>
+    public static ReadOnlySpan<byte> ShadowedIntegerAt(SeriesSamples series, int index) =>
+        index < series.ShadowedIntegers.Count ? series.ShadowedIntegers[index].Span : [];
 
     private static int CountOf(SeriesPage page) => page.Series.Sum(series => series.TimesNs.Count + series.HistogramTimesNs.Count);
 
@@ -149,9 +162,15 @@ internal static class SeriesPages
             return SampleBytes;
         }
 
+        if (!item.ShadowedInteger.IsEmpty)
+        {
+            series.ShadowedIntegers.AddRange(Enumerable.Repeat(ByteString.Empty, series.Histograms.Count - series.ShadowedIntegers.Count));
+            series.ShadowedIntegers.Add(ByteString.CopyFrom(item.ShadowedInteger.Span));
+        }
+
         series.HistogramTimesNs.Add(item.TimeNs);
         series.Histograms.Add(item.Opaque);
         series.Preceding = item.Preceding ?? series.Preceding;
-        return SampleBytes + item.Opaque.Length;
+        return SampleBytes + item.Opaque.Length + item.ShadowedInteger.Length;
     }
 }

@@ -68,16 +68,14 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             samples.Preview((int)records.Shard, records.Bytes.Span);
         }
 
-        // The catalog precedes the wide integers, so that the writer of a string knows that it may replace one.
-        await PassAsync().ConfigureAwait(false);
-        if (samples.State.Count > 0)
-        {
-            await DedicatedThread.RunAsync(() => MergeState(storage, samples.State, FindOwn(first.Source).Start)).ConfigureAwait(false);
-        }
-
         while (!samples.IsComplete)
         {
             await PassAsync().ConfigureAwait(false);
+        }
+
+        if (samples.State.Count > 0)
+        {
+            await DedicatedThread.RunAsync(() => MergeState(storage, samples.State, FindOwn(first.Source).Start)).ConfigureAwait(false);
         }
 
         await storage.SyncAsync(cancellationToken).ConfigureAwait(false);

@@ -46,7 +46,7 @@ internal sealed class SampleDecoder(int writers)
             {
                 (_histograms ??= new HistogramColumns()).Clear();
                 histograms += WalOpaquePayload.TryRead(run.Histograms.Span, _histograms)
-                    ? AddHistograms(_histograms, run.Writer, run.IfAbsent, series)
+                    ? AddHistograms(_histograms, run.Writer, series)
                     : throw Malformed();
             }
         }
@@ -85,22 +85,18 @@ internal sealed class SampleDecoder(int writers)
         return slots.Length - (Batch.Count - before);
     }
 
-    private int AddHistograms(HistogramColumns histograms, uint writer, uint ifAbsent, SeriesHandle?[] series)
+    private int AddHistograms(HistogramColumns histograms, uint writer, SeriesHandle?[] series)
     {
         int skipped = 0;
         for (int i = 0; i < histograms.Count; i++)
         {
-            if (HandleOf(writer, histograms.Series[i], series) is not { } handle)
-            {
-                skipped += Uncounted.Contains(histograms.Series[i]) ? 0 : 1;
-            }
-            else if (i < ifAbsent)
-            {
-                Batch.AddIfAbsent(handle, histograms.TimestampsNs[i], histograms.EncodedAt(i));
-            }
-            else
+            if (HandleOf(writer, histograms.Series[i], series) is { } handle)
             {
                 Batch.AddHistogram(handle, histograms.TimestampsNs[i], histograms.EncodedAt(i));
+            }
+            else if (!Uncounted.Contains(histograms.Series[i]))
+            {
+                skipped++;
             }
         }
 

@@ -57,16 +57,8 @@ internal sealed class SampleEncoder
     {
         if (sample.FirstSampleNs is not { } firstSampleNs)
         {
-            RunOf(series).Synthetic.Add(sample); // only counted
-            if (sample.IsHistogram)
-            {
-                AddHistogram(series, sample.TimestampNs, histogram);
-            }
-            else
-            {
-                Add(series, sample.TimestampNs, value);
-            }
-
+            RunOf(series).Synthetic.Add(sample with { Index = RunOf(series).Count, Slot = series.Series.Value });
+            Add(series, sample.TimestampNs, value);
             return;
         }
 
@@ -91,19 +83,18 @@ internal sealed class SampleEncoder
         for (int writer = _runs.Count - 1; writer >= 0; writer--)
         {
             ShardColumns run = _runs[writer];
-            int opaqueIfAbsent = run.Synthetic.Count(sample => sample.IsHistogram);
             if (run.Count > 0)
             {
                 ByteString floats = Encode(
                     WalSamplesPayload.MaxBytes(run.Count), buffer => WalSamplesPayload.Write(run.Series, run.TimestampsNs, run.Values, buffer));
-                message.Runs.Add(new SampleRun { Writer = (uint)writer, Floats = floats, IfAbsent = (uint)(run.Synthetic.Count - opaqueIfAbsent) });
+                message.Runs.Add(new SampleRun { Writer = (uint)writer, Floats = floats, IfAbsent = (uint)run.Synthetic.Count });
             }
 
             for (int first = 0, count; run.Histograms is { } histograms && first < histograms.Count; first += count)
             {
                 count = WalOpaquePayload.Plan(histograms, first, out int maxBytes);
                 ByteString encoded = Encode(maxBytes, buffer => WalOpaquePayload.Write(histograms, first, count, buffer));
-                message.Runs.Add(new SampleRun { Writer = (uint)writer, Histograms = encoded, IfAbsent = (uint)Math.Clamp(opaqueIfAbsent - first, 0, count) });
+                message.Runs.Add(new SampleRun { Writer = (uint)writer, Histograms = encoded });
             }
 
             run.Clear();

@@ -52,6 +52,11 @@ internal sealed class ShardSamples
 
             while (cursor.Histograms.MoveNext())
             {
+                if (!cursor.Histograms.ShadowedInteger.IsEmpty)
+                {
+                    _encoder.AddHistogram(HandleOf(series), cursor.Histograms.TimestampNs, cursor.Histograms.ShadowedInteger);
+                }
+
                 _encoder.AddHistogram(HandleOf(series), cursor.Histograms.TimestampNs, cursor.Histograms.Encoded);
                 if (_encoder.IsFull)
                 {

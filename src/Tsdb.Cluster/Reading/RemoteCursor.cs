@@ -1,3 +1,4 @@
+using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Histograms;
@@ -157,6 +158,8 @@ internal sealed class RemoteCursor : ISeriesCursor
         public long TimestampNs => _entry!.HistogramTimesNs[_index];
 
         public ReadOnlySpan<byte> Encoded => _entry!.Histograms[_index].Span;
+
+        public ReadOnlySpan<byte> ShadowedInteger => SeriesPages.ShadowedIntegerAt(_entry!, _index);
 
         public ReadOnlySpan<byte> Preceding => _entry!.Preceding.Span;
 

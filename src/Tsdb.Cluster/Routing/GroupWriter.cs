@@ -47,7 +47,6 @@ internal sealed class GroupWriter(GroupContext context)
     private static SeriesHandle?[] Resolve(StorageEngine storage, Samples samples, ShardWriteReply reply, HashSet<uint> colocated)
     {
         List<SeriesHandle?> handles = [];
-        HashSet<LabelSet>? rejected = null;
         foreach (ReadOnlyMemory<byte> next in PackedLabels.Read(samples.Series))
         {
             ReadOnlySpan<byte> stored = next.Span;
@@ -55,21 +54,14 @@ internal sealed class GroupWriter(GroupContext context)
             TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored));
             if (SeriesNamespace.IsColocated(stored))
             {
-                // It follows its float in a message, if that is not stored yet, and is rejected only with it.
                 colocated.Add((uint)handles.Count);
-                bool isRejected = rejected?.Contains(LabelSet.FromTrusted(tenant.Labels.Stored(ColocatedCopies.FloatOf(labels).Canonical, []))) == true;
-                handles.Add(isRejected ? null : storage.Stored.Appender.Resolve(stored));
+                handles.Add(ResolveCopy(storage.Stored.Appender, tenant, stored));
                 reply.Slots.Add(handles[^1]?.Series.Value + 1 ?? 0);
                 continue;
             }
 
             IAppender appender = tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender;
             handles.Add(appender.TryResolve(labels, out SeriesHandle series, out string? reason) ? series : null);
-            if (reason is not null)
-            {
-                (rejected ??= []).Add(LabelSet.FromTrusted(stored));
-            }
-
             if (reason is not null && reply.RejectedSeries++ < MaxErrors)
             {
                 string text = LabelSet.FromTrusted(labels).ToString();
@@ -81,6 +73,10 @@ internal sealed class GroupWriter(GroupContext context)
 
         return [.. handles];
     }
+
+    // A colocated copy follows its float in a message, and is admitted if that was.
+    private static SeriesHandle? ResolveCopy(EngineAppender appender, TenantStore tenant, ReadOnlySpan<byte> stored) =>
+        appender.Contains(tenant.Labels.Stored(ColocatedCopies.FloatOf(SeriesNamespace.AsWritten(stored)).Canonical, [])) ? appender.Resolve(stored) : null;
 
     private async Task ApplyAsync(StorageEngine storage, ShardWrite request, ShardWriteReply reply, CancellationToken cancellationToken)
     {

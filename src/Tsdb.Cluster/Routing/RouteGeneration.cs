@@ -4,7 +4,6 @@ using Tsdb.Encoding.Bits;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Head.Series;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
@@ -94,7 +93,7 @@ internal sealed class RouteGeneration
 
         var labels = new ArrayBufferWriter<byte>();
         CopyLabels(series, labels);
-        return _colocated[series] = table.Resolve(ColocatedLabels.Of(labels.WrittenSpan));
+        return _colocated[series] = table.Resolve(WideIntegers.ColocatedWith(labels.WrittenSpan));
     }
 
     private (uint First, uint Others) Store(ReadOnlySpan<byte> pairs)

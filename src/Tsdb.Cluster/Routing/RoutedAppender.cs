@@ -12,9 +12,7 @@ namespace Tsdb.Cluster.Routing;
 /// <param name="space">The namespace of the tenant in which series are resolved.</param>
 /// <param name="table">The series of all tenants.</param>
 /// <param name="writer">Sends the samples.</param>
-/// <param name="copies">Keeps the integers that its strings would make inexact.</param>
-internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer, RoutedCopyKeeper copies)
-    : IRoutingAppender
+internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer) : IRoutingAppender
 {
     private const int StackBytes = 1024;
     private const int MaxPendingBytes = 4 << 20;
@@ -85,7 +83,6 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
         if (batch.Routed is PendingWrite pending)
         {
             long before = Correction(pending);
-            await copies.PrepareAsync(pending, cancellationToken).ConfigureAwait(false);
             await writer.SendAsync(pending, table, durability, cancellationToken).ConfigureAwait(false);
             tenant.Writer.Count(Correction(pending) - before);
         }

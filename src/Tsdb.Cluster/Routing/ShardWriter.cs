@@ -28,12 +28,10 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private readonly BufferPool<WriteSplitter> _splitters = new();
     private uint _lastTag;
 
-    /// <summary>False while a member runs release 0.5.0, which would show the labels of colocated copies as tags.</summary>
-    public bool WritesColocatedCopies => context.Map.Members.All(member => PeerRelease.KnowsColocatedCopies(member.Version));
-
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
+    /// <remarks>Release 0.5.0 would show the labels of colocated copies as tags, so there are none while a member runs it.</remarks>
     public Task SendAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken) =>
-        pending.HasExactCopies && WritesColocatedCopies
+        pending.HasExactCopies && context.Map.Members.All(member => PeerRelease.KnowsColocatedCopies(member.Version))
             ? SendCopiesLastAsync(pending, pending.TakeExactCopies(table), durability, cancellationToken)
             : SendPartsAsync(pending, durability, cancellationToken);
 

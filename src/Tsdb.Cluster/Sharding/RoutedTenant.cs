@@ -17,8 +17,6 @@ using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
-using Tsdb.Storage.Postings;
-using Tsdb.Storage.Schema;
 using Exemplar = Tsdb.Model.Exemplars.Exemplar;
 using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
 
@@ -38,11 +36,11 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     private readonly RoutedSchema _schema =
         new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest, new ClusterSeriesSource(parts.Reader, allowsPartial: true, tenant.Id));
 
-    public IAppender Appender => field ??= AppenderOf(tenant.Labels);
+    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
 
-    public IAppender TypedAppender => field ??= AppenderOf(tenant.TypedLabels);
+    public IAppender TypedAppender { get; } = new RoutedAppender(tenant, tenant.TypedLabels, parts.Table, parts.Writer);
 
     public ISeriesSource TypedSeries { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id) { IsTyped = true };
 
@@ -113,14 +111,6 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
                orderby series.Key
                select new SeriesExemplars(series.Key, [.. series]),
         ];
-    }
-
-    private RoutedAppender AppenderOf(SeriesNamespace space)
-    {
-        var floats = new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id);
-        var fields = new SharingFields(_schema, floats, new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id) { IsTyped = true });
-        var days = new WideDays(_schema, floats, foreignWrites: () => 0); // every node of shard groups writes colocated copies
-        return new RoutedAppender(tenant, space, parts.Table, parts.Writer, new RoutedCopyKeeper(tenant, fields, days, parts.Table, parts.Writer));
     }
 
     private List<ShardReadPart> Read(ShardRead request, ShardSet shards, CancellationToken cancellationToken)

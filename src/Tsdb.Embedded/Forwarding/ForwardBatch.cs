@@ -29,8 +29,7 @@ internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSe
     public List<Tombstone> Deletions { get; } = [];
 
     public ForwardedSeries? SeriesOf(ReadOnlySpan<byte> storedLabels) =>
-        SeriesNamespace.OwnerOf(storedLabels) == TenantId.Default && !SeriesNamespace.IsColocated(storedLabels)
-        && SeriesNamespace.AsWritten(storedLabels) is var labels && data.Includes(labels)
+        SeriesNamespace.OwnerOf(storedLabels) == TenantId.Default && SeriesNamespace.AsWritten(storedLabels) is var labels && data.Includes(labels)
             ? new ForwardedSeries(LabelSet.FromTrusted(labels), SeriesNamespace.KindOf(storedLabels) == NamespaceKind.Typed)
             : null;
 

@@ -49,16 +49,12 @@ internal sealed class ForwardedData(StorageEngine storage, DatabaseResolver data
         Math.Max(storage.Stored.Periods.OldestKeptNsOf(series.Canonical), storage.Stored.Retention.OldestKeptNs(Tenant.Id)),
         Tenant.Schema.OldestKeptNs(DatabaseOf(series), series[SchemaNames.PolicyLabel]));
 
-    /// <summary>Returns the stored typed value of a field, given the labels of its float series; null if there is none.</summary>
-    public byte[]? FindTyped(LabelSet series, string field, long timeNs) => Find(SchemaNames.WithField(series, field), ColocatedCopies.None, timeNs);
-
-    /// <summary>Returns the colocated copy of a float; null if there is none.</summary>
-    public byte[]? FindColocated(LabelSet series, long timeNs) => Find(series, ColocatedCopies.Only, timeNs);
-
-    private byte[]? Find(LabelSet series, LabelMatcher kind, long timeNs)
+    /// <summary>Returns the stored typed value of a field, and the integer that it shadows, given the labels of its float series; null for none.</summary>
+    public (byte[] Visible, byte[] Shadowed)? FindTyped(LabelSet floats, string field, long timeNs)
     {
+        LabelSet series = SchemaNames.WithField(floats, field);
         using IReadPoint? point = Tenant.TypedSeries.TakeReadPoint(); // waits for the other shards of a write
-        var selection = new SeriesSelection([.. SeriesCover.Of(series).Matchers, kind], new TimeRange(timeNs, timeNs))
+        var selection = new SeriesSelection(SeriesCover.Of(series).Matchers, new TimeRange(timeNs, timeNs))
         {
             AsWritten = true,
             Notes = new(),
@@ -67,9 +63,9 @@ internal sealed class ForwardedData(StorageEngine storage, DatabaseResolver data
         using ISeriesCursor cursor = Tenant.TypedSeries.Select(selection, CancellationToken.None);
         while (cursor.MoveNext())
         {
-            if (ColocatedCopies.FloatOf(cursor.Labels).Equals(series) && cursor.Histograms is var values && values.MoveNext())
+            if (cursor.Labels.SequenceEqual(series.Canonical) && cursor.Histograms is var values && values.MoveNext())
             {
-                return values.Encoded.ToArray();
+                return (values.Encoded.ToArray(), values.ShadowedInteger.ToArray());
             }
         }
 

@@ -11,7 +11,7 @@ namespace Tsdb.Embedded.Forwarding;
 /// <summary>Joins the fields of one measurement and tag set by time, and writes them as lines. Not thread-safe.</summary>
 /// <param name="output">Receives the lines.</param>
 /// <param name="storage">Has the copies of integers that the batch lacks.</param>
-/// <param name="seeksCopies">False if the batch has all stored values of its times, other than colocated copies.</param>
+/// <param name="seeksCopies">False if the batch has all stored values of its times, other than shadowed integers.</param>
 internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, bool seeksCopies)
 {
     private const int MaxLineBytes = 1 << 18; // fields that were written separately may not fit the limit of a line together
@@ -99,7 +99,7 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
         FieldType type = column.Layout.TypeAt(_timeNs);
         if (copy is null && type.IsInteger && twin is [OpaqueValue.TextTag, ..] && MayHaveCopy(column, value))
         {
-            return false; // the string has overwritten the integer, and the target would take its float for exact
+            return false; // an earlier release has let the string overwrite the integer, and the target would take its float for exact
         }
 
         int length = copy is null ? Format(value, type, text) : FormatCopy(copy, text);
@@ -115,7 +115,9 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
     private static bool MayHaveCopy(Column column, double value) => Math.Abs(value) >= OpaqueValue.WideInteger && column.Layout.HasIntegers;
 
     private byte[]? FindTwin(Column column, double value) =>
-        seeksCopies && MayHaveCopy(column, value) ? storage.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs) : null;
+        seeksCopies && MayHaveCopy(column, value) ? FindStored(column)?.Visible : null;
+
+    private (byte[] Visible, byte[] Shadowed)? FindStored(Column column) => storage.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs);
 
     private byte[]? CopyOf(Column column, double value, byte[]? twin)
     {
@@ -124,8 +126,8 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
             return null;
         }
 
-        byte[]? copy = twin is [OpaqueValue.TextTag, ..] ? storage.FindColocated(column.Series.Labels, _timeNs) : twin;
-        return OpaqueValue.IsInteger(copy) && OpaqueValue.Decode(copy).AsDouble() == value ? copy : null;
+        byte[]? copy = twin is [OpaqueValue.TextTag, ..] ? FindStored(column)?.Shadowed : twin;
+        return OpaqueValue.IsInteger(copy) && OpaqueValue.Decode(copy).RoundsTo(value) ? copy : null;
     }
 
     private static int FormatCopy(byte[] copy, Span<byte> text) => copy[0] == OpaqueValue.SignedTag

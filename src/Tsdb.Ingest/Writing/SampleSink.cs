@@ -225,7 +225,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     public bool AcceptsStart(long startMs, long timestampMs) =>
         Starts is not null && StartTimes.IsRecent(startMs, timestampMs) && CheckTime(startMs) == SeriesFault.None;
 
-    /// <summary>Adds a synthetic sample whose timestamp the caller has checked. See <see cref="WriteBatch.AddIfAbsent(SeriesHandle, long, double)"/>.</summary>
+    /// <summary>Adds a synthetic sample whose timestamp the caller has checked. See <see cref="WriteBatch.AddIfAbsent"/>.</summary>
     public void AddIfAbsent(SeriesHandle series, long timestampMs, double value)
     {
         if (series.IsStored())

@@ -29,6 +29,9 @@ public interface IHistogramReader
     /// <exception cref="Errors.CorruptionException">The stored bytes are not a valid histogram.</exception>
     NativeHistogram Read();
 
+    /// <summary>The <see cref="Schema.ShadowedIntegers">integer beneath</see> the current string; mostly empty. A copy of the sample writes it first.</summary>
+    internal ReadOnlySpan<byte> ShadowedInteger => [];
+
     /// <summary>Reads the same samples in runs, in place of <see cref="MoveNext"/>; null if the source has no runs.</summary>
     internal IOpaqueRunReader? Runs => null;
 }

@@ -1,6 +1,7 @@
 namespace Tsdb.Model.Reading;
 
 /// <summary>Reads the opaque values of one series in runs, with the guarantees of <see cref="IHistogramReader"/>. Not thread-safe.</summary>
+/// <remarks>A value may be a pair of <see cref="Schema.ShadowedIntegers"/>.</remarks>
 internal interface IOpaqueRunReader
 {
     /// <summary>Advances to the next run; returns false at the end.</summary>

@@ -9,21 +9,13 @@ namespace Tsdb.Model.Reading;
 /// <summary>Reads the samples at some series and times, with one selection that narrows a given one. Those that do not exist are omitted.</summary>
 internal static class SamplesAt
 {
-    /// <summary>The floats that may stand for wide integers.</summary>
-    public static ValueFilter Wide { get; } = new([(double.MinValue, -OpaqueValue.WideInteger), (OpaqueValue.WideInteger, double.MaxValue)], []);
-
     /// <summary>Returns floats.</summary>
     public static Dictionary<Point, FieldValue> Floats(ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
         Read(source, points, within, cursor => cursor.Columns.ReadSamples().Select(one => (one.TimestampNs, FieldValue.From(one.Value))), cancellationToken);
 
-    /// <summary>Returns <see cref="Wide"/> floats.</summary>
-    public static Dictionary<Point, FieldValue> WideFloats(
-        ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
-        Read(source, points, within with { ValueFilter = Wide }, WideFloatsOf, cancellationToken);
-
-    /// <summary>Returns strings and exact integers. A colocated copy is found by the labels of its float.</summary>
+    /// <summary>Returns exact integers, or the strings in their place. A colocated copy is found by the labels of its float.</summary>
     public static Dictionary<Point, FieldValue> Values(ISeriesSource source, List<Point> points, SeriesSelection within, CancellationToken cancellationToken) =>
-        Read(source, points, within, ValuesOf, cancellationToken);
+        Read(source, points, within, CopiesOf, cancellationToken);
 
     /// <summary>Returns the strings and exact integers of a cursor's current series.</summary>
     public static IEnumerable<(long TimestampNs, FieldValue Value)> ValuesOf(ISeriesCursor cursor)
@@ -34,23 +26,11 @@ internal static class SamplesAt
         }
     }
 
-    /// <summary>Returns the <see cref="Wide"/> floats of a cursor's current series. Runs whose statistics show none are not decoded.</summary>
-    public static IEnumerable<(long TimestampNs, FieldValue Value)> WideFloatsOf(ISeriesCursor cursor)
+    private static IEnumerable<(long TimestampNs, FieldValue Value)> CopiesOf(ISeriesCursor cursor)
     {
-        for (IColumnReader runs = cursor.Columns; runs.MoveNext();)
+        for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
         {
-            if (runs.Current.Statistics is not { } known || Wide.Overlaps(known.Min, known.Max))
-            {
-                (long[] timesNs, double[] values) = (new long[runs.Current.Count], new double[runs.Current.Count]);
-                runs.Read(timesNs, values);
-                for (int i = 0; i < values.Length; i++)
-                {
-                    if (Wide.Contains(values[i]))
-                    {
-                        yield return (timesNs[i], FieldValue.From(values[i]));
-                    }
-                }
-            }
+            yield return (values.TimestampNs, OpaqueValue.Decode(values.ShadowedInteger.IsEmpty ? values.Encoded : values.ShadowedInteger));
         }
     }
 

@@ -22,9 +22,6 @@ internal sealed record DatabaseSchema
     /// <summary>The field that owns each metric name.</summary>
     public ImmutableDictionary<string, FieldEntry> Owners { get; private init; } = [];
 
-    /// <summary>The number of fields for which <see cref="FieldEntry.SharesTypedSeries"/> holds.</summary>
-    public int SharingFieldCount { get; private init; }
-
     /// <summary>By measurement.</summary>
     public ImmutableDictionary<string, DatabaseTagEntry> DatabaseTags { get; private init; } = [];
 
@@ -104,7 +101,6 @@ internal sealed record DatabaseSchema
         {
             Measurements = Measurements.SetItem(field.Measurement, FieldsOf(field.Measurement).SetItem(field.Name, field)),
             Owners = field.OwnsMetricName ? Owners.SetItem(field.MetricName, field) : OwnersWithout(field),
-            SharingFieldCount = SharingFieldsWithout(field) + (field.SharesTypedSeries ? 1 : 0),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
         TagEntry tag => this with { Tags = Tags.SetItem(tag.Measurement, TagsOf(tag.Measurement).Add(tag)) },
@@ -123,7 +119,6 @@ internal sealed record DatabaseSchema
                 ? Measurements.SetItem(field.Measurement, rest)
                 : Measurements.Remove(field.Measurement),
             Owners = OwnersWithout(field),
-            SharingFieldCount = SharingFieldsWithout(field),
         },
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.Remove(tag.Measurement) },
         TagEntry tag => this with
@@ -155,9 +150,6 @@ internal sealed record DatabaseSchema
         PolicyEntry? chosen = Array.Find(visible, policy => policy.IsDefault);
         return [.. visible.Select(policy => policy with { IsDefault = policy == chosen })];
     }
-
-    private int SharingFieldsWithout(FieldEntry field) =>
-        SharingFieldCount - (FieldsOf(field.Measurement).GetValueOrDefault(field.Name) is { SharesTypedSeries: true } ? 1 : 0);
 
     // While a replica replays older records over newer ones, two fields can claim a name.
     private ImmutableDictionary<string, FieldEntry> OwnersWithout(FieldEntry field) =>

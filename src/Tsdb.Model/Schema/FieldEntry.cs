@@ -41,7 +41,7 @@ internal sealed record FieldEntry(string Measurement, string Name, ImmutableArra
     /// <summary>The number of <see cref="Types"/> that were written before the first period.</summary>
     public int EarlierTypeCount { get; init; }
 
-    /// <summary>True if it has both strings and integers, so that a string can replace the exact copy of a wide integer.</summary>
+    /// <summary>True if it has both strings and integers, so that a string can shadow the exact copy of a wide integer.</summary>
     public bool SharesTypedSeries => Types.Contains(FieldType.Text) && (Types.Contains(FieldType.Signed64) || Types.Contains(FieldType.Unsigned64));
 
     // The types of the floats outside of all periods.

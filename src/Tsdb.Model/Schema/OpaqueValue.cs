@@ -32,15 +32,6 @@ internal static class OpaqueValue
     /// <summary>True for the exact copy of an integer.</summary>
     public static bool IsInteger(ReadOnlySpan<byte> encoded) => encoded is [SignedTag or UnsignedTag, ..] and { Length: IntegerBytes };
 
-    /// <summary>Encodes a signed or unsigned integer.</summary>
-    public static byte[] EncodeInteger(FieldValue integer)
-    {
-        byte[] encoded = new byte[IntegerBytes];
-        encoded[0] = integer.Type == FieldType.Signed64 ? SignedTag : UnsignedTag;
-        BinaryPrimitives.WriteUInt64LittleEndian(encoded.AsSpan(1), encoded[0] == SignedTag ? (ulong)integer.AsInt64() : integer.AsUInt64());
-        return encoded;
-    }
-
     /// <summary>Decodes a value.</summary>
     /// <exception cref="CorruptionException">The bytes are not a field value.</exception>
     public static FieldValue Decode(ReadOnlySpan<byte> encoded) =>

@@ -38,9 +38,6 @@ public sealed class WriteBatch
     /// <summary>True if the batch has the exact copy of an integer.</summary>
     internal bool HasWideIntegers { get; private set; }
 
-    /// <summary>True if the batch has a string.</summary>
-    internal bool HasStrings { get; private set; }
-
     /// <summary>Adds one float sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
@@ -117,7 +114,6 @@ public sealed class WriteBatch
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
         MaySplitRows = true;
         HasWideIntegers |= OpaqueValue.IsInteger(encoded);
-        HasStrings |= encoded[0] == OpaqueValue.TextTag;
         Count++;
     }
 
@@ -127,14 +123,6 @@ public sealed class WriteBatch
         ShardColumns columns = _shards[series.Shard];
         columns.Synthetic.Add(new SyntheticSample(columns.Count, IsHistogram: false, series.Series.Value, timestampNs, FirstSampleNs: null));
         Add(series, timestampNs, value);
-    }
-
-    /// <summary>Like the other overload, for the opaque column.</summary>
-    internal void AddIfAbsent(SeriesHandle series, long timestampNs, ReadOnlySpan<byte> encoded)
-    {
-        ShardColumns columns = _shards[series.Shard];
-        AddOpaque(series, timestampNs, encoded);
-        columns.Synthetic.Add(new SyntheticSample(columns.Histograms!.Count - 1, IsHistogram: true, series.Series.Value, timestampNs, FirstSampleNs: null));
     }
 
     /// <summary>Adds a zero at the start time of a counter, which is dropped if the series has a stored sample at or after that time.</summary>
@@ -166,7 +154,7 @@ public sealed class WriteBatch
             shard.Clear();
         }
 
-        (Count, MaySplitRows, HasWideIntegers, HasStrings) = (0, false, false, false);
+        (Count, MaySplitRows, HasWideIntegers) = (0, false, false);
     }
 
     /// <summary>Empties the columns and releases those that have grown large.</summary>

@@ -138,9 +138,9 @@ internal sealed class LooseReader(
         _opaque.Reset(_chunks, range);
         while (_opaque.MoveNext())
         {
-            ReadOnlySpan<byte> encoded = _opaque.Encoded;
+            ReadOnlySpan<byte> stored = _opaque.Stored;
             _sampleTimesNs.Add(_opaque.TimestampNs);
-            _sampleBits.Add(column.AddEntry(encoded[0], encoded[1..]));
+            _sampleBits.Add(column.AddEntry(stored[0], stored[1..]));
         }
     }
 

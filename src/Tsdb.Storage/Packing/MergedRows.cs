@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Writing.Lookup;
 
@@ -143,10 +144,16 @@ internal sealed class MergedRows(MergePlan plan)
             if (isInFrom[rows[i]])
             {
                 int target = targets.IsEmpty ? i : targets[i];
-                (bits[target], isPresent[target]) = (fromBits[rows[i]] + firstEntry, true);
+                long value = fromBits[rows[i]] + firstEntry;
+                bits[target] = isPresent[target] && from.EntryCount > 0 ? Overwrite(to, (int)bits[target], (int)value) : value;
+                isPresent[target] = true;
             }
         }
     }
+
+    // Returns the entry that remains of two.
+    private static int Overwrite(RowColumn column, int older, int newer) =>
+        ShadowedIntegers.Join(column.Entries.EntryAt(older), column.Entries.EntryAt(newer)) is { } pair ? column.AddEntry(pair[0], pair.AsSpan(1)) : newer;
 
     private static void AddTimes(InputRows input, ReadOnlySpan<int> rows, List<long> into)
     {

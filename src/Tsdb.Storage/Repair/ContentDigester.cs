@@ -155,14 +155,17 @@ internal sealed class ContentDigester(
 
             while (cursor.MayHaveHistograms && cursor.Histograms.MoveNext())
             {
+                ReadOnlySpan<byte> shadowed = cursor.Histograms.ShadowedInteger;
                 ReadOnlySpan<byte> encoded = cursor.Histograms.Encoded;
-                if (_sample.Length < ValueOffset + encoded.Length)
+                int valueBytes = shadowed.Length + encoded.Length;
+                if (_sample.Length < ValueOffset + valueBytes)
                 {
-                    Array.Resize(ref _sample, ValueOffset + encoded.Length);
+                    Array.Resize(ref _sample, ValueOffset + valueBytes);
                 }
 
-                encoded.CopyTo(_sample.AsSpan(ValueOffset));
-                AddSample(cursor.Histograms.TimestampNs, encoded.Length, seed: 1);
+                shadowed.CopyTo(_sample.AsSpan(ValueOffset));
+                encoded.CopyTo(_sample.AsSpan(ValueOffset + shadowed.Length));
+                AddSample(cursor.Histograms.TimestampNs, valueBytes, seed: 1);
             }
 
             void AddSample(long timestampNs, int valueBytes, long seed)

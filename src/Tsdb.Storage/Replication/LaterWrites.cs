@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Replication;
@@ -8,6 +9,7 @@ internal sealed class LaterWrites : IDisposable
 {
     private readonly Func<CancellationToken, ValueTask> _sync;
     private readonly HashSet<(LabelSet Series, long TimestampNs)> _unwritten;
+    private readonly HashSet<(LabelSet Series, long TimestampNs)> _withoutIntegers;
     private readonly WalFeed _feed;
     private readonly WalDecoder _decoder;
 
@@ -19,8 +21,9 @@ internal sealed class LaterWrites : IDisposable
     public LaterWrites(WalSource log, Func<CancellationToken, ValueTask> sync, IReadOnlyList<WalPosition> since, IEnumerable<(LabelSet, long)> samples)
     {
         (_sync, _unwritten) = (sync, [.. samples]);
+        _withoutIntegers = [.. _unwritten];
         _feed = since.Count == log.Ends.Length ? log.Read(since) : throw new WalGoneException("the shard count has changed");
-        _decoder = new WalDecoder(since.Select(_ => new LabeledSampleVisitor((series, timestampNs, _, _) => _unwritten.Remove((series, timestampNs)))));
+        _decoder = new WalDecoder(since.Select(_ => new LabeledSampleVisitor(OnSample)));
     }
 
     /// <summary>Reads the WAL up to its present end; the next call resumes there. Blocks.</summary>
@@ -41,5 +44,17 @@ internal sealed class LaterWrites : IDisposable
     /// <summary>Returns true if one of the samples has been written in the WAL that was read.</summary>
     public bool Include(LabelSet series, long timestampNs) => !_unwritten.Contains((series, timestampNs));
 
+    /// <summary>Like <see cref="Include"/>, but only the exact copy of an integer counts.</summary>
+    public bool IncludeInteger(LabelSet series, long timestampNs) => !_withoutIntegers.Contains((series, timestampNs));
+
     public void Dispose() => _feed.Dispose();
+
+    private void OnSample(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
+    {
+        _unwritten.Remove((series, timestampNs));
+        if (OpaqueValue.IsInteger(encoded))
+        {
+            _withoutIntegers.Remove((series, timestampNs));
+        }
+    }
 }

@@ -4,6 +4,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Shards;
@@ -29,12 +30,14 @@ internal sealed class ReturnedSamples
     private readonly ISeriesSource _existing;
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
     private readonly TailOverwrites _overwrites = new();
+    private readonly TailOverwrites _integerOverwrites = new(); // a string only shadows an integer
     private readonly WalDecoder _previewDecoder;
     private readonly int _shardCount;
     private readonly WriteBatch _batch;
     private readonly Dictionary<LabelSet, List<Entry>> _samples = []; // of the current records
     private readonly Dictionary<long, double> _floats = [];           // the existing samples of one series
-    private readonly Dictionary<long, byte[]> _opaque = [];
+    private readonly Dictionary<long, byte[]> _opaque = [];           // without the integers
+    private readonly Dictionary<long, byte[]> _integers = [];
     private readonly List<(LabelSet Series, Entry Sample)> _deferred = []; // conflicts with existing samples, or all samples of a wide pass
     private WalDecoder _decoder;
     private long _deferredBytes;
@@ -59,7 +62,7 @@ internal sealed class ReturnedSamples
     /// <summary>Divides the feed.</summary>
     public TailPasses Passes { private get; init; } = new(MaxDeferredBytes / EntryBytes);
 
-    /// <summary>The last state record of each key so far. It is complete after the first pass, and the caller merges it.</summary>
+    /// <summary>The last state record of each key so far, which the caller merges at the end.</summary>
     public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
 
     /// <summary>Returns the virtual shards whose samples are merged; null for all.</summary>
@@ -103,10 +106,15 @@ internal sealed class ReturnedSamples
     {
         await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
         _overwrites.Rewind();
+        _integerOverwrites.Rewind();
         (_pass, _decoder) = (_pass + 1, CreateDecoder(Collect, state: null));
     }
 
     private static TimeRange RangeOf(List<Entry> samples) => new(samples.Min(sample => sample.TimestampNs), samples.Max(sample => sample.TimestampNs));
+
+    // Returns true if this database is known not to have written a rival of a sample since the WALs diverged.
+    private static bool IsLatest(LabelSet series, Entry sample, LaterWrites? later) =>
+        later is not null && !(sample.IsInteger ? later.IncludeInteger(series, sample.TimestampNs) : later.Include(series, sample.TimestampNs));
 
     private WalDecoder CreateDecoder(LabeledSampleVisitor.OnSample onSample, HashSet<StateRecord>? state) =>
         new(Enumerable.Range(0, _shardCount).Select(_ => new LabeledSampleVisitor(onSample) { State = state }));
@@ -163,7 +171,6 @@ internal sealed class ReturnedSamples
         _batch.Reset();
         (int count, int dropped) = (0, 0);
         ShardSet? shards = Shards();
-        var integers = new ReturnedIntegers();
         foreach ((LabelSet labels, List<Entry> samples) in _samples.Where(series => ShardFilter.Includes(shards, series.Key.Canonical)))
         {
             Read(labels, samples, cancellationToken);
@@ -171,7 +178,7 @@ internal sealed class ReturnedSamples
             Tombstone[] deletions = [.. _deletions().Where(deletion => deletion.Matches(labels.Canonical))];
             foreach (Entry sample in samples)
             {
-                Entry? existing = ExistingAt(sample.TimestampNs);
+                Entry? existing = RivalOf(sample);
                 bool isDeleted = Array.Exists(deletions, deletion => deletion.Range.Contains(sample.TimestampNs));
                 bool differs = existing?.HasValueOf(sample) == false;
                 if (!isDeleted && defers && (Passes.IsWide(_pass) || (differs && FindLater is not null)))
@@ -180,27 +187,31 @@ internal sealed class ReturnedSamples
                     continue;
                 }
 
-                bool prevails = !isDeleted && (existing is null || later?.Include(labels, sample.TimestampNs) == false);
-                integers.Add(labels, sample.TimestampNs, sample.Value, sample.Opaque, prevails, givesWay: differs && !prevails);
-                if (prevails && (existing is null || differs))
+                bool prevails = !isDeleted && (existing is null || IsLatest(labels, sample, later));
+                bool isChange = existing is null || differs;
+                count += prevails && isChange ? 1 : 0;
+                dropped += !prevails && differs ? 1 : 0;
+                byte[]? text = sample.IsInteger ? _opaque.GetValueOrDefault(sample.TimestampNs) : null; // which an integer replaces on either node
+                if ((isChange || text is not null) && (prevails ? sample : existing) is { } remaining)
                 {
-                    Write(series, sample);
-                    count++;
+                    Write(series, remaining);
                 }
-                else if (differs)
+
+                bool replacesText = prevails && later?.Include(labels, sample.TimestampNs) == false;
+                if (text is not null && !replacesText)
                 {
-                    Write(series, existing!.Value);
-                    dropped++;
+                    _batch.AddOpaque(series, sample.TimestampNs, text);
                 }
             }
         }
 
-        integers.KeepCopies(_appender, _batch);
         return (count, dropped);
     }
 
-    private Entry? ExistingAt(long timestampNs) => _opaque.TryGetValue(timestampNs, out byte[]? opaque) ? new Entry(timestampNs, 0, opaque)
-        : _floats.TryGetValue(timestampNs, out double value) ? new Entry(timestampNs, value, Opaque: null)
+    // Returns the existing sample that cannot remain beside a returned one.
+    private Entry? RivalOf(Entry sample) =>
+        (sample.IsInteger ? _integers : _opaque).TryGetValue(sample.TimestampNs, out byte[]? opaque) ? sample with { Value = 0, Opaque = opaque }
+        : _floats.TryGetValue(sample.TimestampNs, out double value) ? sample with { Value = value, Opaque = null }
         : null;
 
     private void Write(SeriesHandle series, Entry sample)
@@ -220,6 +231,7 @@ internal sealed class ReturnedSamples
     {
         _floats.Clear();
         _opaque.Clear();
+        _integers.Clear();
         LabelMatcher[] matchers = [.. labels.Select(label => new LabelMatcher(MatchType.Equal, label.Name, label.Value))];
         using ISeriesCursor cursor = _existing.Select(new SeriesSelection(matchers, RangeOf(samples)), cancellationToken);
         while (cursor.MoveNext())
@@ -238,9 +250,13 @@ internal sealed class ReturnedSamples
             _floats[sample.TimestampNs] = sample.Value;
         }
 
-        while (cursor.Histograms.MoveNext())
+        for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
         {
-            _opaque[cursor.Histograms.TimestampNs] = cursor.Histograms.Encoded.ToArray();
+            (OpaqueValue.IsInteger(values.Encoded) ? _integers : _opaque)[values.TimestampNs] = values.Encoded.ToArray();
+            if (!values.ShadowedInteger.IsEmpty)
+            {
+                _integers[values.TimestampNs] = values.ShadowedInteger.ToArray();
+            }
         }
     }
 
@@ -248,11 +264,21 @@ internal sealed class ReturnedSamples
     {
         _overwrites.Add(series, timestampNs);
         Passes.Add(value, encoded);
+        if (OpaqueValue.IsInteger(encoded))
+        {
+            _integerOverwrites.Add(series, timestampNs);
+        }
     }
 
     private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
-        if (!_overwrites.IsOverwritten(series, timestampNs) && Passes.Of(timestampNs, value, encoded) == _pass)
+        bool isOverwritten = _overwrites.IsOverwritten(series, timestampNs); // must see the integers too
+        if (OpaqueValue.IsInteger(encoded))
+        {
+            isOverwritten = _integerOverwrites.IsOverwritten(series, timestampNs);
+        }
+
+        if (!isOverwritten && Passes.Of(timestampNs, value, encoded) == _pass)
         {
             Add(series, new Entry(timestampNs, value, encoded.IsEmpty ? null : encoded.ToArray()));
         }
@@ -265,6 +291,8 @@ internal sealed class ReturnedSamples
     /// <param name="Opaque">The opaque value; null for a float.</param>
     private readonly record struct Entry(long TimestampNs, double Value, byte[]? Opaque)
     {
+        public bool IsInteger => OpaqueValue.IsInteger(Opaque);
+
         public bool HasValueOf(Entry other) => Opaque is not null || other.Opaque is not null
             ? Opaque.AsSpan().SequenceEqual(other.Opaque)
             : BitConverter.DoubleToInt64Bits(Value) == BitConverter.DoubleToInt64Bits(other.Value);

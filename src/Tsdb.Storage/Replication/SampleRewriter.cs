@@ -62,6 +62,11 @@ internal sealed class SampleRewriter(IAppender appender, AppendGate clients, ISe
 
         while (cursor.Histograms.MoveNext())
         {
+            if (cursor.Histograms.ShadowedInteger is { IsEmpty: false } integer)
+            {
+                batch.AddOpaque(series, cursor.Histograms.TimestampNs, integer);
+            }
+
             batch.AddOpaque(series, cursor.Histograms.TimestampNs, cursor.Histograms.Encoded);
         }
 

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Replication;
 /// <summary>Assigns each sample of a WAL tail to a merge pass. A wide integer's float and copies get the same pass, which fits in memory.</summary>
 /// <remarks>
 /// These samples can be far apart in the tail, and have only their time in common. Other samples come first, because a copy must not replace that of a
-/// float which is still to be overwritten. Strings come last, because one must not replace a copy before the colocated one is stored.
+/// float which is still to be overwritten. Strings come last, because an integer would replace them.
 /// </remarks>
 /// <param name="maxWideSamples">The average number of samples in a wide pass.</param>
 internal sealed class TailPasses(int maxWideSamples)

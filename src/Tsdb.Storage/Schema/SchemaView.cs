@@ -32,26 +32,6 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     /// <inheritdoc/>
     public IReadOnlyCollection<string> DatabasesLackingTags => CachedWhere(schema => schema.LacksTags);
 
-    /// <summary>The number of fields for which <see cref="FieldEntry.SharesTypedSeries"/> holds. Never blocks.</summary>
-    public int SharingFieldCount
-    {
-        get
-        {
-            int count = 0;
-            foreach (KeyValuePair<string, DatabaseSchema> database in Cached.Of(tenant).Databases) // without LINQ, which a first write would have to compile
-            {
-                count += database.Value.SharingFieldCount;
-            }
-
-            return count;
-        }
-    }
-
-    /// <summary>The metric names of those fields. Never blocks.</summary>
-    public IEnumerable<string> SharingMetrics => Cached.Of(tenant).Databases.Values.Where(schema => schema.SharingFieldCount > 0)
-        .SelectMany(schema => schema.Measurements.Values.SelectMany(fields => fields.Values))
-        .Where(entry => entry.SharesTypedSeries).Select(entry => entry.MetricName).Distinct();
-
     /// <summary>The state that writers use.</summary>
     protected abstract SchemaState Cached { get; }
 

@@ -56,9 +56,6 @@ internal sealed class TenantAppender(
         set => Volatile.Write(ref _otherSeries, value);
     }
 
-    /// <summary>Appends the batches with strings or wide integers: see <see cref="CopyKeeper"/>, which needs the tenant's catalog.</summary>
-    public Action<WriteBatch, Action<WriteBatch>>? WithFieldValues { private get; set; }
-
     /// <summary>Samples appended so far.</summary>
     public long Samples => Interlocked.Read(ref _samples);
 
@@ -115,7 +112,7 @@ internal sealed class TenantAppender(
         {
             ThrowIfClosed();
             direct.ThrowIfClosed();
-            stored.Append(batch, WithFieldValues);
+            stored.Append(batch);
             Count(count);
         }
         finally

@@ -7,7 +7,7 @@ using Tsdb.Tables.Storage;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Reads the strings of a typed series, with their stored dictionaries if there are any, or else its exact integers.</summary>
-/// <remarks>Among strings, an integer is null. Among integers, a string is empty.</remarks>
+/// <remarks>Among strings, an integer is null. Among integers, a string is the integer that it shadows, or else empty.</remarks>
 internal sealed class OpaqueReader(BatchMemory memory, StatementContext context) : StoredReader(context)
 {
     private const int MaxRunSamples = 1024;
@@ -66,7 +66,8 @@ internal sealed class OpaqueReader(BatchMemory memory, StatementContext context)
 
         foreach (long number in stored.Numbers)
         {
-            Add(stored.EntryAt((int)number));
+            ReadOnlySpan<byte> entry = stored.EntryAt((int)number);
+            Add(ShadowedIntegers.Visible(entry), ShadowedIntegers.Beneath(entry));
         }
 
         return _values.Values;
@@ -85,16 +86,20 @@ internal sealed class OpaqueReader(BatchMemory memory, StatementContext context)
 
             memory.Reserve(ref _timesNs, count + 1, count)[count] = _samples.TimestampNs;
             sizeBytes += _samples.Encoded.Length;
-            Add(_samples.Encoded);
+            Add(_samples.Encoded, _samples.ShadowedInteger);
         }
 
         CountRun(_values.Count);
         return _timesNs.AsMemory(0, _values.Count);
     }
 
-    private void Add(ReadOnlySpan<byte> encoded)
+    private void Add(ReadOnlySpan<byte> encoded, ReadOnlySpan<byte> shadowed)
     {
-        if (encoded.StartsWith(OpaqueValue.TextTag))
+        if (!ReadsStrings && !shadowed.IsEmpty)
+        {
+            _values.Add(OpaqueValue.Decode(shadowed));
+        }
+        else if (encoded.StartsWith(OpaqueValue.TextTag))
         {
             _values.Extend(1, FieldType.Text)[0] = _values.Strings.Add(ReadsStrings ? encoded[1..] : []);
         }

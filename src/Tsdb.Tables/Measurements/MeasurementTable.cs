@@ -79,7 +79,7 @@ internal sealed class MeasurementTable(
     /// <summary>Like the other overload, given the fields that <see cref="Find"/> has returned.</summary>
     public TableRows? OpenRows(StoredField[] stored, ScanColumns columns, ScanRequest request)
     {
-        if (request.IsBySeries || !Array.Exists(stored, field => field.IsInCatalog) || HasColocatedCopies(stored, request))
+        if (request.IsBySeries || !Array.Exists(stored, field => field.IsInCatalog))
         {
             return null;
         }
@@ -141,19 +141,6 @@ internal sealed class MeasurementTable(
         }
 
         return series;
-    }
-
-    // Their salts differ from series to series, so they are no column of a row.
-    private bool HasColocatedCopies(StoredField[] stored, ScanRequest request)
-    {
-        StoredField[] sharing = Array.FindAll(stored, field => field.Entry.SharesTypedSeries);
-        if (sharing.Length == 0)
-        {
-            return false;
-        }
-
-        SeriesSelection copies = SelectionOf(Array.ConvertAll(sharing, field => field with { IsTyped = true, IsColocated = true }), request);
-        return context.Store.TypedSeries.LabelValues(LabelNames.MetricName, copies with { Limit = 1 }, context.Stop).Count > 0;
     }
 
     private SeriesSelection SelectionOf(LabelMatcher[] all, ScanRequest request) =>

@@ -66,7 +66,7 @@ internal sealed class PieceColumns
         values.Reset(stored.Count, FieldType.None).Clear();
         for (int row = 0; row < stored.Count; row++)
         {
-            if (stored.IsPresent[row] && entries.EntryAt((int)entries.Numbers[row]) is [OpaqueValue.TextTag, ..] text)
+            if (stored.IsPresent[row] && ShadowedIntegers.Visible(entries.EntryAt((int)entries.Numbers[row])) is [OpaqueValue.TextTag, ..] text)
             {
                 values.Set(row, OpaqueValue.Decode(text));
             }
@@ -117,7 +117,7 @@ internal sealed class PieceColumns
         }
 
         RowColumn copies = _converting.Copies ??= _reader.ReadField(index);
-        return copies.IsPresent[row] ? OpaqueValue.Decode(copies.Entries.EntryAt((int)copies.Bits[row])) : default;
+        return copies.IsPresent[row] ? ShadowedIntegers.DecodeCopy(copies.Entries.EntryAt((int)copies.Bits[row])) : default;
     }
 
     private (LabelSet Tags, long TimeNs) Identify(int row)

@@ -123,6 +123,10 @@ public sealed class WideIntegerTests
 
         Assert.That(report.Errors, Is.Empty);
         Assert.That(Read(timeNs: 1), Is.EqualTo((Repeat(First, Hosts), "")));
+
+        _cluster.RunUntil(_cluster.Servers[0].Running!.Member.Commands.MoveAsync(A.Shards("0-511"), "2", CancellationToken.None), "there is no quorum");
+        _cluster.RunUntil(() => _cluster.Map.IsSettled, "the move does not end");
+        Assert.That(Read(timeNs: 1), Is.EqualTo((Repeat(First, Hosts), "")));
     }
 
     [Test]

@@ -62,7 +62,7 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
-    public async Task ForwardAndExport_IntegerThatAStringHasOverwritten_CarryItsFloatButNoInteger()
+    public async Task ForwardAndExport_StringOverAnIntegerOfAMissingBlock_CarryBoth()
     {
         await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
         {
@@ -78,6 +78,31 @@ public sealed class ServerForwardingTests
         }
 
         Directory.Move(_directory["away"], block);
+        await using ServerProcess target = await StartTargetAsync(false);
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await Site.UntilSentAsync(source);
+
+        Assert.That(
+            await target.Client.GetStringAsync("/query?db=plant&epoch=ns&q=SELECT v::integer, v::string FROM m"),
+            Does.Contain("""[[1,9007199254740993,"a"],[2,9007199254740995,null]]"""));
+        Assert.That(await Exports.OfAsync(source), Has.One.Contains("9007199254740993i"));
+        await Exports.AssertEqualAsync(source, target, atLeast: 3);
+    }
+
+    [Test]
+    public async Task ForwardAndExport_IntegerThatAStringHasOverwritten_CarryItsFloatButNoInteger()
+    {
+        // The result is what a compaction of release 0.5.0 leaves.
+        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"], "--write-store-strings", "false"))
+        {
+            await Site.WriteAsync(earlier, "m v=9007199254740993i 1");
+        }
+
+        await using (ServerProcess later = await ServerProcess.StartAsync(_directory["source"]))
+        {
+            await Site.WriteAsync(later, "m v=\"a\" 1\nm v=9007199254740995i 2");
+        }
+
         await using ServerProcess target = await StartTargetAsync(false);
         await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
         await Site.UntilSentAsync(source);

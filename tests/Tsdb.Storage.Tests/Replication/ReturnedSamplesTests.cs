@@ -149,58 +149,46 @@ public sealed class ReturnedSamplesTests
         Assert.That(ReadIntegers(now, hosts), Is.All.EqualTo(isAcknowledged ? [New, 7, Old, New, New] : (long[])[Old, Old, Old, New, New]));
     }
 
-    [Test]
-    public async Task ReturnedSamples_WideIntegerWhoseCopyGivesWayToAString_GetsAColocatedCopy([Values] bool ownsMetricName, [Values] bool hadInteger)
+    // Each node has written a sequence of integers (i) and strings (s) at one time, after a common one.
+    [TestCase("", "is", "", "tail", "tail")]
+    [TestCase("", "si", "", "tail", null)]
+    [TestCase("i", "s", "", "common", "tail")]
+    [TestCase("is", "i", "", "tail", null)]
+    [TestCase("is", "is", "", "tail", "tail")]
+    [TestCase("", "i", "s", "tail", "later")]
+    [TestCase("i", "is", "s", "tail", "later")]
+    [TestCase("", "i", "is", "later", "later")]
+    [TestCase("s", "is", "i", "later", "tail")]
+    public async Task ReturnedSamples_IntegersAndStrings_LeaveTheLastOfEachOnBothNodes(string common, string tail, string later, string integer, string? text)
     {
-        const long Old = (1L << 60) + 1, New = (1L << 61) + 1;
-        LabelSet typed = LabelSet.OfMetric("m_id", (SchemaNames.FieldLabel, "id"));
-        LabelSet floats = ownsMetricName ? LabelSet.OfMetric("m_id") : typed;
+        Dictionary<string, long> integers = new() { ["common"] = (1L << 60) + 1, ["tail"] = (1L << 60) + 2, ["later"] = (1L << 60) + 3 };
         await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
         await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
-        await (hadInteger ? now.WriteAsync((floats, 1, Old)) : Task.CompletedTask);
-        WalPosition[] promotion = [.. now.Engine.Log.Ends];
-        await WriteOpaqueAsync(now, CopyOf(typed), [OpaqueValue.TextTag]);
-        await (hadInteger ? WriteOpaqueAsync(now, ColocatedLabels.Of(floats.Canonical), OpaqueValue.EncodeInteger(FieldValue.From(Old))) : Task.CompletedTask);
-        await former.WriteAsync((floats, 1, New));
-        await WriteOpaqueAsync(former, CopyOf(typed), OpaqueValue.EncodeInteger(FieldValue.From(New)));
-        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
+        await Task.WhenAll(WriteAsync(former, common, "common"), WriteAsync(now, common, "common"));
+        (WalPosition[] divergence, WalPosition[] promotion) = ([.. former.Engine.Log.Ends], [.. now.Engine.Log.Ends]);
+        await Task.WhenAll(WriteAsync(former, tail, "tail"), WriteAsync(now, later, "later"));
+
+        for (int repetition = 0; repetition < 2; repetition++)
         {
-            FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
-        };
+            var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
+            {
+                FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
+            };
+            await MergeAsync(ReadTail(former, divergence), returned);
+            Assert.That(now.ReadValues().Single().Slot, Is.EqualTo(new TypedSlot(integers[integer], text)));
+        }
 
-        await MergeAsync(ReadTail(former), returned);
+        List<(long, byte[])> replayed = [];
+        var decoder = new WalDecoder(promotion.Select(_ => new LabeledSampleVisitor((_, timeNs, _, encoded) => replayed.Add((timeNs, encoded.ToArray())))));
+        ReadTail(now, promotion).ForEach(run => decoder.Read(run.Shard, run.Bytes));
+        await former.WriteValuesAsync([.. replayed]);
+        Assert.That(former.ReadValues(), Is.EqualTo(now.ReadValues()));
 
-        Assert.That(now.ReadAll()[floats], Is.EqualTo(new Sample[] { new(1, New) }));
-        Assert.That(Read(now, typed, ColocatedCopies.None), Is.EqualTo(FieldValue.From("")));
-        Assert.That(Read(now, floats, ColocatedCopies.Only), Is.EqualTo(FieldValue.From(New)));
+        Task WriteAsync(EngineHarness node, string kinds, string name) =>
+            node.WriteValuesAsync([.. kinds.Select(kind => (1L, kind == 'i' ? FieldValues.Encode(integers[name]) : FieldValues.Encode(name)))]);
     }
 
-    [Test]
-    public async Task ReturnedSamples_StringOverAReplicatedInteger_FollowsItsColocatedCopy()
-    {
-        const long Wide = (1L << 60) + 1;
-        LabelSet series = LabelSet.OfMetric("id");
-        await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
-        await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
-        await WriteIntegersAsync(now, [series], Wide, 1);
-        WalPosition[] promotion = [.. now.Engine.Log.Ends];
-        await WriteOpaqueAsync(former, CopyOf(series), [OpaqueValue.TextTag]);
-        await WriteOpaqueAsync(former, ColocatedLabels.Of(series.Canonical), OpaqueValue.EncodeInteger(FieldValue.From(Wide)));
-        var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
-        {
-            FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
-        };
-
-        await MergeAsync(ReadTail(former), returned, afterPass: () => Assert.That(
-            (FieldValue[])[Read(now, series, ColocatedCopies.None), Read(now, series, ColocatedCopies.Only)], Has.Some.EqualTo(FieldValue.From(Wide))));
-
-        Assert.That(Read(now, series, ColocatedCopies.None), Is.EqualTo(FieldValue.From("")));
-    }
-
-    private static FieldValue Read(EngineHarness harness, LabelSet series, LabelMatcher kind) => SamplesAt.Values(
-        harness.Engine.Tenant(TenantId.Default).TypedSeries, [(series, 1)], new SeriesSelection([kind], TimeRange.All), default).Values.FirstOrDefault();
-
-    private static async Task MergeAsync(List<(int Shard, byte[] Bytes)> tail, ReturnedSamples returned, Action? afterPass = null)
+    private static async Task MergeAsync(List<(int Shard, byte[] Bytes)> tail, ReturnedSamples returned)
     {
         tail.ForEach(run => returned.Preview(run.Shard, run.Bytes));
         while (!returned.IsComplete)
@@ -211,13 +199,12 @@ public sealed class ReturnedSamplesTests
             }
 
             await returned.FinishPassAsync(CancellationToken.None);
-            afterPass?.Invoke();
         }
     }
 
-    private static List<(int Shard, byte[] Bytes)> ReadTail(EngineHarness former)
+    private static List<(int Shard, byte[] Bytes)> ReadTail(EngineHarness node, WalPosition[]? from = null)
     {
-        using WalFeed feed = former.Engine.Log.Read([new WalPosition(1, 0), new WalPosition(1, 0)]);
+        using WalFeed feed = node.Engine.Log.Read(from ?? [new WalPosition(1, 0), new WalPosition(1, 0)]);
         List<(int Shard, byte[] Bytes)> tail = [];
         while (feed.TryRead() is { } part)
         {
@@ -227,22 +214,13 @@ public sealed class ReturnedSamplesTests
         return tail;
     }
 
-    private static async Task WriteOpaqueAsync(EngineHarness harness, byte[] stored, byte[] encoded)
-    {
-        IAppender appender = harness.Engine.Stored.Appender;
-        var batch = new WriteBatch(appender.ShardCount);
-        batch.AddOpaque(appender.Resolve(stored), 1, encoded);
-        appender.Append(batch);
-        await appender.WaitAsync(batch, Durability.Always, CancellationToken.None);
-    }
-
     private static byte[] CopyOf(LabelSet series) => SeriesNamespace.Of(TenantId.Default, isTyped: true).Stored(series.Canonical, []).ToArray();
 
     private static async Task WriteIntegersAsync(EngineHarness harness, LabelSet[] series, long value, params long[] timesNs)
     {
         IAppender appender = harness.Engine.Stored.Appender;
         var batch = new WriteBatch(appender.ShardCount);
-        byte[] copy = OpaqueValue.EncodeInteger(FieldValue.From(value));
+        byte[] copy = FieldValues.Encode(value);
         foreach ((LabelSet labels, long timeNs) in series.SelectMany(_ => timesNs, ValueTuple.Create))
         {
             batch.Add(appender.Resolve(labels.Canonical), timeNs, value);

@@ -29,6 +29,11 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
                 {
                     (isString ? strings : integers).Add(field);
                 }
+
+                if (!values.ShadowedInteger.IsEmpty)
+                {
+                    integers.Add(field);
+                }
             }
         }
 

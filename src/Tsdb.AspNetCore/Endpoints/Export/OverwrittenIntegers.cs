@@ -26,7 +26,7 @@ internal sealed class OverwrittenIntegers(OpenDatabase database, SeriesSelection
             return null;
         }
 
-        var wide = samples.TimestampsNs.ToArray().Zip(samples.Values.ToArray()).Where(one => SamplesAt.Wide.Contains(one.Second)).ToDictionary();
+        var wide = samples.TimestampsNs.ToArray().Zip(samples.Values.ToArray()).Where(one => IsWide(one.Second)).ToDictionary();
         List<Point> typed = [.. from name in _fields[series.MetricName] from timeNs in wide.Keys select (SchemaNames.WithField(series, name), timeNs)];
         List<Point> atStrings = [.. from one in ReadTyped(typed, any) where one.Value.Type == FieldType.Text select (series, one.Key.TimestampNs)];
         Dictionary<Point, FieldValue> copies = ReadTyped(atStrings, any with { Matchers = [ColocatedCopies.Only] });
@@ -41,11 +41,13 @@ internal sealed class OverwrittenIntegers(OpenDatabase database, SeriesSelection
         ];
     }
 
+    private static bool IsWide(double value) => Math.Abs(value) >= OpaqueValue.WideInteger;
+
     private static bool HasWide(ReadOnlySpan<double> values)
     {
         foreach (double value in values)
         {
-            if (Math.Abs(value) >= OpaqueValue.WideInteger)
+            if (IsWide(value))
             {
                 return true;
             }

@@ -26,7 +26,7 @@ internal sealed record BlockMeta
     /// <summary>The version of blocks with dictionary chunks, tiered or not.</summary>
     public const int DictionaryFormatVersion = 7;
 
-    /// <summary>The version of blocks with packs, tiered or not.</summary>
+    /// <summary>The version of blocks with packs or shadowed integers, tiered or not.</summary>
     public const int PackedFormatVersion = 8;
 
     /// <summary>The newest version that this release reads.</summary>

@@ -48,10 +48,16 @@ internal sealed unsafe class OpaqueRewriter(bool sealsFieldValues = false)
 
         for (; hasMore; hasMore = _reader.MoveNext())
         {
-            Append(_reader.TimestampNs, _reader.Encoded, writer);
+            Append(_reader.TimestampNs, ReadFor(writer), writer);
         }
 
         FinishChunk(writer);
+    }
+
+    private ReadOnlySpan<byte> ReadFor(BlockWriter writer)
+    {
+        writer.HasShadowedIntegers |= !_reader.ShadowedInteger.IsEmpty;
+        return _reader.Stored;
     }
 
     // Cuts where floats are cut, so that all fields of a line share their timestamps. A cut needs one chunk of lookahead.
@@ -59,7 +65,7 @@ internal sealed unsafe class OpaqueRewriter(bool sealsFieldValues = false)
     {
         do
         {
-            _samples.Add(_reader.TimestampNs, _reader.Encoded);
+            _samples.Add(_reader.TimestampNs, ReadFor(writer));
             if (_samples.Count >= 2 * ColumnCutter.MaxSamples || _samples.LengthBytes >= 2 * MaxSealedBytes)
             {
                 SealFirst(writer, isLast: false);
@@ -103,7 +109,8 @@ internal sealed unsafe class OpaqueRewriter(bool sealsFieldValues = false)
             _unit = TimeUnit.Seconds;
 
             // Field values are often sparse, and cutting them at each window would leave chunks that are mostly overhead.
-            (_maxSamples, _windowEndNs) = OpaqueValue.IsFieldValue(encoded) ? (MaxFieldValues, long.MaxValue) : (MaxHistograms, TimeWindow.EndOf(timestampNs));
+            bool isFieldValue = OpaqueValue.IsFieldValue(ShadowedIntegers.Visible(encoded));
+            (_maxSamples, _windowEndNs) = isFieldValue ? (MaxFieldValues, long.MaxValue) : (MaxHistograms, TimeWindow.EndOf(timestampNs));
         }
 
         _unit = GorillaEncoder.CoarsestUnit(timestampNs, _unit);

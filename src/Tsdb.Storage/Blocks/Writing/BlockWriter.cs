@@ -76,6 +76,9 @@ internal sealed class BlockWriter : IDisposable
     /// <summary>See <see cref="BlockMeta.RolledUp"/>.</summary>
     public IReadOnlyList<string> RolledUp { get; set; } = [];
 
+    /// <summary>Set if a chunk has a pair of <see cref="Model.Schema.ShadowedIntegers"/>, which earlier releases would take for corruption.</summary>
+    public bool HasShadowedIntegers { get; set; }
+
     /// <summary>Samples added so far, in series and in finished packs.</summary>
     public long SampleCount => _seriesSampleCount + (_packs?.Totals.SampleCount ?? 0);
 
@@ -195,7 +198,8 @@ internal sealed class BlockWriter : IDisposable
         _chunks.Dispose(); // Windows cannot rename a directory with open files
         BlockMeta meta = _initialMeta with
         {
-            FormatVersion = _hasDictionaries ? BlockMeta.DictionaryFormatVersion
+            FormatVersion = HasShadowedIntegers ? BlockMeta.PackedFormatVersion
+                : _hasDictionaries ? BlockMeta.DictionaryFormatVersion
                 : _hasHistogramColumns ? BlockMeta.HistogramFormatVersion
                 : RollupNs != 0 ? BlockMeta.RollupFormatVersion
                 : _initialMeta.FormatVersion,
@@ -315,9 +319,9 @@ internal sealed class BlockWriter : IDisposable
             file.WriteSection(SectionType.Codebooks, _sealed.Codebooks);
         }
 
-        if (meta.FormatVersion == BlockMeta.PackedFormatVersion)
+        if (_packs is { Totals.SampleCount: > 0 })
         {
-            _packs!.Write(file);
+            _packs.Write(file);
         }
 
         filter?.Write(file);

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
@@ -24,7 +25,13 @@ internal sealed class MergedOpaqueReader(RecentTimestamps? recent = null) : IHis
     public long TimestampNs => Current.TimestampNs;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Encoded => Current.Encoded;
+    public ReadOnlySpan<byte> Encoded => ShadowedIntegers.Visible(Stored);
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> ShadowedInteger => ShadowedIntegers.Beneath(Stored);
+
+    /// <summary>Both of the above, as a block holds them.</summary>
+    public ReadOnlySpan<byte> Stored => Current.Stored;
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> Preceding => Current.Preceding;
@@ -91,7 +98,7 @@ internal sealed class MergedOpaqueReader(RecentTimestamps? recent = null) : IHis
             othersNs = Math.Min(othersNs, Math.Max(layer.TimestampNs, _current.TimestampNs));
             if (layer.TimestampNs == _current.TimestampNs)
             {
-                _current.Take();
+                layer.Overwrite(_current);
                 _current = layer;
             }
             else if (layer.TimestampNs < _current.TimestampNs)

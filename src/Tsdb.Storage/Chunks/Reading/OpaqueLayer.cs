@@ -5,6 +5,7 @@ using Tsdb.Encoding.Opaque;
 using Tsdb.Encoding.Raw;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Chunks.Reading;
@@ -18,6 +19,7 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
     private double[] _addresses = [];
     private TimeRange _range;
     private HiddenTimes? _hidden; // of the chunk that is decoded
+    private (long TimestampNs, byte[] Stored)? _pair; // the last sample that has taken over the integer of an older layer
     private int _chunk; // the chunk to open next
     private int _position;
     private (int From, int To) _undecoded; // the rest of the range in a sealed chunk, which is decoded a segment at a time
@@ -31,12 +33,14 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
     /// <summary>The current sample's timestamp; valid after <see cref="TryFill"/> returned true.</summary>
     public long TimestampNs => _samples.TimestampsNs[_position];
 
-    /// <summary>The current sample's opaque value.</summary>
-    public ReadOnlySpan<byte> Encoded => _samples.ValueAt(_position);
+    /// <summary>The current sample's opaque value, which may be a pair of <see cref="ShadowedIntegers"/>.</summary>
+    public ReadOnlySpan<byte> Stored => JoinedPair ?? _samples.ValueAt(_position);
 
     /// <summary>The opaque value before the current sample; empty when that is the first of its chunk, or hidden.</summary>
     public ReadOnlySpan<byte> Preceding =>
         _position > 0 && _hidden?.Contains(_samples.TimestampsNs[_position - 1]) is not true ? _samples.ValueAt(_position - 1) : [];
+
+    private byte[]? JoinedPair => _pair is { } pair && pair.TimestampNs == TimestampNs ? pair.Stored : null;
 
     /// <summary>Empties the layer for another rank.</summary>
     public void Reset(long rank, TimeRange range)
@@ -49,6 +53,7 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
         _chunk = 0;
         _position = 0;
         _undecoded = default;
+        _pair = null;
     }
 
     /// <summary>Adds a chunk; chunks come in time order.</summary>
@@ -61,13 +66,25 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
     /// <summary>Consumes the current sample.</summary>
     public void Take() => _position++;
 
+    /// <summary>Consumes the next sample of an older layer, which has the time of the next one here. A string keeps its integer.</summary>
+    public void Overwrite(OpaqueLayer older)
+    {
+        older.TryFill();
+        if (!ShadowedIntegers.IntegerOf(older.Stored).IsEmpty && TryFill() && ShadowedIntegers.Join(older.Stored, Stored) is { } pair)
+        {
+            _pair = (TimestampNs, pair);
+        }
+
+        older.Take();
+    }
+
     /// <summary>Consumes the samples that a filter lacks, but stops at the last decoded one, and at the last one before a time.</summary>
     public void SkipUnless(ValueFilter filter, long beforeNs)
     {
         ReadOnlySpan<long> timestampsNs = _samples.TimestampsNs;
         int position = _position;
         while (_hidden is null && position + 1 < timestampsNs.Length && timestampsNs[position + 1] < beforeNs && timestampsNs[position + 1] <= _range.MaxTimeNs
-            && !filter.Contains(_samples.ValueAt(position)))
+            && !filter.Contains(ShadowedIntegers.Visible(_samples.ValueAt(position))))
         {
             position++;
         }
@@ -135,6 +152,13 @@ internal sealed class OpaqueLayer(RecentTimestamps? recent)
     /// <summary>Moves the current sample to a buffer, and decoded ones that follow it, within limits of time, count and size.</summary>
     public void TakeUpTo(long maxTimeNs, int maxCount, int maxBytes, OpaqueSamples into)
     {
+        if (JoinedPair is { } pair)
+        {
+            into.Add(TimestampNs, pair);
+            Take();
+            return;
+        }
+
         int count = _hidden is null ? CountUpTo(_samples.TimestampsNs[_position..], Math.Min(maxTimeNs, _range.MaxTimeNs)) : 1;
         count = _samples.CountWithin(_position, Math.Min(count, maxCount), maxBytes);
         into.AddRange(_samples, _position, count);

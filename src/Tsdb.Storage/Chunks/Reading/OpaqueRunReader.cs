@@ -83,8 +83,7 @@ internal sealed class OpaqueRunReader(MergedOpaqueReader owner) : IOpaqueRunRead
             bool hasNext = layer.TryPeek(out long nextNs);
             if (hasNext && first is not null && nextNs == firstNs)
             {
-                layer.TryFill();
-                layer.Take();
+                first.Overwrite(layer);
                 hasNext = layer.TryPeek(out nextNs);
             }
 

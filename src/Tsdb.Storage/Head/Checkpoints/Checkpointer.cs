@@ -166,6 +166,11 @@ internal sealed class Checkpointer(
             reader.Reset(leaves, TimeRange.All);
             while (reader.MoveNext())
             {
+                if (!reader.ShadowedInteger.IsEmpty)
+                {
+                    writer.AddOpaque(slot, reader.TimestampNs, reader.ShadowedInteger);
+                }
+
                 writer.AddOpaque(slot, reader.TimestampNs, reader.Encoded);
             }
         }

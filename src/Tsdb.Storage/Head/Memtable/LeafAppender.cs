@@ -30,8 +30,7 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
     public AppendStatus Add(uint slot, long timestampNs, double value)
     {
         uint* recent = _recent.GetOrAdd(slot, ref _cursor);
-        uint floor = list.FloorNear(*recent, slot, timestampNs);
-        floor = floor == 0 ? list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf) : floor;
+        uint floor = FloorOf(*recent, slot, timestampNs);
         if (floor == 0 || list.At(floor)->Series != slot)
         {
             additions.Add(slot, part, timestampNs);
@@ -49,6 +48,20 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
 
         *recent = floor;
         return AddTo(floor, timestampNs, value);
+    }
+
+    /// <summary>Returns the value that <see cref="Add"/> would replace, if any.</summary>
+    public double? Find(uint slot, long timestampNs)
+    {
+        uint floor = FloorOf(*_recent.GetOrAdd(slot, ref _cursor), slot, timestampNs);
+        if (floor == 0 || list.At(floor)->Series != slot || list.At(floor)->State is not { Kind: NodeKind.Leaf } state)
+        {
+            return null;
+        }
+
+        var samples = (LeafSample*)arena.At(state.Piece);
+        int position = LeafSample.FirstNotBeforeFromEnd(samples, state.Count, timestampNs);
+        return position < state.Count && samples[position].TimestampNs == timestampNs ? samples[position].Value : null;
     }
 
     /// <summary>Deletes the samples of a series in a range. Affected leaves are replaced by copies; an emptied leaf stays linked.</summary>
@@ -69,6 +82,9 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
             }
         }
     }
+
+    private uint FloorOf(uint recent, uint slot, long timestampNs) =>
+        list.FloorNear(recent, slot, timestampNs) is not 0 and uint near ? near : list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf);
 
     private void DeleteFrom(ChunkNode* leaf, TimeRange range)
     {

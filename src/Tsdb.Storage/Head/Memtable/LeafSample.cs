@@ -19,6 +19,8 @@ internal struct LeafSample
 
     public readonly long TimestampNs => LittleEndian(_timestamp);
 
+    public readonly double Value => BitConverter.Int64BitsToDouble(LittleEndian((long)_value));
+
     /// <summary>Atomically replaces the value in place. Returns false if the bits are unchanged.</summary>
     public bool TrySetValue(double value)
     {

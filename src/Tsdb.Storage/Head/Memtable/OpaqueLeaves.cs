@@ -8,7 +8,7 @@ namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>
 /// The opaque samples of a memtable: sorted leaves in a separate skip list, whose values are addresses of <see cref="StoredOpaqueValue"/>. The last write wins
-/// for a series and timestamp.
+/// for a series and timestamp, but keeps <see cref="ShadowedIntegers"/>.
 /// </summary>
 /// <remarks>
 /// Single writer; readers follow the rules of <see cref="LeafAppender"/>. A value's bytes are written before its address is published, and neither change
@@ -23,6 +23,7 @@ internal sealed unsafe class OpaqueLeaves
     private readonly SkipList _list;
     private readonly LeafAppender _leaves;
     private NativeArena.Cursor _cursor;
+    private bool _hasIntegers;
     private (ulong Hash, double Address)[]? _recentTexts; // by hash; address 0 for none
 
     public OpaqueLeaves(NativeArena arena, PieceAllocator pieces, AdditionLog additions)
@@ -40,8 +41,12 @@ internal sealed unsafe class OpaqueLeaves
     /// <param name="encoded">At most <see cref="OpaqueValue.MaxLengthBytes"/> bytes; copied.</param>
     /// <returns>True if the timestamp is new, false if a sample was replaced.</returns>
     /// <exception cref="OutOfMemoryException">Allocation failed; nothing changed.</exception>
-    public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded) =>
-        _leaves.Add(slot, timestampNs, encoded[0] == OpaqueValue.TextTag ? Share(encoded) : Store(encoded)) == AppendStatus.Late;
+    public bool Add(uint slot, long timestampNs, ReadOnlySpan<byte> encoded)
+    {
+        _hasIntegers |= OpaqueValue.IsInteger(encoded);
+        double address = encoded[0] == OpaqueValue.TextTag ? StoreString(slot, timestampNs, encoded) : Store(encoded);
+        return _leaves.Add(slot, timestampNs, address) == AppendStatus.Late;
+    }
 
     public bool Contains(uint slot) => _list.First(slot) != 0;
 
@@ -71,6 +76,12 @@ internal sealed unsafe class OpaqueLeaves
                 slots.Add(slot);
             }
         }
+    }
+
+    private double StoreString(uint slot, long timestampNs, ReadOnlySpan<byte> text)
+    {
+        ReadOnlySpan<byte> older = _hasIntegers && _leaves.Find(slot, timestampNs) is { } address ? StoredOpaqueValue.At(address) : [];
+        return ShadowedIntegers.Join(older, text) is { } pair ? Store(pair) : Share(text);
     }
 
     // Most strings repeat, within a series and across series, so their samples share one copy. The hash spares a unique string a cache miss.

@@ -1,10 +1,8 @@
-using System.Buffers;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
-using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
@@ -36,9 +34,6 @@ internal sealed class EngineAppender(
 
     /// <summary>The number of head series of all tenants.</summary>
     public long SeriesCount => shards.Sum(shard => (long)shard.Series.Count);
-
-    /// <inheritdoc cref="WideWrites.ForeignCount"/>
-    public long ForeignWideWrites => wide.ForeignCount;
 
     /// <summary>The replicas that must acknowledge a write; null if none.</summary>
     public IWriteQuorum? Replicas { get; set; }
@@ -118,19 +113,6 @@ internal sealed class EngineAppender(
     /// <summary>Returns true if a series is in the head.</summary>
     public bool Contains(ReadOnlySpan<byte> canonicalLabels) => shards[ShardOf(canonicalLabels)].Series.TryFind(canonicalLabels, out _);
 
-    /// <summary>Writes the stored labels of a series; returns false if it was evicted.</summary>
-    public bool TryCopyLabels(SeriesHandle series, ArrayBufferWriter<byte> labels)
-    {
-        SeriesTable table = shards[series.Shard].Series;
-        bool isKnown = table.Contains(series.Series.Value);
-        if (isKnown)
-        {
-            table.CopyLabels(series.Series.Value, labels);
-        }
-
-        return isKnown;
-    }
-
     /// <summary>The number of head series in some namespaces.</summary>
     public long CountSeries(SeriesNamespace[] namespaces)
     {
@@ -159,35 +141,19 @@ internal sealed class EngineAppender(
     }
 
     /// <inheritdoc/>
-    public void Append(WriteBatch batch) => Append(batch, withFieldValues: null);
-
-    /// <summary>Appends a batch.</summary>
-    /// <param name="batch">The samples.</param>
-    /// <param name="withFieldValues">If it has strings or wide integers: may add samples, and calls the action that appends it.</param>
-    public void Append(WriteBatch batch, Action<WriteBatch, Action<WriteBatch>>? withFieldValues)
+    public void Append(WriteBatch batch)
     {
         Replicas?.ThrowIfFull();
         BeginWrite();
         Gate.Enter();
         try
         {
-            if (withFieldValues is not null && (batch.HasStrings || batch.HasWideIntegers))
-            {
-                withFieldValues(batch, Apply);
-            }
-            else
-            {
-                Apply(batch);
-            }
+            Admit(batch);
+            Apply(batch);
         }
         finally
         {
             changes.Record(batch); // also after a failure, since some shards may have applied their part
-            if (withFieldValues is null && batch.HasWideIntegers)
-            {
-                wide.CountForeign();
-            }
-
             Gate.Leave();
             EndWrite();
         }
@@ -293,7 +259,6 @@ internal sealed class EngineAppender(
 
     private void Apply(WriteBatch batch)
     {
-        Admit(batch);
         WriteIntents? intents = batch.HasWideIntegers ? WriteIntents.Of(batch, shards) : null;
         WriteEpochs.Epoch epoch = epochs.Enter();
         try

@@ -9,14 +9,8 @@ namespace Tsdb.Storage.Head.Shards;
 internal sealed class WideWrites(Shard[] shards, JointWrites joint)
 {
     private readonly Lock _gate = new(); // taken outside the shard locks
-    private long _foreignCount;
     private SequenceNumber _durableThrough;
     private (SequenceNumber Sequence, long[] Ends)? _next; // becomes durable when the WALs are synced up to these positions
-
-    /// <summary>The number of batches with wide integers that came from another node, and so may lack colocated copies.</summary>
-    public long ForeignCount => Volatile.Read(ref _foreignCount);
-
-    public void CountForeign() => Interlocked.Increment(ref _foreignCount);
 
     /// <summary>Calls an action that appends a batch with the given sequence number and intents.</summary>
     public void Run(WriteBatch batch, WriteIntents intents, Action<SequenceNumber, WriteIntents> append)

@@ -4,7 +4,6 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Shards;
@@ -14,11 +13,8 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="DurableThrough">See <see cref="IntentPayload.DurableThrough"/>.</param>
 internal sealed record WriteIntents(IReadOnlyList<byte[]>[] Bodies, SequenceNumber DurableThrough = default)
 {
-    /// <summary>Returns the intents of an admitted batch; null if it has no exact copy together with its float or a string.</summary>
-    /// <remarks>
-    /// Samples are paired by time and value, which needs no knowledge of fields. A chance match only logs a sample once more. A colocated copy is also paired
-    /// with the strings of its time, since one of them may replace the other copy.
-    /// </remarks>
+    /// <summary>Returns the intents of an admitted batch; null if it has no exact copy together with its float.</summary>
+    /// <remarks>Samples are paired by time and value, which needs no knowledge of fields. A chance match only logs a sample once more.</remarks>
     public static WriteIntents? Of(WriteBatch batch, Shard[] shards)
     {
         List<WideSample>[] parts = Array.ConvertAll(shards, shard => WideSamplesOf(batch.Shards[shard.Index], shard));
@@ -33,18 +29,12 @@ internal sealed record WriteIntents(IReadOnlyList<byte[]>[] Bodies, SequenceNumb
         }
 
         List<WideSample>[] logged = Array.ConvertAll(parts, _ => new List<WideSample>());
-        Dictionary<long, ulong>? strings = null;
         foreach (WideSample sample in parts.SelectMany(part => part))
         {
-            (ulong partners, ulong copies) = pairs[(sample.TimestampNs, sample.Rounded)];
-            if (batch.HasStrings && SeriesNamespace.IsColocated(sample.Labels))
+            (ulong floats, ulong copies) = pairs[(sample.TimestampNs, sample.Rounded)];
+            for (int shard = 0; shard < parts.Length && floats != 0 && copies != 0; shard++)
             {
-                partners |= (strings ??= ShardsOfStrings(batch)).GetValueOrDefault(sample.TimestampNs);
-            }
-
-            for (int shard = 0; shard < parts.Length && partners != 0 && copies != 0; shard++)
-            {
-                if (((partners | copies) & (1UL << shard)) != 0)
+                if (((floats | copies) & (1UL << shard)) != 0)
                 {
                     logged[shard].Add(sample);
                 }
@@ -52,24 +42,6 @@ internal sealed record WriteIntents(IReadOnlyList<byte[]>[] Bodies, SequenceNumb
         }
 
         return Array.Exists(logged, samples => samples.Count > 0) ? new WriteIntents(Array.ConvertAll(logged, IntentPayload.Encode)) : null;
-    }
-
-    // By time, as bits modulo 64.
-    private static Dictionary<long, ulong> ShardsOfStrings(WriteBatch batch)
-    {
-        Dictionary<long, ulong> shards = [];
-        for (int shard = 0; shard < batch.Shards.Length; shard++)
-        {
-            for (int i = 0; batch.Shards[shard].Histograms is { } opaque && i < opaque.Count; i++)
-            {
-                if (opaque.EncodedAt(i)[0] == OpaqueValue.TextTag)
-                {
-                    CollectionsMarshal.GetValueRefOrAddDefault(shards, opaque.TimestampsNs[i], out _) |= 1UL << shard;
-                }
-            }
-        }
-
-        return shards;
     }
 
     private static List<WideSample> WideSamplesOf(ShardColumns columns, Shard shard)
