@@ -108,6 +108,7 @@ public sealed class StandbyDivergenceTests : StandbyFixture
             if (isOwnWal)
             {
                 await RestartFirstAsync(); // releases the WAL retained for the standby
+                await First.WriteAsync("other", 0, 1); // a WAL without samples is not flushed
                 await First.Database.CompactAsync();
             }
         });

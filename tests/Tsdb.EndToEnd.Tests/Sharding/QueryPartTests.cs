@@ -23,17 +23,18 @@ public sealed class QueryPartTests
         double[] sums = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => (i % 2 == 0 ? first : second).NumberAsync("sum(m) + count(m)", Time)));
         Assert.That(sums, Is.All.EqualTo(200));
 
+        // The early results are small, several messages long, and too large to be sent early.
+        Assert.That(await CountCallsAsync("sum(m) + count(m) + max(m) + min(m)", 202), Is.EqualTo(1));
+        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:40ms])", 200), Is.EqualTo(1));
+        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:10ms])", 200), Is.EqualTo(2));
+
+        // Tables follow the counts, since the background read of their tags is a call too.
         foreach (string database in (string[])["a", "b"])
         {
             await first.SendAsync($"POST /write?db={database}&precision=s", Lines(100, i => $"scoped,i={i} value=1 {Time}"));
         }
 
         Assert.That(await second.SendAsync($"GET /api/v1/query?query=sum(scoped)&db=a&time={Time}"), Does.Contain("\"100\""), "Each group applies db.");
-
-        // The early results are small, several messages long, and too large to be sent early.
-        Assert.That(await CountCallsAsync("sum(m) + count(m) + max(m) + min(m)", 202), Is.EqualTo(1));
-        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:40ms])", 200), Is.EqualTo(1));
-        Assert.That(await CountCallsAsync("min_over_time(sum(m + on (i) m)[4m:10ms])", 200), Is.EqualTo(2));
 
         Task<(int Status, string Text)> query = first.TrySendAsync($"GET /api/v1/query?query={Uri.EscapeDataString(Endless)}&time={Time + 200_000}");
         JsonElement active = default;
