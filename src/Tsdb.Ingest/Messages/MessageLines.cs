@@ -26,11 +26,7 @@ internal enum MessageFault
 /// <summary>The line protocol of one message, with a timestamp in nanoseconds on every line, and its faults. Reused; not thread-safe.</summary>
 internal sealed class MessageLines
 {
-    /// <summary>Starts the measurements of a message that may repeat an earlier one, and so is kept apart.</summary>
-    public const string UndecidedPrefix = "undecided_";
-
     private long _lastAssignedNs;
-    private bool _isUndecided;
 
     /// <summary>The finished lines.</summary>
     public ArrayBufferWriter<byte> Text { get; } = new();
@@ -42,9 +38,9 @@ internal sealed class MessageLines
 
     public long ReceivedNs { get; private set; }
 
-    public void Begin(long receivedNs, bool isUndecided = false)
+    public void Begin(long receivedNs)
     {
-        (ReceivedNs, _isUndecided) = (receivedNs, isUndecided);
+        ReceivedNs = receivedNs;
         Text.ResetWrittenCount();
         Faults.Clear();
     }
@@ -65,11 +61,6 @@ internal sealed class MessageLines
         // An open string would swallow the lines of other messages.
         if (LineProtocol.LineEnd.Find(Line.WrittenSpan, isFinal: false) == Line.WrittenCount)
         {
-            if (_isUndecided)
-            {
-                Encoding.UTF8.GetBytes(UndecidedPrefix, Text);
-            }
-
             Text.Write(Line.WrittenSpan);
         }
         else

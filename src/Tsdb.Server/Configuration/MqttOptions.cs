@@ -27,8 +27,6 @@ internal sealed class MqttOptions
 
     public required bool IsVersion5 { get; init; }
 
-    public required bool TrustsRetainFlag { get; init; }
-
     public required string? Token { get; init; }
 
     public string Url => new UriBuilder(Tls is null ? "mqtt" : "mqtts", Broker.Host, Broker.Port).ToString().TrimEnd('/');
@@ -74,7 +72,6 @@ internal sealed class MqttOptions
                 Password = password,
                 ClientId = reader.Get(MqttSettings.ClientId),
                 IsVersion5 = reader.Get(MqttSettings.Protocol),
-                TrustsRetainFlag = reader.Get(MqttSettings.TrustRetainFlag),
                 Token = reader.Get(MqttSettings.Token),
             };
     }

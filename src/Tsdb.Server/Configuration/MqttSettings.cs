@@ -45,16 +45,11 @@ internal static class MqttSettings
         Parse = (string text, out bool isVersion5) => (isVersion5 = text is "5" or "5.0") || text == "3.1.1",
     };
 
-    public static Setting<bool> TrustRetainFlag { get; } = SettingTypes.Flag(
-        "Mqtt:TrustRetainFlag", false,
-        "Skip every message with the retain flag as a replay, as the standard intends. Not for Aedes, whose backlog has that flag.");
-
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",
         "Access token for storing the messages, which also selects their tenant. Without it, they have the permissions of anonymous requests.");
 
-    public static IReadOnlyList<Setting> All { get; } =
-        [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, TrustRetainFlag, Token];
+    public static IReadOnlyList<Setting> All { get; } = [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Token];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description) =>
         new(key, valueName, $"{range}, or {None}", None, description)

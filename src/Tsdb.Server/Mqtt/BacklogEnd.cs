@@ -7,21 +7,30 @@ namespace Tsdb.Server.Mqtt;
 /// </remarks>
 internal static class BacklogEnd
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
     private const int MaxLiveMessages = 100; // in one interval
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2); // since the last message with the retain flag, which no live one has
 
     /// <summary>Returns false if the connection ends first.</summary>
-    public static async Task<bool> WaitAsync(MessageQueue queue, Task ended, TimeProvider time)
+    /// <param name="queue">The messages of the connection.</param>
+    /// <param name="ended">Completes when it has ended.</param>
+    /// <param name="onBusy">Is called after each interval that prolongs the wait.</param>
+    /// <param name="time">The clock.</param>
+    public static async Task<bool> WaitAsync(MessageQueue queue, Task ended, Action onBusy, TimeProvider time)
     {
-        long start = time.GetTimestamp();
-        bool isBusy = true;
-        while (isBusy && !ended.IsCompleted && time.GetElapsedTime(start) < MaxWait)
+        for (long start = time.GetTimestamp(); time.GetElapsedTime(start) < MaxWait; onBusy())
         {
-            long before = queue.Count;
+            (long count, long flaggedCount) = (queue.Count, queue.FlaggedCount);
             await Task.WhenAny(ended, Task.Delay(Interval, time));
-            isBusy = queue.Bytes > 0 || queue.Count - before > MaxLiveMessages;
+            bool isQuiet = queue.Bytes == 0 && queue.Count - count <= MaxLiveMessages;
+            if (ended.IsCompleted || isQuiet)
+            {
+                break;
+            }
+
+            start = queue.FlaggedCount == flaggedCount ? start : time.GetTimestamp();
         }
 
         return !ended.IsCompleted;

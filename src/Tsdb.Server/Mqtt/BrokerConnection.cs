@@ -89,8 +89,22 @@ internal sealed class BrokerConnection : IDisposable
     }
 
     /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
-    public Task ProbeAsync(string[] filters, CancellationToken cancellationToken) =>
-        SubscribeAsync(filters, MqttQualityOfServiceLevel.AtMostOnce, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+    public Task ReadRetainedAsync(string topic, CancellationToken cancellationToken) =>
+        SubscribeAsync([topic], MqttQualityOfServiceLevel.AtMostOnce, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+
+    /// <summary>Subscribes to a filter twice in one packet. Returns true if the broker does not answer each, as clause 3.8.4 requires.</summary>
+    public async Task<bool> MergesRepeatedFilterAsync(string filter, MqttQualityOfServiceLevel level, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SubscribeAsync([filter, filter], level, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+            return false;
+        }
+        catch (MqttProtocolViolationException) when (_client.IsConnected)
+        {
+            return true;
+        }
+    }
 
     public Task UnsubscribeAsync(string[] filters, CancellationToken cancellationToken) => filters is []
         ? Task.CompletedTask

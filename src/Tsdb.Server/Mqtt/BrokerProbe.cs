@@ -1,87 +1,88 @@
 using System.Buffers;
 using MQTTnet;
-using MQTTnet.Exceptions;
+using MQTTnet.Protocol;
 using Tsdb.Ingest.Messages;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>The brokers whose behavior is known where MQTT leaves it open. Both keep the backlog of a filter that is unsubscribed.</summary>
-internal enum BrokerProduct
-{
-    Unknown,
-
-    Mosquitto,
-
-    /// <summary>It keeps the retain flag in a backlog, and never queues a replay there.</summary>
-    Aedes,
-}
-
-/// <summary>Identifies the broker by its <c>$SYS</c> topics, at most once for a connection. Safe for concurrent use.</summary>
+/// <summary>Identifies Aedes and Mosquitto, whose behavior is known where MQTT leaves it open. Used by one connection, for one question at a time.</summary>
 /// <remarks>It uses the session's connection, because a broker that assigns client IDs would give a second one the same session, and clean it.</remarks>
-internal sealed class BrokerProbe
+/// <param name="connection">The connection.</param>
+/// <param name="taken">The filters of the patterns.</param>
+/// <param name="time">The clock.</param>
+internal sealed class BrokerProbe(BrokerConnection connection, string[] taken, TimeProvider time)
 {
+    private const string UnusedLevel = "tsdb-probe";
     private const string MosquittoVersion = "$SYS/broker/version"; // retained
-    private const string AedesSubscriptions = "$SYS/+/new/subscribes"; // has a message for each subscription, including this one
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    private readonly TaskCompletionSource<BrokerProduct> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly string[] _filters;
-    private readonly Lazy<Task> _asking;
+    private readonly TaskCompletionSource<bool> _isMosquitto = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly bool _mayReadVersion = !TopicFilters.OverlapsAny(MosquittoVersion, taken);
 
-    /// <param name="connection">The connection.</param>
-    /// <param name="taken">The filters of the patterns, which it must not overlap.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="aborted">Ends the probe.</param>
-    public BrokerProbe(BrokerConnection connection, string[] taken, TimeProvider time, CancellationToken aborted)
-    {
-        _filters = Array.FindAll([MosquittoVersion, AedesSubscriptions], own => !TopicFilters.OverlapsAny(own, taken));
-        _asking = new Lazy<Task>(() => AskAsync(connection, time, aborted));
-    }
+    /// <summary>False if the broker may end a connection for a filter that the session does not need.</summary>
+    public required bool MayAddFilters { private get; init; }
 
-    /// <summary>False if the broker may end a connection for such a subscription.</summary>
-    public required bool MayAsk { private get; init; }
-
-    /// <summary>True once the broker has answered.</summary>
-    public bool IsAnswered => _answer.Task.IsCompleted;
-
-    /// <summary>True from the question until the broker has confirmed its end.</summary>
+    /// <summary>True from adding such a filter until the broker has confirmed its removal.</summary>
     public bool IsUnfinished { get; private set; }
 
-    /// <summary>Asks the broker, waits a limited time, and returns what it has answered so far.</summary>
-    public async Task<BrokerProduct> IdentifyAsync()
+    /// <summary>True if it has subscribed to a filter of the session.</summary>
+    public bool HasCausedReplay { get; private set; }
+
+    /// <summary>Subscribes to one filter twice in a packet, for which Aedes alone returns a single result. That needs no permission for <c>$SYS</c>.</summary>
+    /// <param name="permitted">A filter of the session.</param>
+    /// <param name="cancellationToken">Aborts the probe.</param>
+    public async Task<bool> IsAedesAsync(string permitted, CancellationToken cancellationToken)
     {
-        await (MayAsk && _filters is not [] ? _asking.Value : Task.CompletedTask);
-        return IsAnswered ? await _answer.Task : BrokerProduct.Unknown;
+        if (!MayAddFilters)
+        {
+            HasCausedReplay = true;
+            return await connection.MergesRepeatedFilterAsync(permitted, MqttQualityOfServiceLevel.AtLeastOnce, cancellationToken);
+        }
+
+        string unused = UnusedTopicNear(permitted);
+        return await AskAsync(
+            unused, () => connection.MergesRepeatedFilterAsync(unused, MqttQualityOfServiceLevel.AtMostOnce, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Returns true if a message is an answer, and so not to be stored.</summary>
+    /// <summary>Reads the broker's version, and waits a limited time for it.</summary>
+    public async Task<bool> IsMosquittoAsync(CancellationToken cancellationToken)
+    {
+        return MayAddFilters && _mayReadVersion && await AskAsync(MosquittoVersion, ReadVersionAsync, cancellationToken);
+
+        async Task<bool> ReadVersionAsync()
+        {
+            await connection.ReadRetainedAsync(MosquittoVersion, cancellationToken);
+            await Task.WhenAny(_isMosquitto.Task, Task.Delay(MaxWait, time, cancellationToken));
+            return _isMosquitto.Task.IsCompleted && await _isMosquitto.Task;
+        }
+    }
+
+    /// <summary>Returns true if a message is an answer, and so not to be stored. Thread-safe.</summary>
     public bool TryTake(MqttApplicationMessage message)
     {
-        if (!message.Topic.StartsWith('$') || !TopicFilters.OverlapsAny(message.Topic, _filters))
+        if (!_mayReadVersion || message.Topic != MosquittoVersion)
         {
             return false;
         }
 
-        _answer.TrySetResult(message.Topic != MosquittoVersion ? BrokerProduct.Aedes
-            : message.Payload.ToArray().StartsWith("mosquitto version "u8) ? BrokerProduct.Mosquitto
-            : BrokerProduct.Unknown);
+        _isMosquitto.TrySetResult(message.Payload.ToArray().StartsWith("mosquitto version "u8));
         return true;
     }
 
-    private async Task AskAsync(BrokerConnection connection, TimeProvider time, CancellationToken aborted)
+    // An access list that permits a filter with wildcards mostly permits this topic too.
+    private static string UnusedTopicNear(string filter)
     {
-        try
-        {
-            IsUnfinished = true;
-            await connection.ProbeAsync(_filters, aborted);
-            await Task.WhenAny(_answer.Task, Task.Delay(MaxWait, time, aborted));
-            await connection.UnsubscribeAsync(_filters, aborted);
-            IsUnfinished = false;
-        }
-        catch (Exception error) when (error is MqttCommunicationException or OperationCanceledException && !aborted.IsCancellationRequested)
-        {
-            // The client reports the end of the connection.
-        }
+        string topic = string.Join('/', filter.Split('/').Select(level => level is "+" or "#" ? UnusedLevel : level));
+        return topic == filter ? $"{filter}/{UnusedLevel}" : topic;
+    }
+
+    private async Task<bool> AskAsync(string filter, Func<Task<bool>> subscribe, CancellationToken cancellationToken)
+    {
+        IsUnfinished = true;
+        bool answer = await subscribe();
+        await connection.UnsubscribeAsync([filter], cancellationToken);
+        IsUnfinished = false;
+        return answer;
     }
 }

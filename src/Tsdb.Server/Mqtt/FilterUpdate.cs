@@ -15,7 +15,7 @@ internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 /// <summary>Gives the session the filters of the patterns, on one connection. Single use.</summary>
 /// <remarks>
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
-/// backlog, so such a filter is replaced only if the broker is known to keep it, or if an operator says so.
+/// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or if an operator says so.
 /// </remarks>
 internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe, IHomeState state)
 {
@@ -27,6 +27,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private volatile bool _hasSubscribed;
     private MqttSession _session = null!;
     private string[] _deferred = [];
+    private bool _defersReplacement;
 
     /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
@@ -34,38 +35,52 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>True from before the first subscription is sent.</summary>
     public bool HasSubscribed => _hasSubscribed;
 
-    /// <summary>True if <see cref="RenewAsync"/> is due.</summary>
-    public bool HasDeferred => _deferred is not [];
+    /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
+    public bool HasDeferred => _deferred is not [] || _defersReplacement;
 
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
-    /// <summary>Makes the changes that need no operator.</summary>
-    /// <remarks>The broker may lack a recorded filter, as after a refusal, a crash or a restore. In 3.1.1, a mere renewal is deferred.</remarks>
+    /// <summary>Makes the changes that need no operator, and need not wait for the <see cref="BacklogEnd"/>.</summary>
+    /// <remarks>The broker may lack a recorded filter, as after a crash or a restore. In 3.1.1 its renewal waits, and on Aedes every filter does.</remarks>
     /// <param name="session">The stored session.</param>
     /// <param name="isPresent">True if the broker has kept it.</param>
+    /// <param name="isAedes">True if that broker is Aedes.</param>
     /// <param name="cancellationToken">Aborts the update.</param>
-    public async Task SubscribeAsync(MqttSession session, bool isPresent, CancellationToken cancellationToken)
+    public async Task SubscribeAsync(MqttSession session, bool isPresent, bool isAedes, CancellationToken cancellationToken)
     {
         (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         string[] needed = [.. wanted.Except(Replacing).Except(Answered.Filters.Intersect(kept))];
-        bool isOnlyRenewal = _outdated is [] && needed.All(kept.Contains);
-        _deferred = isOnlyRenewal && !options.IsVersion5 ? needed : [];
+        _deferred = options.IsVersion5 ? [] : Array.FindAll(needed, filter => isAedes || kept.Contains(filter));
+        _defersReplacement = isAedes && _outdated is not [];
         await ChangeAsync([.. needed.Except(_deferred)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
-        if (_outdated is not [] && await probe.IdentifyAsync() != BrokerProduct.Unknown)
+        if (!isAedes && _outdated is not [] && await probe.IsMosquittoAsync(cancellationToken))
         {
             await ReplaceAsync(cancellationToken);
         }
     }
 
-    /// <summary>Subscribes to the recorded filters that were deferred.</summary>
-    public Task RenewAsync(CancellationToken cancellationToken) => ChangeAsync(_deferred, [], cancellationToken);
+    /// <summary>Makes the changes that were deferred.</summary>
+    public async Task CompleteAsync(CancellationToken cancellationToken)
+    {
+        await ChangeAsync(_deferred, [], cancellationToken);
+        await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
+        (_deferred, _defersReplacement) = ([], false);
+    }
 
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
-    public string? DescribeMissing() => _outdated is []
-        ? Answered.Refusal
-        : $"the session has {string.Join(", ", _outdated)} instead of {string.Join(", ", Replacing)}, because this broker may discard the backlog of a "
-            + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
+    public string? DescribeMissing()
+    {
+        if (HasDeferred)
+        {
+            return $"the server waits for the end of the backlog before it subscribes to {string.Join(", ", _deferred.Concat(Replacing))}";
+        }
+
+        return _outdated is []
+            ? Answered.Refusal
+            : $"the session has {string.Join(", ", _outdated)} instead of {string.Join(", ", Replacing)}, because this broker may discard the backlog of a "
+                + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
+    }
 
     /// <summary>Replaces the remaining filters on an operator's command, unless the connection ends first.</summary>
     public async Task ReplaceOnCommandAsync(Task ended, CancellationToken cancellationToken)

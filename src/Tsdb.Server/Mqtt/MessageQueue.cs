@@ -14,9 +14,8 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
 
-    public MessageOrigin Origin { get; init; }
-
-    public bool IsReplay => Origin == MessageOrigin.Replay;
+    /// <summary>True if it was retained, and is sent only because its filter has been subscribed since.</summary>
+    public bool IsReplay { get; init; }
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
@@ -39,11 +38,15 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly List<Delivery> _batch = [];
     private long _bytes;
     private long _count;
+    private long _flaggedCount;
 
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>The number of messages that have arrived.</summary>
     public long Count => Volatile.Read(ref _count);
+
+    /// <summary>The number of those with the retain flag.</summary>
+    public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public void Add(MqttApplicationMessageReceivedEventArgs received)
@@ -51,6 +54,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         received.AutoAcknowledge = false;
         var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
         Interlocked.Increment(ref _count);
+        Interlocked.Add(ref _flaggedCount, delivery.Message.Retain ? 1 : 0);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && _messages.Writer.TryWrite(delivery))
         {

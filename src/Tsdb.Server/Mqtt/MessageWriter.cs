@@ -76,7 +76,7 @@ internal sealed class MessageWriter
         {
             try
             {
-                _lines.Begin(delivery.ReceivedNs, isUndecided: delivery.Origin == MessageOrigin.Undecided);
+                _lines.Begin(delivery.ReceivedNs);
                 await _converters[pattern].ConvertAsync(topic, payload.IsSingleSegment ? payload.First : payload.ToArray(), _lines, cancellationToken);
                 break;
             }

@@ -15,10 +15,6 @@ internal sealed partial class MqttReport
     private const int MaxPayloadBytes = 1 << 20;
     private const int MaxExampleBytes = 1000;
 
-    private static readonly string UndecidedReason =
-        $"it is either new or the replay of a retained message, so the name of its table starts with {MessageLines.UndecidedPrefix}; "
-        + $"let the server read $SYS on Aedes or Mosquitto, and for other brokers set {MqttSettings.TrustRetainFlag.Option}";
-
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new(); // guards the fields below, and the patterns
@@ -26,7 +22,6 @@ internal sealed partial class MqttReport
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private MqttStatus _status;
-    private MessageQueue? _queue;
     private string? _connectionError;
     private string? _writeError;
 
@@ -44,7 +39,6 @@ internal sealed partial class MqttReport
         Count("mqtt_messages_unmatched", "Messages that match no pattern.", now => now.Unmatched);
         Count("mqtt_messages_invalid", "Messages that are too large, unreadable or have an unreadable row.", now => now.Patterns.Sum(one => one.Invalid));
         Count("mqtt_messages_retained", "Retained messages, which are not stored.", now => now.Patterns.Sum(one => one.Retained));
-        Count("mqtt_messages_undecided", "Messages that may be a replay, and are stored apart.", now => now.Patterns.Sum(one => one.Undecided));
         Count("mqtt_messages_dropped", "QoS 0 messages that were received but could not be kept.", now => now.Dropped);
         Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
@@ -62,6 +56,9 @@ internal sealed partial class MqttReport
         set => Change(now => now with { Active = value });
     }
 
+    /// <summary>That of the last connection.</summary>
+    public MessageQueue? Queue { private get; set; }
+
     public bool IsConnected => Read().Connected;
 
     public MqttStatus Read()
@@ -71,16 +68,15 @@ internal sealed partial class MqttReport
             return _status with
             {
                 Error = _status.Active ? _writeError ?? _connectionError : null,
-                QueuedBytes = _queue?.Bytes ?? 0,
+                QueuedBytes = Queue?.Bytes ?? 0,
                 Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
             };
         }
     }
 
     /// <param name="clientId">The ID of the session.</param>
-    /// <param name="queue">The queue of the connection.</param>
-    /// <param name="refusal">What the broker has not granted; null if nothing.</param>
-    public void Connected(string clientId, MessageQueue queue, string? refusal)
+    /// <param name="missing">What is not subscribed; null if nothing.</param>
+    public void Connected(string clientId, string? missing)
     {
         lock (_gate)
         {
@@ -89,8 +85,8 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _queue, _connectionError) = (_status with { Connected = true, ClientId = clientId }, queue, refusal);
-            Warn("A subscription is incomplete", refusal);
+            (_status, _connectionError) = (_status with { Connected = true, ClientId = clientId }, missing);
+            Warn("A subscription is incomplete", missing);
         }
     }
 
@@ -147,11 +143,6 @@ internal sealed partial class MqttReport
             {
                 status.Invalid++;
                 Fail(status, message, "Skipped a message", $"it has {message.Payload.Length} bytes, and the limit is {MaxPayloadBytes}");
-            }
-            else if (delivery.Origin == MessageOrigin.Undecided)
-            {
-                status.Undecided++;
-                Fail(status, message, "Stored a message apart", UndecidedReason);
             }
 
             return !delivery.IsReplay && message.Payload.Length <= MaxPayloadBytes;

@@ -43,9 +43,6 @@ internal sealed record MqttPatternStatus(string Pattern)
     [Description("Retained messages, which are not stored.")]
     public long Retained { get; set; }
 
-    [Description("Messages that may be a backlog or a replay of retained ones. They are stored in tables whose names start with undecided_.")]
-    public long Undecided { get; set; }
-
     public long RejectedLines { get; set; }
 
     public long SkippedMembers { get; set; }

@@ -13,6 +13,7 @@ internal sealed class MqttSubscriber(
     : IHostedLifecycleService, IDisposable
 {
     private const int SuspiciousEnds = 3;
+    private const int MaxUnfinishedProbes = 2;
 
     private static readonly Backoff Reconnection = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan StableConnection = TimeSpan.FromMinutes(1);
@@ -20,10 +21,10 @@ internal sealed class MqttSubscriber(
     private readonly CancellationTokenSource _stopping = new();
     private Task _work = Task.CompletedTask;
     private volatile FilterUpdate? _filters; // of the last connection
-    private AnsweredFilters _answered = AnsweredFilters.None; // for the next connection
+    private AnsweredFilters? _handover; // for the next connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
-    private int _unfinishedProbes; // of those connections, since the last answer
+    private int _unfinishedProbes; // of those connections
 
     /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
     public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
@@ -75,15 +76,15 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < SuspiciousEnds)
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
         {
+            Inherited = _handover,
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
         _filters = subscription.Filters;
-        subscription.Filters.Answered = _answered;
         string? failure = await subscription.RunAsync(_stopping.Token);
-        _answered = subscription.HasWithheld && failure is null ? subscription.Filters.Answered : AnsweredFilters.None;
+        _handover = failure is null && cluster.AcceptsWrites ? subscription.Handover : null;
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
         if (failure is null || wasStable)
         {
@@ -92,10 +93,6 @@ internal sealed class MqttSubscriber(
 
         _failures += failure is null ? 0 : 1;
         _unfinishedProbes += subscription.Probe.IsUnfinished ? 1 : 0;
-        if (subscription.Probe.IsAnswered)
-        {
-            _unfinishedProbes = 0;
-        }
 
         // Not every broker says why it closes a connection.
         if (subscription.WasEndedByBroker && !wasStable && ++_shortConnections >= SuspiciousEnds)

@@ -1,4 +1,5 @@
 using MQTTnet;
+using MQTTnet.Exceptions;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Groups;
 
@@ -18,20 +19,20 @@ internal sealed class Subscription : IDisposable
     private readonly TimeProvider _time;
     private readonly MessageQueue _queue;
     private readonly BrokerConnection _connection;
-    private readonly OriginResolver _origins;
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
+    private Task<bool> _isAedes = Task.FromResult(false);
+    private ReplayFilter? _replays;
 
     public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        _queue = new MessageQueue(report, time);
+        report.Queue = _queue = new MessageQueue(report, time);
         _connection = new BrokerConnection(options, Receive, _queue.Close);
-        Probe = new BrokerProbe(_connection, options.Filters, time, _aborted.Token) { MayAsk = mayProbe };
+        Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe, state);
-        _origins = new OriginResolver(Probe, Filters);
     }
 
     public BrokerProbe Probe { get; }
@@ -47,8 +48,13 @@ internal sealed class Subscription : IDisposable
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
 
-    /// <summary>True if it has left messages to the next connection.</summary>
-    public bool HasWithheld => _origins.IsWithholding;
+    /// <summary>The <see cref="Handover"/> of the connection that has just ended.</summary>
+    public required AnsweredFilters? Inherited { private get; init; }
+
+    /// <summary>Its subscriptions, if it has left messages of Aedes to the next connection; else null.</summary>
+    public AnsweredFilters? Handover => HasWithheld && _isAedes.IsCompletedSuccessfully ? Filters.Answered : null;
+
+    private bool HasWithheld => _replays?.IsWithholding == true;
 
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
@@ -101,29 +107,51 @@ internal sealed class Subscription : IDisposable
             _report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
         }
 
-        _origins.TrustsFlag = _options.TrustsRetainFlag || !isPresent; // a new session has no backlog
-        _subscribing = Filters.SubscribeAsync(session, isPresent, _aborted.Token);
-        _storing = StoreAsync();
+        Filters.Answered = Inherited ?? AnsweredFilters.None;
+        _isAedes = isPresent && !_options.IsVersion5 ? IsAedesAsync(session) : _isAedes; // a new session has no backlog, and Aedes has no MQTT 5
+        _storing = StoreAsync(_replays = new ReplayFilter(_isAedes, () => Filters.HasSubscribed || Probe.HasCausedReplay));
         try
         {
-            await ReportAfterAsync(_subscribing);
-            if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, _time))
-            {
-                await ReportAfterAsync(_subscribing = Filters.RenewAsync(_aborted.Token));
-            }
-
-            await ReportAfterAsync(Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token));
+            await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _isAedes, _aborted.Token));
+            await CompleteFiltersAsync(Report);
+            await Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token);
+            Report();
+        }
+        catch (MqttCommunicationException)
+        {
+            _queue.Close();
+            await _storing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // for the QoS 0 messages
+            throw;
         }
         finally
         {
             Filters.Finish();
         }
 
-        async Task ReportAfterAsync(Task change)
+        void Report()
         {
-            await change;
-            _report.Connected(session.ClientId, _queue, Filters.DescribeMissing());
+            if (!HasWithheld && !_storing.IsCompleted)
+            {
+                _report.Connected(session.ClientId, Filters.DescribeMissing());
+            }
         }
+    }
+
+    private async Task<bool> IsAedesAsync(MqttSession session) =>
+        Inherited is not null || await Probe.IsAedesAsync(session.Filters.Concat(_options.Filters).First(), _aborted.Token);
+
+    private async Task CompleteFiltersAsync(Action report)
+    {
+        if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
+        {
+            await (_subscribing = Filters.CompleteAsync(_aborted.Token));
+            if (await _isAedes)
+            {
+                await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time)); // a replay ends the connection, which is then not to be reported
+            }
+        }
+
+        report();
     }
 
     private void Receive(MqttApplicationMessageReceivedEventArgs received)
@@ -134,14 +162,14 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    private async Task StoreAsync()
+    private async Task StoreAsync(ReplayFilter replays)
     {
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            List<Delivery> resolved = await _origins.ResolveAsync(batch);
+            List<Delivery> resolved = await replays.ApplyAsync(batch);
             await _writer.StoreAsync(resolved, _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
-            if (HasWithheld)
+            if (Handover is not null)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.
                 await _subscribing;
@@ -149,7 +177,7 @@ internal sealed class Subscription : IDisposable
             }
         }
 
-        WasEndedByBroker = _connection.EndReason is not null && (!HasWithheld || Probe.IsUnfinished);
+        WasEndedByBroker = _connection.EndReason is not null && Handover is null;
         if (!WasEndedByBroker)
         {
             await _connection.CloseAsync(_aborted.Token);

@@ -38,13 +38,13 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
     }
 
     /// <summary>Starts Aedes, which speaks only MQTT 3.1.1.</summary>
-    public static async Task<Broker> StartAedesAsync(string directory, int backlogStallSeconds = 0, bool hidesSys = false, int replayDelaySeconds = 0)
+    public static async Task<Broker> StartAedesAsync(string directory, int backlogStallSeconds = 0, bool isStrict = false, int replayDelaySeconds = 0)
     {
         ClientProgram.Require("node", "npm", "mosquitto_pub");
         await ClientProgram.InstallNodeAsync("AedesNode", directory);
         var broker = new Broker(directory, "");
         await broker.LaunchAsync(
-            "node", Path.Combine(directory, "program.mjs"), $"{broker.Port}", $"{backlogStallSeconds}", hidesSys ? "1" : "0", $"{replayDelaySeconds}");
+            "node", Path.Combine(directory, "program.mjs"), $"{broker.Port}", $"{backlogStallSeconds}", isStrict ? "1" : "0", $"{replayDelaySeconds}");
         return broker;
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -12,7 +13,6 @@ public sealed class MqttBacklogTests
     private const string Narrow = "m/a/{device}?db=home";
     private const string Widened = "m/{room}/{device}?db=home";
     private const string CountAll = "SELECT count(n) FROM m";
-    private const string CountUndecided = "SELECT count(n) FROM undecided_m";
     private const byte Subscribe = 0x82;
 
     private TemporaryDirectory _directory = null!;
@@ -88,21 +88,15 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_OnAedes_StoresTheRetainedBacklog_ApartIfTheBrokerIsUnknown([Values] bool hidesSys)
+    public async Task Restart_OnAedes_StoresEachMessageOfTheBacklogOnce([Values] bool permitsOnlyItsFilter)
     {
-        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, hidesSys: hidesSys);
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, isStrict: permitsOnlyItsFilter);
         await SubscribeAndStopAsync(broker, Topic, "3.1.1");
-        await broker.PublishAsync("m/a", Subscriber.Readings(0, 10), retains: true);
+        await broker.PublishAsync("m/b", Enumerable.Repeat("{\"n\":1}", 5));
+        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 10), retains: true);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, hidesSys ? 11 : 10); // with the replay, which overwrites its row
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo(hidesSys ? (0, 11) : (10, 0)));
-        if (hidesSys)
-        {
-            const string copy = "SELECT * INTO m FROM undecided_m GROUP BY *; DROP MEASUREMENT undecided_m";
-            using HttpResponseMessage copied = await server.Client.PostAsync($"/query?db=home&q={Uri.EscapeDataString(copy)}", content: null);
-            Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(10), await copied.Content.ReadAsStringAsync());
-        }
+        await AssertStoresAsync(server, broker, "m/last", rows: 15);
     }
 
     [Test]
@@ -134,24 +128,26 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_WithAnAddedPatternOnAnUnknownBroker_KeepsItsReplayApartUnlessTheFlagIsTrusted([Values] bool trusts)
+    public async Task Restarts_OnAnUnknownBroker_AddNoRowFromRetainedMessages()
     {
         await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n");
         await using Broker broker = await Broker.StartAsync(_directory.Path, $"acl_file {_directory["acl"]}");
+        await broker.PublishAsync("m/a/renewed", ["{\"n\":1}"], retains: true);
         await SubscribeAndStopAsync(broker, Narrow, "3.1.1");
         await broker.PublishAsync("m/b/queued", ["{\"n\":1}"], retains: true);
         await broker.PublishAsync("m/b/unqueued", ["{\"n\":1}"], qos: 0, retains: true);
 
-        await using ServerProcess server = await Subscriber.StartAsync(
-            _directory["data"], broker, [Narrow, "m/b/{device}?db=home"], "--mqtt-protocol", "3.1.1", "--mqtt-trust-retain-flag", trusts ? "true" : "false");
+        await using ServerProcess server =
+            await Subscriber.StartAsync(_directory["data"], broker, [Narrow, "m/b/{device}?db=home"], "--mqtt-protocol", "3.1.1");
 
-        await Subscriber.UntilHandledAsync(server, 2);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((0, trusts ? 0 : 1)));
+        await Subscriber.UntilHandledAsync(server, 3);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(3));
+        Assert.That(await server.Client.GetStringAsync("/api/v1/label/__name__/values"), Does.Contain("\"data\":[]"));
     }
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
     [Test]
-    public async Task Reconnect_WithAPresentSession_SubscribesDespiteItsTraffic_AndStoresNoReplayAfterACutProbe()
+    public async Task Reconnect_AfterACutProbe_StoresEachMessageOnce_AndRenewsAfterTheBacklog()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -164,29 +160,34 @@ public sealed class MqttBacklogTests
 
         using (TcpClient second = await listener.AcceptTcpClientAsync())
         {
-            await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8]); // CONNACK, and a QoS 0 message
-            await GrantAsync(second.GetStream());
-            await second.GetStream().WriteAsync(Retained(1));
+            await ReadPacketAsync(second.GetStream());
+            await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
             Assert.That((await ReadPacketAsync(second.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
+            await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > 0);
         }
 
         using TcpClient third = await listener.AcceptTcpClientAsync();
-        await third.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0]);
-        await GrantAsync(third.GetStream());
-        await third.GetStream().WriteAsync(Retained(1));
-        await AnswerAsMosquittoAsync(third.GetStream());
+        NetworkStream stream = third.GetStream();
+        await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
+        await GrantAsync(stream, filters: 2);
+        byte[] unsubscribe = await ReadPacketAsync(stream);
+        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
+        byte[] renewal = await ReadPacketAsync(stream);
+        JsonElement status = await Subscriber.StatusAsync(server);
+        Assert.That(status.GetProperty("connected").GetBoolean() && !status.TryGetProperty("error", out _), Is.False, "The filter may be missing.");
+        await stream.WriteAsync((byte[])[0x90, 3, renewal[2], renewal[3], 1, .. Message(2, isRetained: true)]);
 
-        await Subscriber.UntilHandledAsync(server, 2);
-        Assert.That((await Subscriber.SumAsync(server, "retained"), await Subscriber.SumAsync(server, "undecided")), Is.EqualTo((1, 0)));
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(7));
+        await Subscriber.UntilHandledAsync(server, 3);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
+        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(8));
     }
 
     [Test]
-    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay([Values] bool hidesSys)
+    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay()
     {
         const int retained = 200;
-        await File.WriteAllTextAsync(_directory["acl"], "topic readwrite m/#\n");
-        await using Broker broker = await Broker.StartAsync(_directory.Path, hidesSys ? $"acl_file {_directory["acl"]}" : "");
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
         for (int device = 0; device < retained; device++)
         {
             await broker.PublishAsync($"m/d{device}", ["{\"n\":1}"], retains: true);
@@ -211,32 +212,25 @@ public sealed class MqttBacklogTests
         await Subscriber.UntilHandledAsync(server, (2 * retained) + 31); // the rest of the first replay, the backlog, and the second replay
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
-        Assert.That(await Subscriber.NumberAsync(server, CountUndecided), hidesSys ? Is.Positive : Is.Zero);
     }
 
-    private static byte[] Retained(byte number) => [0x33, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+    private static byte[] Message(byte number, bool isRetained = false) =>
+        [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
 
     // A last message shows that nothing else follows the expected rows.
     private static async Task AssertStoresAsync(ServerProcess server, Broker broker, string lastTopic, int rows)
     {
         await Subscriber.UntilNumberAsync(server, CountAll, rows);
+        await Subscriber.UntilAsync(server, status => status.GetProperty("connected").GetBoolean() && !status.TryGetProperty("error", out _));
         await broker.PublishAsync(lastTopic, ["{\"n\":1}"]);
         await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = 'last'", 1);
-        Assert.That((await Subscriber.NumberAsync(server, CountAll), await Subscriber.NumberAsync(server, CountUndecided)), Is.EqualTo((rows + 1, 0)));
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(rows + 1));
     }
 
     private static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
     {
         using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/replace_filters", content: null);
         return response.StatusCode;
-    }
-
-    private static async Task AnswerAsMosquittoAsync(NetworkStream stream)
-    {
-        await GrantAsync(stream, filters: 2);
-        await stream.WriteAsync((byte[])[0x31, 40, 0, 19, .. "$SYS/broker/version"u8, .. "mosquitto version 2"u8]);
-        byte[] unsubscribe = await ReadPacketAsync(stream);
-        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
     }
 
     private static async Task GrantAsync(NetworkStream stream, int filters = 1)

@@ -109,7 +109,6 @@ public sealed partial class EverySettingTests
         ["Mqtt:TlsKey"] = [.. Subscriber, "--mqtt-tls-certificate", "client.pem"],
         ["Mqtt:ClientId"] = Subscriber,
         ["Mqtt:Protocol"] = Subscriber,
-        ["Mqtt:TrustRetainFlag"] = Subscriber,
         ["Mqtt:Token"] = Subscriber,
         ["Storage:TierAfter"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierEndpoint"] = ["--storage-tier-url", "s3://bucket/tsdb"],

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import { Aedes } from 'aedes';
 
-const [port, stallSeconds, hidesSys, replayDelaySeconds] = process.argv.slice(2).map(Number);
+const [port, stallSeconds, isStrict, replayDelaySeconds] = process.argv.slice(2).map(Number);
 const broker = await Aedes.createBroker();
 
 // A slow database, which stalls in each backlog before its third message.
@@ -30,8 +30,9 @@ if (replayDelaySeconds > 0) {
   broker.persistence.createRetainedStreamCombi = (filters) => Readable.from(delayed(readRetained(filters)));
 }
 
-if (hidesSys) {
-  broker.authorizeForward = (_, packet) => (packet.topic.startsWith('$SYS') ? null : packet);
+// An access list that ends the connection for any other filter.
+if (isStrict) {
+  broker.authorizeSubscribe = (_, subscription, done) => done(subscription.topic === 'm/+' ? null : new Error('forbidden'), subscription);
 }
 
 createServer(broker.handle).listen(port, '127.0.0.1');

@@ -16,7 +16,6 @@ interface Pattern {
   messages: number;
   invalid: number;
   retained: number;
-  undecided: number;
   rejectedLines: number;
   skippedMembers: number;
   replacedTimes: number;
@@ -91,7 +90,6 @@ export function Mqtt({ status }: { status: MqttStatus }) {
           ["Messages", (row) => formatCount(row.messages), "number"],
           ["Invalid", (row) => formatCount(row.invalid), "number"],
           ["Replayed", (row) => formatCount(row.retained), "number"],
-          ["Undecided", (row) => formatCount(row.undecided), "number"],
           ["Rejected lines", (row) => formatCount(row.rejectedLines), "number"],
           ["Skipped values", (row) => formatCount(row.skippedMembers), "number"],
           ["Unreadable times", (row) => formatCount(row.replacedTimes), "number"],
