@@ -97,6 +97,16 @@ public sealed class IntegersBesideStringsTests
     }
 
     [Test]
+    public async Task Line_WithBothForOneField_StoresBoth([Values] bool isStringFirst)
+    {
+        await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());
+        await WriteAsync(db, [isStringFirst ? $"m v=\"text\",v={Wide}i 1" : $"m v={Wide}i,v=\"text\" 1"]);
+
+        Assert.That(await SelectAsync(db, "v::integer FROM m"), Is.EqualTo([$"{Wide}"]));
+        Assert.That(await SelectAsync(db, "v::string FROM m"), Is.EqualTo(["text"]));
+    }
+
+    [Test]
     public async Task Cast_OfAWideFloatBesideAString_InAnHourWithIntegers_ReturnsIt()
     {
         await using TimeSeriesDatabase db = await OpenAsync(new InMemoryFileSystem());

@@ -36,6 +36,9 @@ internal sealed class LineFields
     /// <summary>True if a field is a string or an exact copy.</summary>
     public bool HasOpaque => _opaqueCount > 0;
 
+    /// <summary>The number of exact copies, which are the last of <see cref="Opaque"/>.</summary>
+    public int CopyCount { get; private set; }
+
     /// <summary>True if an integer needs an exact copy.</summary>
     public bool HasWideInteger { get; private set; }
 
@@ -43,7 +46,7 @@ internal sealed class LineFields
     public int RoundedCount { get; private set; }
 
     /// <summary>Starts a line.</summary>
-    public void Clear() => (_opaqueCount, RoundedCount, HasWideInteger) = (0, 0, false);
+    public void Clear() => (_opaqueCount, CopyCount, RoundedCount, HasWideInteger) = (0, 0, 0, false);
 
     /// <summary>Returns the memory for the first values, which must be within <see cref="Capacity"/>.</summary>
     public Span<double> FirstValues(int count) => _values.AsSpan(0, count);
@@ -104,6 +107,7 @@ internal sealed class LineFields
             {
                 TokenAt(Count) = token with { Kind = token.Kind == FieldKind.Integer ? FieldKind.ExactInteger : FieldKind.ExactUnsigned, IsResolved = false };
                 _opaque[_opaqueCount++] = Count++;
+                CopyCount++;
             }
         }
     }

@@ -22,13 +22,12 @@ internal sealed class LineSession
     private readonly FieldResolver _resolver;
     private readonly ErrorList _errors;
     private readonly LineCarry _carry;
-    private readonly OpaqueEncoder _encoder = new();
+    private readonly OpaqueWriter _opaque = new();
 
     private LineProtocolTarget _target;
     private TimestampScale _scale;
     private long _oldestNs;
     private long _line;         // number of the line to read next, 1-based
-    private (int Values, int Strings, int Bytes) _opaque; // in the batch
     private bool _isDiscarding; // in a rejected line
     private LineEnd _rejected;  // finds its end
     private bool _isAfterLineFeed; // the last byte discarded
@@ -72,7 +71,7 @@ internal sealed class LineSession
         Context.Begin(request, target);
         UpdateScope();
         _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
-        _opaque = default;
+        _opaque.Reset();
         _line = 1;
         _isDiscarding = false;
         _bodyFault = LineFault.None;
@@ -145,7 +144,7 @@ internal sealed class LineSession
     public void End()
     {
         _reader.ReleaseCursor();
-        _encoder.Trim();
+        _opaque.Encoder.Trim();
         _carry.Clear();
     }
 
@@ -285,7 +284,7 @@ internal sealed class LineSession
         }
 
         LineFields fields = _reader.Fields;
-        if (fields.HasOpaque && _reader.StoresOpaque && _encoder.HasLongString(text, fields, _options.MaxStringBytes, ref faultAt))
+        if (fields.HasOpaque && _reader.StoresOpaque && _opaque.Encoder.HasLongString(text, fields, _options.MaxStringBytes, ref faultAt))
         {
             return LineFault.StringTooLong;
         }
@@ -328,7 +327,7 @@ internal sealed class LineSession
         return LineFault.None;
     }
 
-    // Adds the opaque values, and the runs of floats between them.
+    // Adds the runs of floats between the opaque values, and then those.
     private void AddMixed(ReadOnlySpan<byte> text, long timestampNs)
     {
         LineFields fields = _reader.Fields;
@@ -337,16 +336,6 @@ internal sealed class LineSession
         {
             Add(fields.Series[start..index], timestampNs, fields.Values[start..index]);
             start = index + 1;
-            if (_reader.StoresOpaque && !fields.Series[index].IsStored())
-            {
-                _tally.SamplesDropped += fields.Tokens[index].Kind == FieldKind.String ? 1 : 0;
-            }
-            else if (_reader.StoresOpaque)
-            {
-                ReadOnlySpan<byte> value = _encoder.Encode(text, fields.Tokens[index]);
-                Batch.AddOpaque(fields.Series[index], timestampNs, value);
-                _opaque = (_opaque.Values + 1, _opaque.Strings + (fields.Tokens[index].Kind == FieldKind.String ? 1 : 0), _opaque.Bytes + value.Length);
-            }
         }
 
         Add(fields.Series[start..], timestampNs, fields.Values[start..]);
@@ -354,8 +343,11 @@ internal sealed class LineSession
         {
             _tally.StringsSkipped += fields.Opaque.Length;
             StringFields?.Collect(text, _reader.Prefix, fields.Tokens);
+            return;
         }
-        else if (_opaque.Bytes >= MaxOpaqueBytesPerAppend)
+
+        _tally.SamplesDropped += _opaque.Add(Batch, text, fields, timestampNs);
+        if (_opaque.LengthBytes >= MaxOpaqueBytesPerAppend)
         {
             Append();
         }
@@ -379,9 +371,9 @@ internal sealed class LineSession
         if (count > 0)
         {
             _target.Appender.Append(Batch);
-            _tally.SamplesWritten += count - _opaque.Values;
-            _tally.StringsWritten += _opaque.Strings;
-            _opaque = default;
+            _tally.SamplesWritten += count - _opaque.Count;
+            _tally.StringsWritten += _opaque.StringCount;
+            _opaque.Reset();
             _cache.CheckEvictions();
             UpdateScope(); // a long request must register a dropped field again
         }
