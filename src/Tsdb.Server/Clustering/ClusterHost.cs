@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
@@ -19,6 +20,9 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public bool ServesReads => HasSamples && runtime.Router is null or { CanRoute: true };
+
+    /// <inheritdoc/>
+    public string? ClusterId => Convert.ToHexStringLower(JoinToken.FingerprintOf(runtime.Node.Identity.Authority.Certificate));
 
     /// <inheritdoc/>
     public long RoutingVersion => runtime.Router?.MapVersion ?? 0;

@@ -28,6 +28,10 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private MqttSession _session = null!;
     private string[] _deferred = [];
     private bool _defersReplacement;
+    private bool _wasGranted; // the broker has the recorded filters, unless it has lost data
+
+    /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server.</summary>
+    public required string Owner { private get; init; }
 
     /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
@@ -41,7 +45,10 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
     /// <summary>Makes the changes that need no operator, and need not wait for the <see cref="BacklogEnd"/>.</summary>
-    /// <remarks>The broker may lack a recorded filter, as after a crash or a restore. In 3.1.1 its renewal waits, and on Aedes every filter does.</remarks>
+    /// <remarks>
+    /// The broker may lack a recorded filter, so it is renewed. In 3.1.1 that causes a replay, and waits. It is omitted if the filter was granted and the
+    /// replay could cost messages: a large one fills the broker's queue, and on Aedes any one ends the connection.
+    /// </remarks>
     /// <param name="session">The stored session.</param>
     /// <param name="isPresent">True if the broker has kept it.</param>
     /// <param name="isAedes">True if that broker is Aedes.</param>
@@ -50,7 +57,10 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     {
         (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
-        string[] needed = [.. wanted.Except(Replacing).Except(Answered.Filters.Intersect(kept))];
+        _wasGranted = isPresent && session.GrantedTo == Owner;
+        bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.HasManyTopics);
+        string[] settled = _wasGranted && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
+        string[] needed = [.. wanted.Except(Replacing).Except(settled)];
         _deferred = options.IsVersion5 ? [] : Array.FindAll(needed, filter => isAedes || kept.Contains(filter));
         _defersReplacement = isAedes && _outdated is not [];
         await ChangeAsync([.. needed.Except(_deferred)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
@@ -61,12 +71,19 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     }
 
     /// <summary>Makes the changes that were deferred.</summary>
-    public async Task CompleteAsync(CancellationToken cancellationToken)
+    /// <param name="hasManyTopics">True if the backlog has shown that.</param>
+    /// <param name="cancellationToken">Aborts the update.</param>
+    public async Task CompleteAsync(bool hasManyTopics, CancellationToken cancellationToken)
     {
-        await ChangeAsync(_deferred, [], cancellationToken);
+        string[] added = _wasGranted && hasManyTopics ? [.. _deferred.Except(_session.Filters)] : _deferred;
+        _deferred = [];
+        await ChangeAsync(added, [], cancellationToken);
         await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
-        (_deferred, _defersReplacement) = ([], false);
+        _defersReplacement = false;
     }
+
+    /// <summary>Sets <see cref="MqttSession.HasManyTopics"/>.</summary>
+    public Task RecordManyTopicsAsync(CancellationToken cancellationToken) => RecordAsync(_session with { HasManyTopics = true }, cancellationToken);
 
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing()
@@ -115,10 +132,15 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
     private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
-        _session = await _session.WithAsync([.. _session.Filters.Union(added)], state, cancellationToken);
+        bool isRenewal = _wasGranted && removed is [] && added.All(_session.Filters.Contains);
+        await RecordAsync(_session with { Filters = [.. _session.Filters.Union(added)], GrantedTo = isRenewal ? Owner : null }, cancellationToken);
         _hasSubscribed |= added is not [];
         string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
-        _session = await _session.WithAsync([.. _session.Filters.Except(removed)], state, cancellationToken);
+        bool isGranted = Answered.Refusal is null && (_wasGranted || _deferred is []);
+        await RecordAsync(_session with { Filters = [.. _session.Filters.Except(removed)], GrantedTo = isGranted ? Owner : null }, cancellationToken);
     }
+
+    private async Task RecordAsync(MqttSession changed, CancellationToken cancellationToken) =>
+        _session = await _session.ChangeToAsync(changed, state, cancellationToken);
 }

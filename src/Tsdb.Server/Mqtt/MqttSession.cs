@@ -15,6 +15,14 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 {
     private const int CurrentVersion = 1;
 
+    /// <summary>Identifies the data directory or the cluster to which the broker has granted all of <see cref="Filters"/>; null if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? GrantedTo { get; init; }
+
+    /// <summary>True once a connection has had <see cref="TopicCount">many topics</see>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasManyTopics { get; init; }
+
     /// <summary>Returns the stored session, or stores a new one.</summary>
     /// <param name="state">The state.</param>
     /// <param name="clientId">The configured ID; null for any.</param>
@@ -42,11 +50,10 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, SessionJson.Default.MqttSession);
 
-    /// <summary>Returns the session with other filters, once that is durable.</summary>
-    public async Task<MqttSession> WithAsync(string[] filters, IHomeState state, CancellationToken cancellationToken)
+    /// <summary>Stores a changed session, and returns it once that is durable.</summary>
+    public async Task<MqttSession> ChangeToAsync(MqttSession changed, IHomeState state, CancellationToken cancellationToken)
     {
-        MqttSession changed = this with { Filters = filters };
-        await (filters.SequenceEqual(Filters) ? Task.CompletedTask : changed.SaveAsync(state, cancellationToken));
+        await (changed.Encode().SequenceEqual(Encode()) ? Task.CompletedTask : changed.SaveAsync(state, cancellationToken));
         return changed;
     }
 

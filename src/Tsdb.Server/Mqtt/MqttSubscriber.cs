@@ -1,15 +1,25 @@
+using Tsdb.Model.Files;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Groups;
 using Tsdb.Storage.State;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>Keeps a session at the broker while this node is the home primary (docs/decisions/0134). Registered only if MQTT is on.</summary>
 internal sealed class MqttSubscriber(
-    MqttOptions options, DatabaseHost host, IClusterHost cluster, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time)
+    MqttOptions options,
+    DatabaseHost host,
+    IClusterHost cluster,
+    IHomeState state,
+    IFileSystem files,
+    MessageWriter writer,
+    MqttReport report,
+    TimeProvider time)
     : IHostedLifecycleService, IDisposable
 {
     private const int SuspiciousEnds = 3;
@@ -76,7 +86,8 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
+        string owner = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes, owner)
         {
             Inherited = _handover,
             IsPrimary = () => cluster.AcceptsWrites,

@@ -19,20 +19,21 @@ internal sealed class Subscription : IDisposable
     private readonly TimeProvider _time;
     private readonly MessageQueue _queue;
     private readonly BrokerConnection _connection;
+    private readonly TopicCount _topics = new();
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
     private Task<bool> _isAedes = Task.FromResult(false);
     private ReplayFilter? _replays;
 
-    public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
+    public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe, string owner)
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         report.Queue = _queue = new MessageQueue(report, time);
         _connection = new BrokerConnection(options, Receive, _queue.Close);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
-        Filters = new FilterUpdate(options, _connection, Probe, state);
+        Filters = new FilterUpdate(options, _connection, Probe, state) { Owner = owner };
     }
 
     public BrokerProbe Probe { get; }
@@ -128,6 +129,9 @@ internal sealed class Subscription : IDisposable
             Filters.Finish();
         }
 
+        await Task.WhenAny(_storing, _topics.WhenMany);
+        await (_topics.AreMany ? Filters.RecordManyTopicsAsync(_aborted.Token) : Task.CompletedTask);
+
         void Report()
         {
             if (!HasWithheld && !_storing.IsCompleted)
@@ -144,7 +148,7 @@ internal sealed class Subscription : IDisposable
     {
         if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
         {
-            await (_subscribing = Filters.CompleteAsync(_aborted.Token));
+            await (_subscribing = Filters.CompleteAsync(_topics.AreMany, _aborted.Token));
             if (await _isAedes)
             {
                 await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time)); // a replay ends the connection, which is then not to be reported
@@ -158,6 +162,7 @@ internal sealed class Subscription : IDisposable
     {
         if (!Probe.TryTake(received.ApplicationMessage))
         {
+            _topics.Add(received.ApplicationMessage);
             _queue.Add(received);
         }
     }

@@ -145,6 +145,37 @@ public sealed class MqttBacklogTests
         Assert.That(await server.Client.GetStringAsync("/api/v1/label/__name__/values"), Does.Contain("\"data\":[]"));
     }
 
+    [Test]
+    public async Task Restart_WithManyTopics_CausesAReplayOnlyInACopyOfTheDirectory([Values] bool areFromTheBacklog)
+    {
+        const int topics = 401;
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await (areFromTheBacklog ? SubscribeAndStopAsync(broker, Topic, "3.1.1") : Task.CompletedTask);
+        for (int device = 0; device < topics; device++)
+        {
+            await broker.PublishAsync($"m/d{device}", ["{\"n\":1}"], retains: true);
+        }
+
+        Assert.That(await CountReplaysAsync("data"), Is.EqualTo(areFromTheBacklog ? 0 : topics));
+        Assert.That(await CountReplaysAsync("data"), Is.Zero);
+        TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
+        Assert.That(await CountReplaysAsync("copy"), Is.EqualTo(topics));
+        Assert.That(await CountReplaysAsync("copy"), Is.Zero);
+
+        async Task<long> CountReplaysAsync(string name)
+        {
+            await using ServerProcess server = await Subscriber.StartAsync(_directory[name], broker, [Topic], "--mqtt-protocol", "3.1.1");
+            await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _));
+            string marker = $"{Guid.NewGuid()}";
+            await broker.PublishAsync($"m/{marker}", ["{\"n\":1}"]); // which follows any replay
+            await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE device = '{marker}'", 1);
+            long replays = await Subscriber.SumAsync(server, "retained");
+            await server.TerminateAsync();
+            await server.WaitForExitAsync();
+            return replays;
+        }
+    }
+
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
     [Test]
     public async Task Reconnect_AfterACutProbe_StoresEachMessageOnce_AndRenewsAfterTheBacklog()

@@ -17,6 +17,17 @@ public sealed class MqttSessionTests
     }
 
     [Test]
+    public void GoldenFile_WithTheOptionalMembers_IsReadAndWrittenUnchanged()
+    {
+        byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", "mqtt-session-1-granted.json"));
+
+        var session = MqttSession.Decode(golden);
+
+        Assert.That((session.GrantedTo, session.HasManyTopics), Is.EqualTo(("91d2c07e6a3b5f48", true)));
+        Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
+    }
+
+    [Test]
     public void Decode_LaterVersion_Throws() =>
         Assert.That(() => MqttSession.Decode("""{"version":2,"clientId":"a","filters":[]}"""u8), Throws.TypeOf<InvalidDataException>());
 }
