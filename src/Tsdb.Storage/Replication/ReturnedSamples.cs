@@ -191,16 +191,17 @@ internal sealed class ReturnedSamples
                 bool isChange = existing is null || differs;
                 count += prevails && isChange ? 1 : 0;
                 dropped += !prevails && differs ? 1 : 0;
-                byte[]? text = sample.IsInteger ? _opaque.GetValueOrDefault(sample.TimestampNs) : null; // which an integer replaces on either node
-                if ((isChange || text is not null) && (prevails ? sample : existing) is { } remaining)
+                Entry? remaining = prevails ? sample : existing;
+                if (sample.IsInteger && _opaque.TryGetValue(sample.TimestampNs, out byte[]? text))
+                {
+                    // On the other node the integer has replaced any string, so both are written again. Only a later string remains.
+                    bool replacesText = prevails && later?.Include(labels, sample.TimestampNs) == false;
+                    Write(series, remaining);
+                    Write(series, replacesText ? null : sample with { Opaque = text });
+                }
+                else if (isChange)
                 {
                     Write(series, remaining);
-                }
-
-                bool replacesText = prevails && later?.Include(labels, sample.TimestampNs) == false;
-                if (text is not null && !replacesText)
-                {
-                    _batch.AddOpaque(series, sample.TimestampNs, text);
                 }
             }
         }
@@ -214,15 +215,15 @@ internal sealed class ReturnedSamples
         : _floats.TryGetValue(sample.TimestampNs, out double value) ? sample with { Value = value, Opaque = null }
         : null;
 
-    private void Write(SeriesHandle series, Entry sample)
+    private void Write(SeriesHandle series, Entry? sample)
     {
-        if (sample.Opaque is { } encoded)
+        if (sample is { Opaque: { } encoded } opaque)
         {
-            _batch.AddOpaque(series, sample.TimestampNs, encoded);
+            _batch.AddOpaque(series, opaque.TimestampNs, encoded);
         }
-        else
+        else if (sample is { } number)
         {
-            _batch.Add(series, sample.TimestampNs, sample.Value);
+            _batch.Add(series, number.TimestampNs, number.Value);
         }
     }
 
