@@ -45,14 +45,17 @@ internal sealed class BrokerConnection : IDisposable
 
     /// <summary>Connects, and returns true if the broker has kept the session.</summary>
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
-    public async Task<bool> ConnectAsync(MqttSession session, CancellationToken cancellationToken)
+    public async Task<bool> ConnectAsync(StoredSession session, CancellationToken cancellationToken)
     {
+        // If the response is lost, the next connection may find a session that this one has created, without filters.
+        _dialer.OnOpen = () => session.SetFiltersAsync(session.Value.Filters, areGranted: false, cancellationToken);
+
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions
         {
             ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = _options.Broker, StreamProvider = _dialer },
             ProtocolVersion = _options.IsVersion5 ? MqttProtocolVersion.V500 : MqttProtocolVersion.V311,
-            ClientId = session.ClientId,
+            ClientId = session.Value.ClientId,
             Credentials = _options.Username is null ? null : new MqttClientCredentials(_options.Username, Utf8(_options.Password)),
             CleanSession = false,
             SessionExpiryInterval = _options.IsVersion5 ? (uint)SessionExpiry.TotalSeconds : 0,

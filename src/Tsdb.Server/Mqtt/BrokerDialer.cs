@@ -14,6 +14,9 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
     /// <summary>The connection, below TLS; null until it is open.</summary>
     public BrokerStream? Stream { get; private set; }
 
+    /// <summary>Is awaited once the connection is open, before anything is sent on it.</summary>
+    public Func<Task> OnOpen { private get; set; } = () => Task.CompletedTask;
+
     /// <inheritdoc/>
     public async Task<Stream> ConnectAsync(EndPoint brokerEndPoint, CancellationToken cancellationToken)
     {
@@ -22,23 +25,25 @@ internal sealed class BrokerDialer(TlsConfig? tls) : IMqttClientStreamProvider
         {
             await socket.ConnectAsync(brokerEndPoint, cancellationToken);
             Stream = new BrokerStream(socket);
-            if (tls is null)
-            {
-                return Stream;
-            }
-
-            string origin = $"{MqttSettings.TlsAuthority.Key}, {MqttSettings.TlsCertificate.Key} or {MqttSettings.TlsKey.Key}";
-            SslClientAuthenticationOptions options = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key)), origin).Create();
-            options.TargetHost = ((DnsEndPoint)brokerEndPoint).Host;
-            var secure = new SslStream(Stream);
-            await secure.AuthenticateAsClientAsync(options, cancellationToken);
-            return secure;
+            Stream opened = tls is null ? Stream : await SecureAsync(Stream, tls, ((DnsEndPoint)brokerEndPoint).Host, cancellationToken);
+            await OnOpen();
+            return opened;
         }
         catch
         {
             socket.Dispose();
             throw;
         }
+    }
+
+    private static async Task<Stream> SecureAsync(Stream plain, TlsConfig tls, string host, CancellationToken cancellationToken)
+    {
+        string origin = $"{MqttSettings.TlsAuthority.Key}, {MqttSettings.TlsCertificate.Key} or {MqttSettings.TlsKey.Key}";
+        SslClientAuthenticationOptions options = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key)), origin).Create();
+        options.TargetHost = host;
+        var secure = new SslStream(plain);
+        await secure.AuthenticateAsClientAsync(options, cancellationToken);
+        return secure;
     }
 
     private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";

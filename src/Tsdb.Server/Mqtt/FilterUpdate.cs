@@ -1,6 +1,5 @@
 using Tsdb.Ingest.Messages;
 using Tsdb.Server.Configuration;
-using Tsdb.Storage.Groups;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -17,7 +16,7 @@ internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
 /// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or if an operator says so.
 /// </remarks>
-internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe, IHomeState state)
+internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe)
 {
     public const string ReplacePath = "/api/v1/admin/mqtt/replace_filters";
 
@@ -25,13 +24,10 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private readonly TaskCompletionSource<bool> _replacement = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string[] _outdated = [];
     private volatile bool _hasSubscribed;
-    private MqttSession _session = null!;
+    private StoredSession _session = null!;
     private string[] _deferred = [];
     private bool _defersReplacement;
     private bool _wasGranted; // the broker has the recorded filters, unless it has lost data
-
-    /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server.</summary>
-    public required string Owner { private get; init; }
 
     /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
@@ -41,6 +37,8 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
 
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
+
+    private string[] Recorded => _session.Value.Filters;
 
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
@@ -53,17 +51,18 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <param name="isPresent">True if the broker has kept it.</param>
     /// <param name="isAedes">True if that broker is Aedes.</param>
     /// <param name="cancellationToken">Aborts the update.</param>
-    public async Task SubscribeAsync(MqttSession session, bool isPresent, bool isAedes, CancellationToken cancellationToken)
+    public async Task SubscribeAsync(StoredSession session, bool isPresent, bool isAedes, CancellationToken cancellationToken)
     {
-        (_session, string[] wanted, string[] kept) = (session, options.Filters, isPresent ? session.Filters : []);
+        _session = session;
+        (string[] wanted, string[] kept) = (options.Filters, isPresent ? Recorded : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
-        _wasGranted = isPresent && session.GrantedTo == Owner;
-        bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.HasManyTopics);
+        _wasGranted = isPresent && session.WasGranted;
+        bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.Value.HasManyTopics);
         string[] settled = _wasGranted && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
         _deferred = options.IsVersion5 ? [] : Array.FindAll(needed, filter => isAedes || kept.Contains(filter));
         _defersReplacement = isAedes && _outdated is not [];
-        await ChangeAsync([.. needed.Except(_deferred)], [.. session.Filters.Except(wanted).Except(_outdated)], cancellationToken);
+        await ChangeAsync([.. needed.Except(_deferred)], [.. Recorded.Except(wanted).Except(_outdated)], cancellationToken);
         if (!isAedes && _outdated is not [] && await probe.IsMosquittoAsync(cancellationToken))
         {
             await ReplaceAsync(cancellationToken);
@@ -75,15 +74,12 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <param name="cancellationToken">Aborts the update.</param>
     public async Task CompleteAsync(bool hasManyTopics, CancellationToken cancellationToken)
     {
-        string[] added = _wasGranted && hasManyTopics ? [.. _deferred.Except(_session.Filters)] : _deferred;
+        string[] added = _wasGranted && hasManyTopics ? [.. _deferred.Except(Recorded)] : _deferred;
         _deferred = [];
         await ChangeAsync(added, [], cancellationToken);
         await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
         _defersReplacement = false;
     }
-
-    /// <summary>Sets <see cref="MqttSession.HasManyTopics"/>.</summary>
-    public Task RecordManyTopicsAsync(CancellationToken cancellationToken) => RecordAsync(_session with { HasManyTopics = true }, cancellationToken);
 
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing()
@@ -132,15 +128,12 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
     private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
-        bool isRenewal = _wasGranted && removed is [] && added.All(_session.Filters.Contains);
-        await RecordAsync(_session with { Filters = [.. _session.Filters.Union(added)], GrantedTo = isRenewal ? Owner : null }, cancellationToken);
+        bool isRenewal = removed is [] && added.All(Recorded.Contains);
+        await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
         _hasSubscribed |= added is not [];
         string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
-        bool isGranted = Answered.Refusal is null && (_wasGranted || _deferred is []);
-        await RecordAsync(_session with { Filters = [.. _session.Filters.Except(removed)], GrantedTo = isGranted ? Owner : null }, cancellationToken);
+        bool areAllAnswered = _wasGranted || _deferred is [];
+        await _session.SetFiltersAsync([.. Recorded.Except(removed)], areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
     }
-
-    private async Task RecordAsync(MqttSession changed, CancellationToken cancellationToken) =>
-        _session = await _session.ChangeToAsync(changed, state, cancellationToken);
 }

@@ -1,9 +1,5 @@
-using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Tsdb.Model.Placement;
-using Tsdb.Storage.Groups;
-using Tsdb.Storage.State;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -13,9 +9,9 @@ namespace Tsdb.Server.Mqtt;
 /// <param name="Filters">The filters that it may be subscribed to.</param>
 internal sealed record MqttSession(int Version, string ClientId, string[] Filters)
 {
-    private const int CurrentVersion = 1;
+    public const int CurrentVersion = 1;
 
-    /// <summary>Identifies the data directory or the cluster to which the broker has granted all of <see cref="Filters"/>; null if that is not known.</summary>
+    /// <summary>Identifies the broker that has granted all of <see cref="Filters"/>, and the data directory or cluster; null in case of doubt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? GrantedTo { get; init; }
 
@@ -23,25 +19,9 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasManyTopics { get; init; }
 
-    /// <summary>Returns the stored session, or stores a new one.</summary>
-    /// <param name="state">The state.</param>
-    /// <param name="clientId">The configured ID; null for any.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="InvalidDataException">The record is of a later release.</exception>
-    public static async Task<MqttSession> OpenAsync(IHomeState state, string? clientId, CancellationToken cancellationToken)
-    {
-        MqttSession? stored = await state.ReadAsync(StateKind.MqttSession, cancellationToken) is [var record, ..] ? Decode(record.Value) : null;
-        if (stored is not null && (clientId ?? stored.ClientId) == stored.ClientId)
-        {
-            await state.SaveAsync(StateKind.MqttSession, cancellationToken); // an earlier attempt may have failed to
-            return stored;
-        }
-
-        // Every broker must accept 23 letters and digits.
-        var created = new MqttSession(CurrentVersion, clientId ?? $"tsdb{RandomNumberGenerator.GetHexString(16, lowercase: true)}", []);
-        await created.SaveAsync(state, cancellationToken);
-        return created;
-    }
+    /// <summary>Whether the broker is Aedes; null if it was not asked. Valid only with <see cref="GrantedTo"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsAedes { get; init; }
 
     public static MqttSession Decode(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, SessionJson.Default.MqttSession) is { Version: CurrentVersion } read
@@ -49,19 +29,6 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
             : throw new InvalidDataException("The stored MQTT session has a version that this release cannot read.");
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, SessionJson.Default.MqttSession);
-
-    /// <summary>Stores a changed session, and returns it once that is durable.</summary>
-    public async Task<MqttSession> ChangeToAsync(MqttSession changed, IHomeState state, CancellationToken cancellationToken)
-    {
-        await (changed.Encode().SequenceEqual(Encode()) ? Task.CompletedTask : changed.SaveAsync(state, cancellationToken));
-        return changed;
-    }
-
-    private async Task SaveAsync(IHomeState state, CancellationToken cancellationToken)
-    {
-        await state.WriteAsync(TenantId.DefaultName, StateKind.MqttSession, [new(StateKind.MqttSession, TenantId.Default, [], Encode())], cancellationToken);
-        await state.SaveAsync(StateKind.MqttSession, cancellationToken);
-    }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

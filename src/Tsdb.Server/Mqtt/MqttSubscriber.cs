@@ -86,9 +86,10 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        string owner = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes, owner)
+        string server = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
+        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
         {
+            Owner = $"{server} {options.Url}",
             Inherited = _handover,
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,

@@ -23,22 +23,25 @@ internal sealed class Subscription : IDisposable
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
-    private Task<bool> _isAedes = Task.FromResult(false);
+    private Task<bool> _flagsBacklog = Task.FromResult(false);
     private ReplayFilter? _replays;
 
-    public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe, string owner)
+    public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
     {
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         report.Queue = _queue = new MessageQueue(report, time);
         _connection = new BrokerConnection(options, Receive, _queue.Close);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
-        Filters = new FilterUpdate(options, _connection, Probe, state) { Owner = owner };
+        Filters = new FilterUpdate(options, _connection, Probe);
     }
 
     public BrokerProbe Probe { get; }
 
     public FilterUpdate Filters { get; }
+
+    /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server and broker.</summary>
+    public required string Owner { private get; init; }
 
     /// <summary>Returns false once another node is to take over the session.</summary>
     public required Func<bool> IsPrimary { private get; init; }
@@ -53,7 +56,7 @@ internal sealed class Subscription : IDisposable
     public required AnsweredFilters? Inherited { private get; init; }
 
     /// <summary>Its subscriptions, if it has left messages of Aedes to the next connection; else null.</summary>
-    public AnsweredFilters? Handover => HasWithheld && _isAedes.IsCompletedSuccessfully ? Filters.Answered : null;
+    public AnsweredFilters? Handover => HasWithheld && _flagsBacklog.IsCompletedSuccessfully ? Filters.Answered : null;
 
     private bool HasWithheld => _replays?.IsWithholding == true;
 
@@ -101,19 +104,20 @@ internal sealed class Subscription : IDisposable
 
     private async Task StartAsync()
     {
-        MqttSession session = await MqttSession.OpenAsync(_state, _options.ClientId, _aborted.Token);
+        StoredSession session = await StoredSession.OpenAsync(_state, _options.ClientId, Owner, _aborted.Token);
         bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
-        if (!isPresent && (session.Filters is not [] || MayHaveLostState()))
+        bool hadFilters = session.Value.Filters is not [];
+        if (!isPresent && (hadFilters || MayHaveLostState()))
         {
-            _report.SessionLost(session.Filters is [] ? "the client ID may have been lost with the file STATE" : "the broker has not kept the session");
+            _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
         }
 
         Filters.Answered = Inherited ?? AnsweredFilters.None;
-        _isAedes = isPresent && !_options.IsVersion5 ? IsAedesAsync(session) : _isAedes; // a new session has no backlog, and Aedes has no MQTT 5
-        _storing = StoreAsync(_replays = new ReplayFilter(_isAedes, () => Filters.HasSubscribed || Probe.HasCausedReplay));
+        _flagsBacklog = FlagsBacklogAsync(session, isPresent);
+        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => Filters.HasSubscribed || Probe.HasCausedReplay));
         try
         {
-            await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _isAedes, _aborted.Token));
+            await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
             await CompleteFiltersAsync(Report);
             await Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token);
             Report();
@@ -130,26 +134,38 @@ internal sealed class Subscription : IDisposable
         }
 
         await Task.WhenAny(_storing, _topics.WhenMany);
-        await (_topics.AreMany ? Filters.RecordManyTopicsAsync(_aborted.Token) : Task.CompletedTask);
+        await (_topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask);
 
         void Report()
         {
             if (!HasWithheld && !_storing.IsCompleted)
             {
-                _report.Connected(session.ClientId, Filters.DescribeMissing());
+                _report.Connected(session.Value.ClientId, Filters.DescribeMissing());
             }
         }
     }
 
-    private async Task<bool> IsAedesAsync(MqttSession session) =>
-        Inherited is not null || await Probe.IsAedesAsync(session.Filters.Concat(_options.Filters).First(), _aborted.Token);
+    // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
+    private async Task<bool> FlagsBacklogAsync(StoredSession session, bool isPresent)
+    {
+        bool isSameSession = isPresent && (session.WasGranted || Inherited is not null);
+        bool? isAedes = isSameSession ? session.Value.IsAedes : null;
+        if (!_options.IsVersion5) // which Aedes lacks
+        {
+            string[] permitted = isPresent ? [.. session.Value.Filters, .. _options.Filters] : _options.Filters;
+            isAedes ??= await Probe.IsAedesAsync(permitted[0], _aborted.Token);
+        }
+
+        await session.ChangeAsync(session.Value with { IsAedes = isAedes }, _aborted.Token);
+        return isPresent && isAedes == true;
+    }
 
     private async Task CompleteFiltersAsync(Action report)
     {
         if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
         {
             await (_subscribing = Filters.CompleteAsync(_topics.AreMany, _aborted.Token));
-            if (await _isAedes)
+            if (await _flagsBacklog)
             {
                 await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time)); // a replay ends the connection, which is then not to be reported
             }

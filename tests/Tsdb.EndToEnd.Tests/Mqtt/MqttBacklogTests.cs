@@ -178,31 +178,25 @@ public sealed class MqttBacklogTests
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
     [Test]
-    public async Task Reconnect_AfterACutProbe_StoresEachMessageOnce_AndRenewsAfterTheBacklog()
+    public async Task Start_OfACopy_WithACutProbe_StoresEachMessageOnce_AndRenewsAfterTheBacklog()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await using ServerProcess server = await StartAsync(listener, Topic);
+        await SubscribeAndKillAsync(listener, probeResults: 2);
+        TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
+        await using ServerProcess server = await StartAsync(listener, "copy");
         using (TcpClient first = await listener.AcceptTcpClientAsync())
         {
-            await first.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await GrantAsync(first.GetStream());
-        }
-
-        using (TcpClient second = await listener.AcceptTcpClientAsync())
-        {
-            await ReadPacketAsync(second.GetStream());
-            await second.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
-            Assert.That((await ReadPacketAsync(second.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
+            await ReadPacketAsync(first.GetStream());
+            await first.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
+            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
             await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > 0);
         }
 
-        using TcpClient third = await listener.AcceptTcpClientAsync();
-        NetworkStream stream = third.GetStream();
+        using TcpClient second = await listener.AcceptTcpClientAsync();
+        NetworkStream stream = second.GetStream();
         await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
-        await GrantAsync(stream, filters: 2);
-        byte[] unsubscribe = await ReadPacketAsync(stream);
-        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+        await AnswerProbeAsync(stream, results: 2);
         Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
         byte[] renewal = await ReadPacketAsync(stream);
         JsonElement status = await Subscriber.StatusAsync(server);
@@ -212,6 +206,34 @@ public sealed class MqttBacklogTests
         await Subscriber.UntilHandledAsync(server, 3);
         Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
         Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(8));
+    }
+
+    [Test]
+    public async Task Restart_OnAedes_SubscribesOnlyIfAConnectionMayHaveCreatedTheSession([Values] bool losesResponse)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        await SubscribeAndKillAsync(listener, probeResults: 1);
+        await using ServerProcess server = await StartAsync(listener, "data");
+        if (losesResponse)
+        {
+            using TcpClient unanswered = await listener.AcceptTcpClientAsync();
+            await ReadPacketAsync(unanswered.GetStream());
+        }
+
+        using TcpClient client = await listener.AcceptTcpClientAsync();
+        NetworkStream stream = client.GetStream();
+        await ReadPacketAsync(stream);
+        await stream.WriteAsync((byte[])[0x20, 2, 1, 0]);
+        if (losesResponse)
+        {
+            await AnswerProbeAsync(stream, results: 1);
+            await GrantAsync(stream);
+        }
+
+        await Subscriber.UntilConnectedAsync(server);
+        await stream.WriteAsync(Message(1));
+        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
     }
 
     [Test]
@@ -227,12 +249,16 @@ public sealed class MqttBacklogTests
         // The first connection gets through to the broker, but not back, so nothing is acknowledged.
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await using (ServerProcess first = await StartAsync(listener, Topic))
+        await using (ServerProcess first = await StartAsync(listener, "data"))
         {
             using TcpClient client = await listener.AcceptTcpClientAsync();
             using var upstream = new TcpClient("127.0.0.1", broker.Port);
-            await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
-            await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
+            for (int exchange = 0; exchange < 3; exchange++) // CONNECT, and the two of the probe
+            {
+                await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
+                await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
+            }
+
             await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
             Assert.That((await ReadPacketAsync(upstream.GetStream()))[0], Is.EqualTo(0x90), "SUBACK");
         }
@@ -264,6 +290,13 @@ public sealed class MqttBacklogTests
         return response.StatusCode;
     }
 
+    private static async Task AnswerProbeAsync(NetworkStream stream, int results)
+    {
+        await GrantAsync(stream, results);
+        byte[] unsubscribe = await ReadPacketAsync(stream);
+        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+    }
+
     private static async Task GrantAsync(NetworkStream stream, int filters = 1)
     {
         byte[] packet;
@@ -292,6 +325,19 @@ public sealed class MqttBacklogTests
         await server.WaitForExitAsync();
     }
 
-    private Task<ServerProcess> StartAsync(TcpListener broker, string topic) => ServerProcess.StartAsync(
-        _directory["data"], "--mqtt-broker", $"mqtt://{broker.LocalEndpoint}", "--mqtt-topics", topic, "--mqtt-protocol", "3.1.1");
+    private async Task SubscribeAndKillAsync(TcpListener broker, int probeResults)
+    {
+        ServerProcess server = await StartAsync(broker, "data");
+        using TcpClient client = await broker.AcceptTcpClientAsync();
+        await using (server) // before the connection ends, so that it opens no other
+        {
+            await client.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
+            await AnswerProbeAsync(client.GetStream(), probeResults);
+            await GrantAsync(client.GetStream());
+            await Subscriber.UntilConnectedAsync(server);
+        }
+    }
+
+    private Task<ServerProcess> StartAsync(TcpListener broker, string directory) => ServerProcess.StartAsync(
+        _directory[directory], "--mqtt-broker", $"mqtt://{broker.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
 }

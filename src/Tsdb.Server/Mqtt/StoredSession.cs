@@ -1,0 +1,64 @@
+using System.Security.Cryptography;
+using Tsdb.Model.Placement;
+using Tsdb.Storage.Groups;
+using Tsdb.Storage.State;
+
+namespace Tsdb.Server.Mqtt;
+
+/// <summary>The state record of the <see cref="MqttSession"/>, during one connection. Each change is durable on return. Not thread-safe.</summary>
+internal sealed class StoredSession
+{
+    private readonly IHomeState _state;
+    private readonly string _owner;
+
+    private StoredSession(IHomeState state, string owner, MqttSession value)
+    {
+        (_state, _owner, Value) = (state, owner, value);
+        WasGranted = value.GrantedTo == owner;
+    }
+
+    public MqttSession Value { get; private set; }
+
+    /// <summary>True if, when it was opened, a session that the broker has kept was known to have all its filters.</summary>
+    public bool WasGranted { get; }
+
+    /// <summary>Returns the stored session, or stores a new one.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="clientId">The configured ID; null for any.</param>
+    /// <param name="owner">The value of <see cref="MqttSession.GrantedTo"/> for this server and broker.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="InvalidDataException">The record is of a later release.</exception>
+    public static async Task<StoredSession> OpenAsync(IHomeState state, string? clientId, string owner, CancellationToken cancellationToken)
+    {
+        MqttSession? stored = await state.ReadAsync(StateKind.MqttSession, cancellationToken) is [var record, ..] ? MqttSession.Decode(record.Value) : null;
+        if (stored is not null && (clientId ?? stored.ClientId) == stored.ClientId)
+        {
+            await state.SaveAsync(StateKind.MqttSession, cancellationToken); // an earlier attempt may have failed to
+            return new StoredSession(state, owner, stored);
+        }
+
+        // Every broker must accept 23 letters and digits.
+        var created = new MqttSession(MqttSession.CurrentVersion, clientId ?? $"tsdb{RandomNumberGenerator.GetHexString(16, lowercase: true)}", []);
+        await SaveAsync(state, created, cancellationToken);
+        return new StoredSession(state, owner, created);
+    }
+
+    public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken) =>
+        ChangeAsync(Value with { Filters = filters, GrantedTo = areGranted ? _owner : null }, cancellationToken);
+
+    public async Task ChangeAsync(MqttSession changed, CancellationToken cancellationToken)
+    {
+        if (!changed.Encode().SequenceEqual(Value.Encode()))
+        {
+            await SaveAsync(_state, changed, cancellationToken);
+            Value = changed;
+        }
+    }
+
+    private static async Task SaveAsync(IHomeState state, MqttSession session, CancellationToken cancellationToken)
+    {
+        StateRecord record = new(StateKind.MqttSession, TenantId.Default, [], session.Encode());
+        await state.WriteAsync(TenantId.DefaultName, StateKind.MqttSession, [record], cancellationToken);
+        await state.SaveAsync(StateKind.MqttSession, cancellationToken);
+    }
+}
