@@ -29,8 +29,6 @@ internal sealed class ReturnedSamples
     private readonly EngineAppender _appender;
     private readonly ISeriesSource _existing;
     private readonly Func<IReadOnlyList<Tombstone>> _deletions;
-    private readonly TailOverwrites _overwrites = new();
-    private readonly TailOverwrites _integerOverwrites = new(); // a string only shadows an integer
     private readonly WalDecoder _previewDecoder;
     private readonly int _shardCount;
     private readonly WriteBatch _batch;
@@ -55,7 +53,7 @@ internal sealed class ReturnedSamples
         _deletions = deletions;
         _batch = new WriteBatch(appender.ShardCount);
         _shardCount = shardCount;
-        _previewDecoder = CreateDecoder(Preview, state: null);
+        _previewDecoder = CreateDecoder((series, timestampNs, value, encoded) => Passes.Add(series, timestampNs, value, encoded), state: null);
         _decoder = CreateDecoder(Collect, State);
     }
 
@@ -80,6 +78,8 @@ internal sealed class ReturnedSamples
     /// <summary>True once the last pass over the feed is finished.</summary>
     public bool IsComplete => _pass == Passes.Count;
 
+    private bool IsWidePass => _pass > 0;
+
     /// <summary>Reads a run of records without merging it. Call for the whole feed first.</summary>
     /// <exception cref="Model.Errors.CorruptionException">The records are corrupt.</exception>
     public void Preview(int shard, ReadOnlySpan<byte> records) => _previewDecoder.Read(shard, records);
@@ -95,7 +95,7 @@ internal sealed class ReturnedSamples
         _samples.Clear();
         _decoder.Read(shard, records.Span);
         await MergeAsync(later: null, defers: true, cancellationToken).ConfigureAwait(false);
-        if (!Passes.IsWide(_pass) && _deferredBytes >= MaxDeferredBytes)
+        if (!IsWidePass && _deferredBytes >= MaxDeferredBytes)
         {
             await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -105,8 +105,7 @@ internal sealed class ReturnedSamples
     public async Task FinishPassAsync(CancellationToken cancellationToken)
     {
         await MergeDeferredAsync(cancellationToken).ConfigureAwait(false);
-        _overwrites.Rewind();
-        _integerOverwrites.Rewind();
+        Passes.Rewind();
         (_pass, _decoder) = (_pass + 1, CreateDecoder(Collect, state: null));
     }
 
@@ -181,7 +180,7 @@ internal sealed class ReturnedSamples
                 Entry? existing = RivalOf(sample);
                 bool isDeleted = Array.Exists(deletions, deletion => deletion.Range.Contains(sample.TimestampNs));
                 bool differs = existing?.HasValueOf(sample) == false;
-                if (!isDeleted && defers && (Passes.IsWide(_pass) || (differs && FindLater is not null)))
+                if (!isDeleted && defers && (IsWidePass || (differs && FindLater is not null)))
                 {
                     _deferred.Add((labels, sample));
                     continue;
@@ -195,9 +194,15 @@ internal sealed class ReturnedSamples
                 if (sample.IsInteger && _opaque.TryGetValue(sample.TimestampNs, out byte[]? text))
                 {
                     // On the other node the integer has replaced any string, so both are written again. Only a later string remains.
-                    bool replacesText = prevails && later?.Include(labels, sample.TimestampNs) == false;
                     Write(series, remaining);
-                    Write(series, replacesText ? null : sample with { Opaque = text });
+                    if (prevails && later?.Include(labels, sample.TimestampNs) == false)
+                    {
+                        _opaque.Remove(sample.TimestampNs); // for a string of the tail that follows
+                    }
+                    else
+                    {
+                        Write(series, sample with { Opaque = text });
+                    }
                 }
                 else if (isChange)
                 {
@@ -209,11 +214,15 @@ internal sealed class ReturnedSamples
         return (count, dropped);
     }
 
-    // Returns the existing sample that cannot remain beside a returned one.
-    private Entry? RivalOf(Entry sample) =>
-        (sample.IsInteger ? _integers : _opaque).TryGetValue(sample.TimestampNs, out byte[]? opaque) ? sample with { Value = 0, Opaque = opaque }
-        : _floats.TryGetValue(sample.TimestampNs, out double value) ? sample with { Value = value, Opaque = null }
-        : null;
+    // Returns the existing sample that replaces a returned one if it is newer. A string does not replace an integer.
+    private Entry? RivalOf(Entry sample)
+    {
+        byte[]? opaque = sample.IsInteger ? null : _opaque.GetValueOrDefault(sample.TimestampNs);
+        opaque ??= _integers.GetValueOrDefault(sample.TimestampNs);
+        return opaque is not null ? new Entry(sample.TimestampNs, 0, opaque)
+            : _floats.TryGetValue(sample.TimestampNs, out double value) ? new Entry(sample.TimestampNs, value, Opaque: null)
+            : null;
+    }
 
     private void Write(SeriesHandle series, Entry? sample)
     {
@@ -261,25 +270,9 @@ internal sealed class ReturnedSamples
         }
     }
 
-    private void Preview(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
-    {
-        _overwrites.Add(series, timestampNs);
-        Passes.Add(value, encoded);
-        if (OpaqueValue.IsInteger(encoded))
-        {
-            _integerOverwrites.Add(series, timestampNs);
-        }
-    }
-
     private void Collect(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
-        bool isOverwritten = _overwrites.IsOverwritten(series, timestampNs); // must see the integers too
-        if (OpaqueValue.IsInteger(encoded))
-        {
-            isOverwritten = _integerOverwrites.IsOverwritten(series, timestampNs);
-        }
-
-        if (!isOverwritten && Passes.Of(timestampNs, value, encoded) == _pass)
+        if (Passes.Next(series, timestampNs, value, encoded) == _pass)
         {
             Add(series, new Entry(timestampNs, value, encoded.IsEmpty ? null : encoded.ToArray()));
         }

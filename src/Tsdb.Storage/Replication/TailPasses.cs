@@ -1,44 +1,63 @@
+using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Storage.Replication;
 
-/// <summary>Assigns each sample of a WAL tail to a merge pass. A wide integer's float and copies get the same pass, which fits in memory.</summary>
+/// <summary>Assigns the last version of each sample of a WAL tail to a merge pass. Not thread-safe.</summary>
 /// <remarks>
-/// These samples can be far apart in the tail, and have only their time in common. Other samples come first, because a copy must not replace that of a
-/// float which is still to be overwritten. Strings come last, because an integer would replace them.
+/// A wide integer's float and copies, and a string that shadows it, get the same pass, which fits in memory. They can be far apart in the tail, and have only
+/// their time in common. Other samples come first, because a copy must not replace that of a float which is still to be overwritten.
 /// </remarks>
 /// <param name="maxWideSamples">The average number of samples in a wide pass.</param>
 internal sealed class TailPasses(int maxWideSamples)
 {
+    private readonly TailOverwrites _overwrites = new();
+    private readonly TailOverwrites _integerOverwrites = new(); // a string only shadows an integer
+    private readonly HashSet<(LabelSet Series, long TimestampNs)> _shadowed = []; // the integers whose last string is still to come in this pass
     private long _wideSamples;
     private bool _hasCopies;
-    private bool _hasStrings;
 
-    /// <summary>The number of passes; 1 for a tail without wide integers.</summary>
-    public int Count => 1 + WideCount + (_hasCopies && _hasStrings ? 1 : 0);
+    /// <summary>The number of passes; 1 for a tail without wide integers. All but the first have wide integers, which are merged together at the end.</summary>
+    public int Count => 1 + WideCount;
 
     private int WideCount => _hasCopies ? 1 + (int)((_wideSamples - 1) / maxWideSamples) : 0;
 
-    /// <summary>Returns true if a pass has wide integers, which are merged together at its end.</summary>
-    public bool IsWide(int pass) => pass >= 1 && pass <= WideCount;
-
     /// <summary>Call for each sample before the first pass.</summary>
-    public void Add(double value, ReadOnlySpan<byte> encoded)
+    public void Add(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
+        _overwrites.Add(series, timestampNs);
         _wideSamples += IsWide(value, encoded) ? 1 : 0;
-        _hasCopies |= OpaqueValue.IsInteger(encoded);
-        _hasStrings |= encoded.StartsWith(OpaqueValue.TextTag);
+        if (OpaqueValue.IsInteger(encoded))
+        {
+            _integerOverwrites.Add(series, timestampNs);
+            _hasCopies = true;
+        }
     }
 
-    /// <summary>Returns the pass of a sample, from 0.</summary>
-    public int Of(long timestampNs, double value, ReadOnlySpan<byte> encoded)
+    /// <summary>Call for each sample in each pass. Returns its pass, from 0; null if the tail overwrites it.</summary>
+    public int? Next(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
-        if (_hasCopies && IsWide(value, encoded))
+        bool isFollowed = _overwrites.IsOverwritten(series, timestampNs);
+        bool isInteger = OpaqueValue.IsInteger(encoded);
+        if (isInteger ? _integerOverwrites.IsOverwritten(series, timestampNs) : isFollowed)
         {
-            return 1 + (int)((uint)HashCode.Combine(timestampNs) % WideCount);
+            return null;
         }
 
-        return encoded.StartsWith(OpaqueValue.TextTag) ? Count - 1 : 0;
+        if (isInteger && isFollowed)
+        {
+            _shadowed.Add((series, timestampNs));
+        }
+
+        bool shadows = encoded.StartsWith(OpaqueValue.TextTag) && _shadowed.Remove((series, timestampNs));
+        return shadows || (_hasCopies && IsWide(value, encoded)) ? 1 + (int)((uint)HashCode.Combine(timestampNs) % WideCount) : 0;
+    }
+
+    /// <summary>Starts another pass.</summary>
+    public void Rewind()
+    {
+        _overwrites.Rewind();
+        _integerOverwrites.Rewind();
     }
 
     private static bool IsWide(double value, ReadOnlySpan<byte> encoded) =>

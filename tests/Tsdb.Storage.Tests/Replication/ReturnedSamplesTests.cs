@@ -150,18 +150,17 @@ public sealed class ReturnedSamplesTests
     }
 
     // Each node has written a sequence of integers (i) and strings (s) at one time, after a common one.
-    [TestCase("", "is", "", "tail", "tail")]
-    [TestCase("", "si", "", "tail", null)]
-    [TestCase("i", "s", "", "common", "tail")]
-    [TestCase("is", "i", "", "tail", null)]
-    [TestCase("is", "is", "", "tail", "tail")]
-    [TestCase("", "i", "s", "tail", "later")]
-    [TestCase("i", "is", "s", "tail", "later")]
-    [TestCase("", "i", "is", "later", "later")]
-    [TestCase("s", "is", "i", "later", "tail")]
-    public async Task ReturnedSamples_IntegersAndStrings_LeaveTheLastOfEachOnBothNodes(string common, string tail, string later, string integer, string? text)
+    [Test]
+    public async Task ReturnedSamples_IntegersAndStrings_AreMergedAsIfTheyPrecededThePromotion(
+        [Values("", "i", "s", "is")] string common, [Values("i", "s", "is", "si", "iss")] string tail, [Values("", "i", "s", "is")] string later)
     {
         Dictionary<string, long> integers = new() { ["common"] = (1L << 60) + 1, ["tail"] = (1L << 60) + 2, ["later"] = (1L << 60) + 3 };
+        TypedSlot expected = default;
+        foreach ((string kinds, string name) in ((string, string)[])[(common, "common"), (tail, "tail"), (later, "later")])
+        {
+            expected = kinds.Aggregate(expected, (slot, kind) => kind == 'i' ? new TypedSlot(integers[name], Text: null) : slot with { Text = name });
+        }
+
         await using EngineHarness former = await EngineHarness.OpenAsync(_disk);
         await using EngineHarness now = await EngineHarness.OpenAsync(_disk, folder: "/now");
         await Task.WhenAll(WriteAsync(former, common, "common"), WriteAsync(now, common, "common"));
@@ -175,7 +174,7 @@ public sealed class ReturnedSamplesTests
                 FindLater = samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples),
             };
             await MergeAsync(ReadTail(former, divergence), returned);
-            Assert.That(now.ReadValues().Single().Slot, Is.EqualTo(new TypedSlot(integers[integer], text)));
+            Assert.That(now.ReadValues().Single().Slot, Is.EqualTo(expected));
         }
 
         List<(long, byte[])> replayed = [];
