@@ -63,8 +63,9 @@ internal sealed class BatchEncoder(ForwardedData data, ForwardReport report)
             if (samples[i].TimeNs <= samples[i - 1].TimeNs)
             {
                 ForwardedSample[] latest = [.. Enumerable.Reverse(samples).DistinctBy(sample => (sample.TimeNs, sample.Opaque is null))];
+                HashSet<long> wideNs = [.. samples.Where(sample => Math.Abs(sample.Value) >= OpaqueValue.WideInteger).Select(sample => sample.TimeNs)];
                 samples.Clear();
-                samples.AddRange(latest.OrderBy(sample => sample.TimeNs));
+                samples.AddRange(latest.OrderBy(sample => sample.TimeNs).Select(sample => sample with { FollowsWide = wideNs.Contains(sample.TimeNs) }));
                 return;
             }
         }

@@ -9,5 +9,8 @@ internal readonly record struct ForwardedSample(long TimeNs, double Value, byte[
     /// <summary>About the text of a field, with its share of the line.</summary>
     public const int TextBytes = 32;
 
+    /// <summary>True if it has overwritten a sample of its batch that may be the float of a wide integer.</summary>
+    public bool FollowsWide { get; init; }
+
     public int SizeBytes => TextBytes + (Opaque?.Length ?? 0);
 }

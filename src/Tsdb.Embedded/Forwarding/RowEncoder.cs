@@ -57,10 +57,14 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
             while (column.TimeNs == _timeNs)
             {
                 ForwardedSample sample = column.Take();
-                byte[]? twin = column.Twin?.TimeNs == _timeNs ? column.Twin.Take().Opaque : FindTwin(column, sample.Value);
+                byte[]? twin = column.Twin?.TimeNs == _timeNs ? column.Twin.Take().Opaque : FindTwin(column, sample);
                 if (twin is [OpaqueValue.TextTag, ..])
                 {
                     (repeated ??= []).Add((column, twin));
+                }
+                else if (twin is not null && column.Layout.SharesTypedSeries && !OpaqueValue.Decode(twin).RoundsTo(sample.Value))
+                {
+                    WriteOutdated(column, twin);
                 }
 
                 if (sample.Opaque is not null || !TryWriteNumber(column, sample.Value, twin))
@@ -92,6 +96,16 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
         EndLine();
     }
 
+    // The number that follows overwrites this integer, but the target may have a string that it has replaced.
+    private void WriteOutdated(Column column, byte[] copy)
+    {
+        Span<byte> text = stackalloc byte[MaxNumberBytes];
+        int length = FormatCopy(copy, text);
+        BeginField(column, length);
+        output.Text.Write(text[..length]);
+        EndLine();
+    }
+
     private bool TryWriteNumber(Column column, double value, byte[]? twin)
     {
         Span<byte> text = stackalloc byte[MaxNumberBytes];
@@ -114,8 +128,11 @@ internal sealed class RowEncoder(EncodedBatch output, ForwardedData storage, boo
 
     private static bool MayHaveCopy(Column column, double value) => Math.Abs(value) >= OpaqueValue.WideInteger && column.Layout.HasIntegers;
 
-    private byte[]? FindTwin(Column column, double value) =>
-        seeksCopies && MayHaveCopy(column, value) ? FindStored(column)?.Visible : null;
+    private byte[]? FindTwin(Column column, ForwardedSample sample)
+    {
+        bool mayHaveReplacedString = sample.FollowsWide && column.Layout.SharesTypedSeries;
+        return seeksCopies && (mayHaveReplacedString || MayHaveCopy(column, sample.Value)) ? FindStored(column)?.Visible : null;
+    }
 
     private (byte[] Visible, byte[] Shadowed)? FindStored(Column column) => storage.FindTyped(column.Series.Labels, column.Layout.Field, _timeNs);
 

@@ -37,6 +37,7 @@ internal sealed class SeriesLayout
             FieldKey = System.Text.Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(field.Name)}=");
             IsShadowed = !series.IsTyped && !field.OwnsMetricName;
             HasIntegers = field.Types.Any(type => type.IsInteger);
+            SharesTypedSeries = field.SharesTypedSeries;
             _types = [.. field.FloatTypesOverTime(Policy).Select(part => (part.Range, part.Types.Aggregate(FieldType.None, FieldTypes.Combine)))];
         }
     }
@@ -63,6 +64,9 @@ internal sealed class SeriesLayout
 
     /// <summary>True if a wide float may have an exact copy.</summary>
     public bool HasIntegers { get; }
+
+    /// <inheritdoc cref="FieldEntry.SharesTypedSeries"/>
+    public bool SharesTypedSeries { get; }
 
     public bool IsCurrent(ForwardedData data) => ReferenceEquals(_schema, data.Tenant.Schema.Read(_catalog));
 

@@ -62,6 +62,25 @@ public sealed class ServerForwardingTests
     }
 
     [Test]
+    public async Task Forward_OverwrittenIntegerThatHasReplacedAString_RemovesThatAtTheTarget([Values] bool isFromStorage)
+    {
+        await using ServerProcess target = await StartTargetAsync(false);
+        string[] forwarding = ["--forward-url", $"{target.Client.BaseAddress}"];
+        await Site.WriteAsync(target, "m v=\"on\" 1");
+        await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"], isFromStorage ? [] : forwarding))
+        {
+            await Site.WriteAsync(earlier, "m v=\"on\" 1");
+            await (isFromStorage ? Task.CompletedTask : Site.UntilSentAsync(earlier));
+            await Site.WriteAsync(earlier, "m v=9007199254740993i 1\nm v=25i 1");
+        }
+
+        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], forwarding);
+        await Site.UntilSentAsync(source);
+
+        Assert.That(await target.Client.GetStringAsync("/query?db=plant&epoch=ns&q=SELECT v::integer, v::string FROM m"), Does.Contain("[[1,25,null]]"));
+    }
+
+    [Test]
     public async Task ForwardAndExport_StringOverAnIntegerOfAMissingBlock_CarryBoth()
     {
         await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"]))
