@@ -81,14 +81,16 @@ internal sealed class BrokerConnection : IDisposable
     }
 
     /// <summary>Subscribes with QoS 1 and without retained messages, and unsubscribes. Returns what the broker has not granted; null if nothing.</summary>
-    /// <remarks>Neither waits for the other, because a broker may send two copies while it has both of two overlapping filters.</remarks>
+    /// <remarks>
+    /// Neither waits for the other, because a broker may send two copies while it has both of two overlapping filters. Each filter has a packet of its own,
+    /// because Aedes stores a forbidden one with the others of its packet, and then refuses the client.
+    /// </remarks>
+    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
     public async Task<string?> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
-        MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
-        Task<MqttClientSubscribeResultItem[]> subscribing = SubscribeAsync(added, MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken);
-        await Task.WhenAll(subscribing, UnsubscribeAsync(removed, cancellationToken));
-        return (await subscribing).Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
-            .Select(item => $"the broker has not granted QoS 1 for {item.TopicFilter.Topic} ({item.ResultCode})").FirstOrDefault();
+        Task<string?[]> refusals = Task.WhenAll(added.Select(filter => TrySubscribeAsync(filter, cancellationToken)));
+        await Task.WhenAll(refusals, UnsubscribeAsync(removed, cancellationToken));
+        return (await refusals).FirstOrDefault(refusal => refusal is not null);
     }
 
     /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
@@ -144,14 +146,29 @@ internal sealed class BrokerConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<MqttClientSubscribeResultItem[]> SubscribeAsync(
+    private async Task<string?> TrySubscribeAsync(string filter, CancellationToken cancellationToken)
+    {
+        try
+        {
+            MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
+            MqttClientSubscribeResult result = await SubscribeAsync([filter], MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken);
+            MqttClientSubscribeResultCode code = result.Items.Single().ResultCode;
+            return code == MqttClientSubscribeResultCode.GrantedQoS1 ? null : $"the broker has not granted QoS 1 for {filter} ({code})";
+        }
+        catch (MqttCommunicationException error)
+        {
+            throw new MqttCommunicationException($"{error.GetBaseException().Message.TrimEnd('.')} while subscribing; check the permission for {filter}");
+        }
+    }
+
+    private Task<MqttClientSubscribeResult> SubscribeAsync(
         string[] filters, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)
     {
         var options = new MqttClientSubscribeOptions
         {
             TopicFilters = [.. filters.Select(filter => new MqttTopicFilter { Topic = filter, QualityOfServiceLevel = level, RetainHandling = replays })],
         };
-        return filters is [] ? [] : [.. (await _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken)).Items];
+        return _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
     }
 
     private async Task<MqttClientConnectResult> ConnectAsync(MqttClientOptions options, CancellationToken cancellationToken)

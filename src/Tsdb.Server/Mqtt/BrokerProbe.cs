@@ -23,8 +23,8 @@ internal sealed class BrokerProbe(BrokerConnection connection, string[] taken, T
     /// <summary>False if the broker may end a connection for a filter that the session does not need.</summary>
     public required bool MayAddFilters { private get; init; }
 
-    /// <summary>True from adding such a filter until the broker has confirmed its removal.</summary>
-    public bool IsUnfinished { get; private set; }
+    /// <summary>True from adding such a filter until the broker has confirmed its removal; null before.</summary>
+    public bool? IsUnfinished { get; private set; }
 
     /// <summary>True if it has subscribed to a filter of the session.</summary>
     public bool HasCausedReplay { get; private set; }

@@ -11,7 +11,11 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 {
     public const int CurrentVersion = 1;
 
-    /// <summary>Identifies the broker that has granted all of <see cref="Filters"/>, and the data directory or cluster; null in case of doubt.</summary>
+    /// <summary>The URL of the broker that <see cref="GrantedTo"/> and <see cref="IsAedes"/> are about.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Broker { get; init; }
+
+    /// <summary>Identifies the data directory or the cluster to which the broker has granted all of <see cref="Filters"/>; null in case of doubt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? GrantedTo { get; init; }
 
@@ -19,7 +23,7 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasManyTopics { get; init; }
 
-    /// <summary>Whether the broker is Aedes; null if it was not asked. Valid only with <see cref="GrantedTo"/>.</summary>
+    /// <summary>Whether the broker is Aedes; null if it was not asked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsAedes { get; init; }
 

@@ -34,7 +34,7 @@ internal sealed class MqttSubscriber(
     private AnsweredFilters? _handover; // for the next connection
     private int _failures; // in a row
     private int _shortConnections; // in a row
-    private int _unfinishedProbes; // of those connections
+    private int _unfinishedProbes; // in a row
 
     /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
     public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
@@ -86,15 +86,15 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        string server = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
+        string owner = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
         using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
         {
-            Owner = $"{server} {options.Url}",
-            Inherited = _handover,
+            Owner = owner,
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
         _filters = subscription.Filters;
+        subscription.Filters.Answered = _handover ?? AnsweredFilters.None;
         string? failure = await subscription.RunAsync(_stopping.Token);
         _handover = failure is null && cluster.AcceptsWrites ? subscription.Handover : null;
         bool wasStable = time.GetElapsedTime(start) >= StableConnection;
@@ -104,7 +104,10 @@ internal sealed class MqttSubscriber(
         }
 
         _failures += failure is null ? 0 : 1;
-        _unfinishedProbes += subscription.Probe.IsUnfinished ? 1 : 0;
+        if (subscription.Probe.IsUnfinished is { } isUnfinished)
+        {
+            _unfinishedProbes = isUnfinished ? _unfinishedProbes + 1 : 0;
+        }
 
         // Not every broker says why it closes a connection.
         if (subscription.WasEndedByBroker && !wasStable && ++_shortConnections >= SuspiciousEnds)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Tsdb.Model.Placement;
+using Tsdb.Server.Configuration;
 using Tsdb.Storage.Groups;
 using Tsdb.Storage.State;
 
@@ -24,23 +25,30 @@ internal sealed class StoredSession
 
     /// <summary>Returns the stored session, or stores a new one.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="clientId">The configured ID; null for any.</param>
-    /// <param name="owner">The value of <see cref="MqttSession.GrantedTo"/> for this server and broker.</param>
+    /// <param name="options">The settings.</param>
+    /// <param name="owner">The value of <see cref="MqttSession.GrantedTo"/> for this server.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="InvalidDataException">The record is of a later release.</exception>
-    public static async Task<StoredSession> OpenAsync(IHomeState state, string? clientId, string owner, CancellationToken cancellationToken)
+    public static async Task<StoredSession> OpenAsync(IHomeState state, MqttOptions options, string owner, CancellationToken cancellationToken)
     {
         MqttSession? stored = await state.ReadAsync(StateKind.MqttSession, cancellationToken) is [var record, ..] ? MqttSession.Decode(record.Value) : null;
-        if (stored is not null && (clientId ?? stored.ClientId) == stored.ClientId)
+        if (stored is null || (options.ClientId ?? stored.ClientId) != stored.ClientId)
         {
-            await state.SaveAsync(StateKind.MqttSession, cancellationToken); // an earlier attempt may have failed to
-            return new StoredSession(state, owner, stored);
+            // Every broker must accept 23 letters and digits.
+            stored = new MqttSession(MqttSession.CurrentVersion, options.ClientId ?? $"tsdb{RandomNumberGenerator.GetHexString(16, lowercase: true)}", []);
         }
 
-        // Every broker must accept 23 letters and digits.
-        var created = new MqttSession(MqttSession.CurrentVersion, clientId ?? $"tsdb{RandomNumberGenerator.GetHexString(16, lowercase: true)}", []);
-        await SaveAsync(state, created, cancellationToken);
-        return new StoredSession(state, owner, created);
+        if (stored.Broker == options.Url)
+        {
+            await state.SaveAsync(StateKind.MqttSession, cancellationToken); // an earlier attempt may have failed to
+        }
+        else
+        {
+            stored = stored with { Broker = options.Url, GrantedTo = null, IsAedes = null };
+            await SaveAsync(state, stored, cancellationToken);
+        }
+
+        return new StoredSession(state, owner, stored);
     }
 
     public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken) =>

@@ -40,7 +40,7 @@ internal sealed class Subscription : IDisposable
 
     public FilterUpdate Filters { get; }
 
-    /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server and broker.</summary>
+    /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server.</summary>
     public required string Owner { private get; init; }
 
     /// <summary>Returns false once another node is to take over the session.</summary>
@@ -51,9 +51,6 @@ internal sealed class Subscription : IDisposable
 
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
-
-    /// <summary>The <see cref="Handover"/> of the connection that has just ended.</summary>
-    public required AnsweredFilters? Inherited { private get; init; }
 
     /// <summary>Its subscriptions, if it has left messages of Aedes to the next connection; else null.</summary>
     public AnsweredFilters? Handover => HasWithheld && _flagsBacklog.IsCompletedSuccessfully ? Filters.Answered : null;
@@ -104,7 +101,7 @@ internal sealed class Subscription : IDisposable
 
     private async Task StartAsync()
     {
-        StoredSession session = await StoredSession.OpenAsync(_state, _options.ClientId, Owner, _aborted.Token);
+        StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
         bool hadFilters = session.Value.Filters is not [];
         if (!isPresent && (hadFilters || MayHaveLostState()))
@@ -112,7 +109,6 @@ internal sealed class Subscription : IDisposable
             _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
         }
 
-        Filters.Answered = Inherited ?? AnsweredFilters.None;
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
         _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => Filters.HasSubscribed || Probe.HasCausedReplay));
         try
@@ -148,16 +144,15 @@ internal sealed class Subscription : IDisposable
     // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
     private async Task<bool> FlagsBacklogAsync(StoredSession session, bool isPresent)
     {
-        bool isSameSession = isPresent && (session.WasGranted || Inherited is not null);
-        bool? isAedes = isSameSession ? session.Value.IsAedes : null;
-        if (!_options.IsVersion5) // which Aedes lacks
+        await (isPresent ? Task.CompletedTask : session.ChangeAsync(session.Value with { IsAedes = null }, _aborted.Token));
+        if (session.Value.IsAedes is null && !_options.IsVersion5) // which Aedes lacks
         {
             string[] permitted = isPresent ? [.. session.Value.Filters, .. _options.Filters] : _options.Filters;
-            isAedes ??= await Probe.IsAedesAsync(permitted[0], _aborted.Token);
+            bool isAedes = await Probe.IsAedesAsync(permitted[0], _aborted.Token);
+            await session.ChangeAsync(session.Value with { IsAedes = isAedes }, _aborted.Token);
         }
 
-        await session.ChangeAsync(session.Value with { IsAedes = isAedes }, _aborted.Token);
-        return isPresent && isAedes == true;
+        return isPresent && session.Value.IsAedes == true;
     }
 
     private async Task CompleteFiltersAsync(Action report)
@@ -165,10 +160,12 @@ internal sealed class Subscription : IDisposable
         if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
         {
             await (_subscribing = Filters.CompleteAsync(_topics.AreMany, _aborted.Token));
-            if (await _flagsBacklog)
-            {
-                await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time)); // a replay ends the connection, which is then not to be reported
-            }
+        }
+
+        // A replay can fill the broker's queue for a moment, or end the connection.
+        if (Filters.HasSubscribed && !_options.IsVersion5)
+        {
+            await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time));
         }
 
         report();

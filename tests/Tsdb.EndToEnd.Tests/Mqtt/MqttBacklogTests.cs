@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -100,6 +99,25 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
+    public async Task Restart_AfterAPatternForWhichAedesDisconnects_GetsTheBacklog()
+    {
+        string[] options = ["--mqtt-protocol", "3.1.1"];
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path, isStrict: true);
+        await SubscribeAndStopAsync(broker, Topic, "3.1.1");
+        await using (ServerProcess mistaken = await ServerProcess.StartAsync(
+            _directory["data"], ["--mqtt-broker", broker.Url, "--mqtt-topics", Topic, "--mqtt-topics", "no/{device}", .. options]))
+        {
+            await Subscriber.UntilFailsAsync(mistaken, "check the permission for no/+");
+            await Task.Delay(TimeSpan.FromSeconds(5)); // for a renewal of both
+        }
+
+        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 10), retains: true);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], options);
+
+        await AssertStoresAsync(server, broker, "m/last", rows: 10);
+    }
+
+    [Test]
     public async Task Restart_WhileAedesDelaysTheReplay_StoresTheOnlyBacklogOfEachTopic()
     {
         await using Broker broker = await Broker.StartAedesAsync(_directory.Path, backlogStallSeconds: 1, replayDelaySeconds: 600);
@@ -178,13 +196,11 @@ public sealed class MqttBacklogTests
 
     // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
     [Test]
-    public async Task Start_OfACopy_WithACutProbe_StoresEachMessageOnce_AndRenewsAfterTheBacklog()
+    public async Task Start_WithAnUnknownSessionAndACutProbe_StoresEachMessageOnce_AndNoReplay()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await SubscribeAndKillAsync(listener, probeResults: 2);
-        TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
-        await using ServerProcess server = await StartAsync(listener, "copy");
+        await using ServerProcess server = await StartAsync(listener);
         using (TcpClient first = await listener.AcceptTcpClientAsync())
         {
             await ReadPacketAsync(first.GetStream());
@@ -197,11 +213,8 @@ public sealed class MqttBacklogTests
         NetworkStream stream = second.GetStream();
         await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
         await AnswerProbeAsync(stream, results: 2);
-        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
-        byte[] renewal = await ReadPacketAsync(stream);
-        JsonElement status = await Subscriber.StatusAsync(server);
-        Assert.That(status.GetProperty("connected").GetBoolean() && !status.TryGetProperty("error", out _), Is.False, "The filter may be missing.");
-        await stream.WriteAsync((byte[])[0x90, 3, renewal[2], renewal[3], 1, .. Message(2, isRetained: true)]);
+        await GrantAsync(stream);
+        await stream.WriteAsync(Message(2, isRetained: true));
 
         await Subscriber.UntilHandledAsync(server, 3);
         Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
@@ -213,8 +226,8 @@ public sealed class MqttBacklogTests
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await SubscribeAndKillAsync(listener, probeResults: 1);
-        await using ServerProcess server = await StartAsync(listener, "data");
+        await SubscribeToAedesAndKillAsync(listener);
+        await using ServerProcess server = await StartAsync(listener);
         if (losesResponse)
         {
             using TcpClient unanswered = await listener.AcceptTcpClientAsync();
@@ -227,8 +240,9 @@ public sealed class MqttBacklogTests
         await stream.WriteAsync((byte[])[0x20, 2, 1, 0]);
         if (losesResponse)
         {
-            await AnswerProbeAsync(stream, results: 1);
-            await GrantAsync(stream);
+            byte[] renewal = await ReadPacketAsync(stream);
+            Assert.That((await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean(), Is.False, "The filter may be missing.");
+            await stream.WriteAsync((byte[])[0x90, 3, renewal[2], renewal[3], 1]);
         }
 
         await Subscriber.UntilConnectedAsync(server);
@@ -249,7 +263,7 @@ public sealed class MqttBacklogTests
         // The first connection gets through to the broker, but not back, so nothing is acknowledged.
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        await using (ServerProcess first = await StartAsync(listener, "data"))
+        await using (ServerProcess first = await StartAsync(listener))
         {
             using TcpClient client = await listener.AcceptTcpClientAsync();
             using var upstream = new TcpClient("127.0.0.1", broker.Port);
@@ -325,19 +339,19 @@ public sealed class MqttBacklogTests
         await server.WaitForExitAsync();
     }
 
-    private async Task SubscribeAndKillAsync(TcpListener broker, int probeResults)
+    private async Task SubscribeToAedesAndKillAsync(TcpListener broker)
     {
-        ServerProcess server = await StartAsync(broker, "data");
+        ServerProcess server = await StartAsync(broker);
         using TcpClient client = await broker.AcceptTcpClientAsync();
         await using (server) // before the connection ends, so that it opens no other
         {
             await client.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await AnswerProbeAsync(client.GetStream(), probeResults);
+            await AnswerProbeAsync(client.GetStream(), results: 1);
             await GrantAsync(client.GetStream());
             await Subscriber.UntilConnectedAsync(server);
         }
     }
 
-    private Task<ServerProcess> StartAsync(TcpListener broker, string directory) => ServerProcess.StartAsync(
-        _directory[directory], "--mqtt-broker", $"mqtt://{broker.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
+    private Task<ServerProcess> StartAsync(TcpListener broker) => ServerProcess.StartAsync(
+        _directory["data"], "--mqtt-broker", $"mqtt://{broker.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
 }
