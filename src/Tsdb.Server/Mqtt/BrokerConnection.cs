@@ -88,9 +88,21 @@ internal sealed class BrokerConnection : IDisposable
     /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
     public async Task<string?> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
-        Task<string?[]> refusals = Task.WhenAll(added.Select(filter => TrySubscribeAsync(filter, cancellationToken)));
-        await Task.WhenAll(refusals, UnsubscribeAsync(removed, cancellationToken));
-        return (await refusals).FirstOrDefault(refusal => refusal is not null);
+        MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
+        Task<MqttClientSubscribeResult[]> results =
+            Task.WhenAll(added.Select(filter => SubscribeAsync([filter], MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken)));
+        try
+        {
+            await Task.WhenAll(results, UnsubscribeAsync(removed, cancellationToken));
+        }
+        catch (MqttCommunicationException error) when (added is not [])
+        {
+            throw new MqttCommunicationException(
+                $"{error.GetBaseException().Message.TrimEnd('.')} while subscribing; check the permission for {string.Join(", ", added)}");
+        }
+
+        return (await results).SelectMany(result => result.Items).Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
+            .Select(item => $"the broker has not granted QoS 1 for {item.TopicFilter.Topic} ({item.ResultCode})").FirstOrDefault();
     }
 
     /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
@@ -145,21 +157,6 @@ internal sealed class BrokerConnection : IDisposable
     }
 
     public void Dispose() => _client.Dispose();
-
-    private async Task<string?> TrySubscribeAsync(string filter, CancellationToken cancellationToken)
-    {
-        try
-        {
-            MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
-            MqttClientSubscribeResult result = await SubscribeAsync([filter], MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken);
-            MqttClientSubscribeResultCode code = result.Items.Single().ResultCode;
-            return code == MqttClientSubscribeResultCode.GrantedQoS1 ? null : $"the broker has not granted QoS 1 for {filter} ({code})";
-        }
-        catch (MqttCommunicationException error)
-        {
-            throw new MqttCommunicationException($"{error.GetBaseException().Message.TrimEnd('.')} while subscribing; check the permission for {filter}");
-        }
-    }
 
     private Task<MqttClientSubscribeResult> SubscribeAsync(
         string[] filters, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)

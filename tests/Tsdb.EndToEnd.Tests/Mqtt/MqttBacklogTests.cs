@@ -107,8 +107,7 @@ public sealed class MqttBacklogTests
         await using (ServerProcess mistaken = await ServerProcess.StartAsync(
             _directory["data"], ["--mqtt-broker", broker.Url, "--mqtt-topics", Topic, "--mqtt-topics", "no/{device}", .. options]))
         {
-            await Subscriber.UntilFailsAsync(mistaken, "check the permission for no/+");
-            await Task.Delay(TimeSpan.FromSeconds(5)); // for a renewal of both
+            await Subscriber.UntilFailsAsync(mistaken, "check the permission for m/+, no/+"); // the second attempt, which renews both
         }
 
         await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 10), retains: true);
