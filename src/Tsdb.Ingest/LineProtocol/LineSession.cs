@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Records;
