@@ -168,10 +168,7 @@ public sealed class MqttBacklogTests
         const int topics = 401;
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await (areFromTheBacklog ? SubscribeAndStopAsync(broker, Topic, "3.1.1") : Task.CompletedTask);
-        for (int device = 0; device < topics; device++)
-        {
-            await broker.PublishAsync($"m/d{device}", ["{\"n\":1}"], retains: true);
-        }
+        await RetainAsync(broker, topics);
 
         Assert.That(await CountReplaysAsync("data"), Is.EqualTo(areFromTheBacklog ? 0 : topics));
         Assert.That(await CountReplaysAsync("data"), Is.Zero);
@@ -254,10 +251,7 @@ public sealed class MqttBacklogTests
     {
         const int retained = 200;
         await using Broker broker = await Broker.StartAsync(_directory.Path);
-        for (int device = 0; device < retained; device++)
-        {
-            await broker.PublishAsync($"m/d{device}", ["{\"n\":1}"], retains: true);
-        }
+        await RetainAsync(broker, retained);
 
         // The first connection gets through to the broker, but not back, so nothing is acknowledged.
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -286,6 +280,10 @@ public sealed class MqttBacklogTests
 
     private static byte[] Message(byte number, bool isRetained = false) =>
         [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+
+    // Each publisher mostly waits.
+    private static Task RetainAsync(Broker broker, int topics) => Parallel.ForAsync(
+        0, topics, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, _) => await broker.PublishAsync($"m/d{i}", ["{\"n\":1}"], retains: true));
 
     // A last message shows that nothing else follows the expected rows.
     private static async Task AssertStoresAsync(ServerProcess server, Broker broker, string lastTopic, int rows)
