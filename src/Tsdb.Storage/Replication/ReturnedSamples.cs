@@ -24,7 +24,6 @@ namespace Tsdb.Storage.Replication;
 internal sealed class ReturnedSamples
 {
     private const int MaxDeferredBytes = 32 << 20;
-    private const int EntryBytes = 64;
 
     private readonly EngineAppender _appender;
     private readonly ISeriesSource _existing;
@@ -58,7 +57,7 @@ internal sealed class ReturnedSamples
     }
 
     /// <summary>Divides the feed.</summary>
-    public TailPasses Passes { private get; init; } = new(MaxDeferredBytes / EntryBytes);
+    public TailPasses Passes { private get; init; } = new(MaxDeferredBytes);
 
     /// <summary>The last state record of each key so far, which the caller merges at the end.</summary>
     public HashSet<StateRecord> State { get; } = new(StateRecord.ByKey);
@@ -160,7 +159,7 @@ internal sealed class ReturnedSamples
         });
         await _appender.Unreplicated.WaitAsync(_batch, Durability.Always, cancellationToken).ConfigureAwait(false);
         Count += count;
-        _deferredBytes += _deferred.Skip(earlier).Sum(one => (long)EntryBytes + (one.Sample.Opaque?.Length ?? 0));
+        _deferredBytes += _deferred.Skip(earlier).Sum(one => (long)TailPasses.SampleBytes + (one.Sample.Opaque?.Length ?? 0));
         return dropped;
     }
 

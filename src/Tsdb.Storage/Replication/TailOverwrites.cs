@@ -20,6 +20,9 @@ internal sealed class TailOverwrites
         }
     }
 
+    /// <summary>Returns true if a time is within the range of a series' samples in the preview so far.</summary>
+    public bool Spans(LabelSet labels, long timestampNs) => _series.GetValueOrDefault(labels)?.Previewed?.Contains(timestampNs) == true;
+
     /// <summary>Call for each sample in a pass. Returns true if a later one has the same series and time.</summary>
     public bool IsOverwritten(LabelSet labels, long timestampNs)
     {

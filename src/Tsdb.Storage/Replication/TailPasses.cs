@@ -8,25 +8,29 @@ namespace Tsdb.Storage.Replication;
 /// A wide integer's float and copies, and a string that shadows it, get the same pass, which fits in memory. They can be far apart in the tail, and have only
 /// their time in common. Other samples come first, because a copy must not replace that of a float which is still to be overwritten.
 /// </remarks>
-/// <param name="maxWideSamples">The average number of samples in a wide pass.</param>
-internal sealed class TailPasses(int maxWideSamples)
+/// <param name="maxWideBytes">The average memory of the samples in a wide pass.</param>
+internal sealed class TailPasses(int maxWideBytes)
 {
+    /// <summary>The approximate memory of a sample, without its opaque value.</summary>
+    public const int SampleBytes = 64;
+
     private readonly TailOverwrites _overwrites = new();
     private readonly TailOverwrites _integerOverwrites = new(); // a string only shadows an integer
     private readonly HashSet<(LabelSet Series, long TimestampNs)> _shadowed = []; // the integers whose last string is still to come in this pass
-    private long _wideSamples;
+    private long _wideBytes;
     private bool _hasCopies;
 
     /// <summary>The number of passes; 1 for a tail without wide integers. All but the first have wide integers, which are merged together at the end.</summary>
     public int Count => 1 + WideCount;
 
-    private int WideCount => _hasCopies ? 1 + (int)((_wideSamples - 1) / maxWideSamples) : 0;
+    private int WideCount => _hasCopies ? 1 + (int)((_wideBytes - 1) / maxWideBytes) : 0;
 
     /// <summary>Call for each sample before the first pass.</summary>
     public void Add(LabelSet series, long timestampNs, double value, ReadOnlySpan<byte> encoded)
     {
         _overwrites.Add(series, timestampNs);
-        _wideSamples += IsWide(value, encoded) ? 1 : 0;
+        bool mayShadow = encoded.StartsWith(OpaqueValue.TextTag) && _integerOverwrites.Spans(series, timestampNs);
+        _wideBytes += mayShadow || IsWide(value, encoded) ? SampleBytes + encoded.Length : 0;
         if (OpaqueValue.IsInteger(encoded))
         {
             _integerOverwrites.Add(series, timestampNs);

@@ -132,7 +132,7 @@ public sealed class ReturnedSamplesTests
         var returned = new ReturnedSamples(now.Engine.Stored.Appender, now.Engine.Stored.Series.Retained, () => [], promotion.Length)
         {
             FindLater = isAcknowledged ? samples => new LaterWrites(now.Engine.Log, now.Engine.SyncAsync, promotion, samples) : null,
-            Passes = new TailPasses(samplesPerPass),
+            Passes = new TailPasses(samplesPerPass * TailPasses.SampleBytes),
         };
         tail.ForEach(run => returned.Preview(run.Shard, run.Bytes));
         while (!returned.IsComplete)
@@ -147,6 +147,20 @@ public sealed class ReturnedSamplesTests
         }
 
         Assert.That(ReadIntegers(now, hosts), Is.All.EqualTo(isAcknowledged ? [New, 7, Old, New, New] : (long[])[Old, Old, Old, New, New]));
+    }
+
+    [TestCase("id", 12)]
+    [TestCase("other", 2)]
+    public void Passes_LongStrings_AddPassesOnlyIfTheyShadowIntegers(string metricOfStrings, int count)
+    {
+        var passes = new TailPasses(maxWideBytes: 1_000_000);
+        for (int timeNs = 0; timeNs < 100; timeNs++)
+        {
+            passes.Add(LabelSet.OfMetric("id"), timeNs, 0, FieldValues.Encode((1L << 60) + 1));
+            passes.Add(LabelSet.OfMetric(metricOfStrings), timeNs, 0, FieldValues.Encode(new string('x', 100_000)));
+        }
+
+        Assert.That(passes.Count, Is.EqualTo(count));
     }
 
     // Each node has written a sequence of integers (i) and strings (s) at one time, after a common one.
