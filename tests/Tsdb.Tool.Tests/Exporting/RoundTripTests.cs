@@ -195,6 +195,17 @@ public sealed class RoundTripTests
     }
 
     [Test]
+    public async Task Series_AWideIntegerAfterAString_IsReported()
+    {
+        await PostAsync("/write?db=mixed&precision=s", "m v=\"first\" 100\nm v=9007199254740993i 101\n");
+
+        ExportWarnings warnings = await ExportWarnings.ReadAsync(
+            new ExportDownload(_source.Client, new FileInfo(_directory["mixed"])), [new("match[]", "{db='mixed'}")], CancellationToken.None);
+
+        Assert.That(warnings.Sentences, Does.Contain("Fields whose integers of 2^53 or more are rounded: 1; use --format lp. Examples: mixed.m.v"));
+    }
+
+    [Test]
     public async Task Lines_DurationsAndContinuousQueries_AreReported()
     {
         await PostAsync("/query?q=CREATE DATABASE defined WITH DURATION 1w NAME week", "");

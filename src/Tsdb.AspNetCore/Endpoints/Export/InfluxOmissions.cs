@@ -16,13 +16,20 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     public IEnumerable<Omission> OfSeries(TypedValues? typed)
     {
         (HashSet<string> strings, HashSet<string> integers) = ([], []);
+        HashSet<string> mixedKeys =
+        [
+            .. from name in database.Data.Schema.Databases
+               from entry in database.Data.Schema.Read(name).Entries.OfType<FieldEntry>()
+               where entry.SharesTypedSeries
+               select entry.Name,
+        ];
         foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
         {
             var labels = LabelSet.FromTrusted(cursor.Labels);
             string key = labels[SchemaNames.FieldLabel];
             string field = Name(labels[SchemaNames.DatabaseLabel], SchemaNames.MeasurementOf(labels[LabelNames.MetricName], key), key);
             (bool Strings, bool Integers) covered = typed?.Covers(labels) ?? default;
-            for (IHistogramReader values = cursor.Histograms; !strings.Contains(field) && values.MoveNext();)
+            for (IHistogramReader values = cursor.Histograms; MayOmitMore(field, key) && values.MoveNext();)
             {
                 bool isString = values.Encoded[0] == OpaqueValue.TextTag;
                 if (!(isString ? covered.Strings : covered.Integers))
@@ -54,6 +61,8 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         yield return fields;
         yield return policies;
         yield return Rollups();
+
+        bool MayOmitMore(string field, string key) => !strings.Contains(field) || (mixedKeys.Contains(key) && !integers.Contains(field));
     }
 
     /// <summary>For line protocol, of one database or, for null, all.</summary>
