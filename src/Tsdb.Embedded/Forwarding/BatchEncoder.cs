@@ -44,7 +44,7 @@ internal sealed class BatchEncoder(ForwardedData data, ForwardReport report)
             output.Heading = System.Text.Encoding.UTF8.GetBytes(context.First().Layout!.Heading());
 
             // The first field with a metric name owns it, so the fields that do not own theirs come last.
-            foreach (var row in context.GroupBy(series => series.Layout!.RowKey).OrderBy(row => row.Any(series => series.Layout!.IsShadowed)))
+            foreach (var row in context.GroupBy(series => series.Layout!.RowKey).OrderBy(row => row.Any(series => series.Layout!.LacksMetricName)))
             {
                 var rest = row.Key is null ? row.Select(series => (series, series.Samples!)) : rows.Encode(row.Key, [.. row]);
                 foreach ((ForwardedSeries series, List<ForwardedSample> samples) in rest)

@@ -35,7 +35,7 @@ internal sealed class SeriesLayout
         {
             (RowKey, Field) = (key, field.Name);
             FieldKey = System.Text.Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(field.Name)}=");
-            IsShadowed = !series.IsTyped && !field.OwnsMetricName;
+            LacksMetricName = !series.IsTyped && !field.OwnsMetricName;
             HasIntegers = field.Types.Any(type => type.IsInteger);
             SharesTypedSeries = field.SharesTypedSeries;
             _types = [.. field.FloatTypesOverTime(Policy).Select(part => (part.Range, part.Types.Aggregate(FieldType.None, FieldTypes.Combine)))];
@@ -60,7 +60,7 @@ internal sealed class SeriesLayout
     public byte[] FieldKey { get; } = [];
 
     /// <summary>True for a number whose metric name another field owns.</summary>
-    public bool IsShadowed { get; }
+    public bool LacksMetricName { get; }
 
     /// <summary>True if a wide float may have an exact copy.</summary>
     public bool HasIntegers { get; }

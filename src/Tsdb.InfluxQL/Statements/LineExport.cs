@@ -36,19 +36,19 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         foreach (Scope scope in scopes.SelectMany(own => own).OrderBy(scope => scope.CatalogName is not ""))
         {
             // The first field with a metric name owns it, so the fields that do not own theirs come last.
-            bool[] rounds = scope.Schema.Entries.OfType<FieldEntry>().Any(IsShadowed) ? [false, true] : [false];
+            bool[] rounds = scope.Schema.Entries.OfType<FieldEntry>().Any(LacksMetricName) ? [false, true] : [false];
             PolicyEntry[] policies = PoliciesOf(scope);
-            foreach ((bool isShadowed, PolicyEntry policy) in rounds.SelectMany(_ => policies, ValueTuple.Create))
+            foreach ((bool lacksName, PolicyEntry policy) in rounds.SelectMany(_ => policies, ValueTuple.Create))
             {
                 Measurement[] measurements =
                 [
                     .. _schema.Listed(scope with { Policy = policy.Label }, range, _ => true).OrderBy(measurement => measurement.Name, Utf8Order.Instance)
-                        .Select(all => all.Only(all.Fields.Values.Where(field => IsShadowed(field) == isShadowed).Select(field => field.Name))),
+                        .Select(all => all.Only(all.Fields.Values.Where(field => LacksMetricName(field) == lacksName).Select(field => field.Name))),
                 ];
                 string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
                 byte[] heading = Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
                 IEnumerable<ReadOnlyMemory<byte>> parts = measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range))
-                    .Concat(isShadowed ? [] : supplement([.. (scope with { Policy = policy.Label }).Matchers()]));
+                    .Concat(lacksName ? [] : supplement([.. (scope with { Policy = policy.Label }).Matchers()]));
                 bool isNamedIfEmpty = measurements.Length > 0 || !policies.SequenceEqual([PolicyEntry.Autogen]);
                 foreach ((int index, ReadOnlyMemory<byte> lines) in (isNamedIfEmpty ? parts.DefaultIfEmpty() : parts).Index())
                 {
@@ -86,9 +86,9 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
 
     // Each pass writes some fields of a row, so all passes must see the same rows.
     private static bool NeedsSeveralPasses(IReadOnlyDictionary<string, FieldEntry> fields) =>
-        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || IsShadowed(field));
+        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || LacksMetricName(field));
 
-    private static bool IsShadowed(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
+    private static bool LacksMetricName(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
 
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text);
 
