@@ -27,6 +27,9 @@ internal sealed class MqttOptions
 
     public required bool IsVersion5 { get; init; }
 
+    /// <summary>Null if the broker is to be asked.</summary>
+    public required bool? IsAedes { get; init; }
+
     public required string? Token { get; init; }
 
     public string Url => new UriBuilder(Tls is null ? "mqtt" : "mqtts", Broker.Host, Broker.Port).ToString().TrimEnd('/');
@@ -72,6 +75,7 @@ internal sealed class MqttOptions
                 Password = password,
                 ClientId = reader.Get(MqttSettings.ClientId),
                 IsVersion5 = reader.Get(MqttSettings.Protocol),
+                IsAedes = reader.Get(MqttSettings.Aedes),
                 Token = reader.Get(MqttSettings.Token),
             };
     }

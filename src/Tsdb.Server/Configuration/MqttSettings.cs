@@ -45,11 +45,15 @@ internal static class MqttSettings
         Parse = (string text, out bool isVersion5) => (isVersion5 = text is "5" or "5.0") || text == "3.1.1",
     };
 
+    public static Setting<bool?> Aedes { get; } = SettingTypes.FlagOrAuto(
+        "Mqtt:Aedes", "Whether the broker is Aedes, whose backlog has the retain flag in MQTT 3.1.1. `auto` recognizes version 0.40 and later.");
+
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",
         "Access token for storing the messages, which also selects their tenant. Without it, they have the permissions of anonymous requests.");
 
-    public static IReadOnlyList<Setting> All { get; } = [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Token];
+    public static IReadOnlyList<Setting> All { get; } =
+        [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Aedes, Token];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description) =>
         new(key, valueName, $"{range}, or {None}", None, description)

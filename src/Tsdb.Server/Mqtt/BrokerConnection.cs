@@ -47,8 +47,7 @@ internal sealed class BrokerConnection : IDisposable
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
     public async Task<bool> ConnectAsync(StoredSession session, CancellationToken cancellationToken)
     {
-        // If the response is lost, the next connection may find a session that this one has created, without filters.
-        _dialer.OnOpen = () => session.SetFiltersAsync(session.Value.Filters, areGranted: false, cancellationToken);
+        _dialer.OnOpen = () => session.ChangeAsync(session.Value with { IsConnecting = true }, cancellationToken);
 
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions

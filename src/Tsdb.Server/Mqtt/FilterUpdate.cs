@@ -23,6 +23,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private readonly TaskCompletionSource _confirmation = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _replacement = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string[] _outdated = [];
+    private volatile string[] _unrenewed = [];
     private volatile bool _hasSubscribed;
     private StoredSession _session = null!;
     private string[] _deferred = [];
@@ -37,6 +38,11 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
 
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
+
+    /// <summary>The filters of the patterns that are not among the <see cref="Answered"/> ones.</summary>
+    public string[] Unrenewed => _unrenewed;
+
+    private bool AcceptsCommand => _outdated is not [] || _unrenewed is not [];
 
     private string[] Recorded => _session.Value.Filters;
 
@@ -56,7 +62,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _session = session;
         (string[] wanted, string[] kept) = (options.Filters, isPresent ? Recorded : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
-        _wasGranted = isPresent && session.WasGranted;
+        _wasGranted = session.IsGranted;
         bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.Value.HasManyTopics);
         string[] settled = _wasGranted && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
@@ -65,7 +71,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         await ChangeAsync([.. needed.Except(_deferred)], [.. Recorded.Except(wanted).Except(_outdated)], cancellationToken);
         if (!isAedes && _outdated is not [] && await probe.IsMosquittoAsync(cancellationToken))
         {
-            await ReplaceAsync(cancellationToken);
+            await ReplaceAsync(Replacing, cancellationToken);
         }
     }
 
@@ -77,7 +83,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         string[] added = _wasGranted && hasManyTopics ? [.. _deferred.Except(Recorded)] : _deferred;
         _deferred = [];
         await ChangeAsync(added, [], cancellationToken);
-        await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
+        await (_defersReplacement ? ReplaceAsync(Replacing, cancellationToken) : Task.CompletedTask);
         _defersReplacement = false;
     }
 
@@ -95,19 +101,16 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
                 + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
     }
 
-    /// <summary>Replaces the remaining filters on an operator's command, unless the connection ends first.</summary>
-    public async Task ReplaceOnCommandAsync(Task ended, CancellationToken cancellationToken)
-    {
-        if (_outdated is not [] && await Task.WhenAny(ended, _confirmation.Task) != ended)
-        {
-            await ReplaceAsync(cancellationToken);
-        }
-    }
+    /// <summary>Waits for an operator's command. Returns false if it would have nothing to do, or if the connection ends first.</summary>
+    public async Task<bool> WaitForCommandAsync(Task ended) => AcceptsCommand && await Task.WhenAny(ended, _confirmation.Task) != ended;
 
-    /// <summary>Gives that command. Returns false if no filter waits for it, or if the connection ends first.</summary>
+    /// <summary>Carries out that command: replaces the outdated filters, and renews the trusted ones.</summary>
+    public Task RunCommandAsync(CancellationToken cancellationToken) => ReplaceAsync([.. Replacing.Union(_unrenewed)], cancellationToken);
+
+    /// <summary>Gives that command. Returns false if it has nothing to do, or if the connection ends first.</summary>
     public Task<bool> TryReplaceAsync()
     {
-        if (_outdated is [])
+        if (!AcceptsCommand)
         {
             return Task.FromResult(false);
         }
@@ -117,11 +120,11 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     }
 
     /// <summary>Answers the command, once nothing more will change.</summary>
-    public void Finish() => _replacement.TrySetResult(_outdated is []);
+    public void Finish() => _replacement.TrySetResult(!AcceptsCommand);
 
-    private async Task ReplaceAsync(CancellationToken cancellationToken)
+    private async Task ReplaceAsync(string[] added, CancellationToken cancellationToken)
     {
-        await ChangeAsync(Replacing, _outdated, cancellationToken);
+        await ChangeAsync(added, _outdated, cancellationToken);
         _outdated = [];
     }
 
@@ -133,6 +136,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _hasSubscribed |= added is not [];
         string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
+        _unrenewed = [.. options.Filters.Except(Answered.Filters)];
         bool areAllAnswered = _wasGranted || _deferred is [];
         await _session.SetFiltersAsync([.. Recorded.Except(removed)], areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
     }

@@ -72,6 +72,20 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 
     public void Close() => _messages.Writer.TryComplete();
 
+    /// <summary>Waits a limited time for a message, in place of the reader. Returns null if the queue is closed without one.</summary>
+    public async Task<bool?> ReceivesWithinAsync(TimeSpan limit)
+    {
+        using var timeout = new CancellationTokenSource(limit, time);
+        try
+        {
+            return await _messages.Reader.WaitToReadAsync(timeout.Token) ? true : null;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Releases the last batch, and waits for the next. It is empty once the queue is closed and drained.</summary>
     public async Task<List<Delivery>> TakeAsync(CancellationToken cancellationToken)
     {

@@ -180,6 +180,18 @@ internal sealed partial class MqttReport
         }
     }
 
+    /// <summary>Logs a warning, at most once a minute for an outcome, and unless the reason is null.</summary>
+    public void Warn(string outcome, string? reason)
+    {
+        lock (_gate)
+        {
+            if (reason is not null && (_warnings.GetValueOrDefault(outcome) ?? (_warnings[outcome] = new LogThrottle(_time, LogInterval))).IsDue())
+            {
+                LogWarning(_logger, outcome, reason);
+            }
+        }
+    }
+
     private static string Describe(MessageFault fault) => fault switch
     {
         MessageFault.SkippedMember => "Skipped a value",
@@ -211,17 +223,6 @@ internal sealed partial class MqttReport
         lock (_gate)
         {
             _status = change(_status);
-        }
-    }
-
-    private void Warn(string outcome, string? reason)
-    {
-        lock (_gate)
-        {
-            if (reason is not null && (_warnings.GetValueOrDefault(outcome) ?? (_warnings[outcome] = new LogThrottle(_time, LogInterval))).IsDue())
-            {
-                LogWarning(_logger, outcome, reason);
-            }
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 {
     public const int CurrentVersion = 1;
 
-    /// <summary>The URL of the broker that <see cref="GrantedTo"/> and <see cref="IsAedes"/> are about.</summary>
+    /// <summary>The URL of the broker that the following members are about.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Broker { get; init; }
 
@@ -27,10 +27,17 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsAedes { get; init; }
 
+    /// <summary>True from before a CONNECT until its response is recorded. Without that, the broker may have an empty session in place of this one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsConnecting { get; init; }
+
     public static MqttSession Decode(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, SessionJson.Default.MqttSession) is { Version: CurrentVersion } read
             ? read
             : throw new InvalidDataException("The stored MQTT session has a version that this release cannot read.");
+
+    /// <summary>Returns the record without what earlier connections have found, for a broker that may be another, or may have lost the session.</summary>
+    public MqttSession WithoutFindings() => this with { GrantedTo = null, HasManyTopics = false, IsAedes = null };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, SessionJson.Default.MqttSession);
 }

@@ -12,16 +12,12 @@ internal sealed class StoredSession
     private readonly IHomeState _state;
     private readonly string _owner;
 
-    private StoredSession(IHomeState state, string owner, MqttSession value)
-    {
-        (_state, _owner, Value) = (state, owner, value);
-        WasGranted = value.GrantedTo == owner;
-    }
+    private StoredSession(IHomeState state, string owner, MqttSession value) => (_state, _owner, Value) = (state, owner, value);
 
     public MqttSession Value { get; private set; }
 
-    /// <summary>True if, when it was opened, a session that the broker has kept was known to have all its filters.</summary>
-    public bool WasGranted { get; }
+    /// <summary>True if the broker has granted all its filters to this server.</summary>
+    public bool IsGranted => Value.GrantedTo == _owner;
 
     /// <summary>Returns the stored session, or stores a new one.</summary>
     /// <param name="state">The state.</param>
@@ -44,7 +40,7 @@ internal sealed class StoredSession
         }
         else
         {
-            stored = stored with { Broker = options.Url, GrantedTo = null, IsAedes = null };
+            stored = stored.WithoutFindings() with { Broker = options.Url };
             await SaveAsync(state, stored, cancellationToken);
         }
 

@@ -11,6 +11,7 @@ internal sealed class Subscription : IDisposable
     public static readonly TimeSpan RoleCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FirstMessageTimeout = TimeSpan.FromSeconds(2);
 
     private readonly MqttOptions _options;
     private readonly IHomeState _state;
@@ -57,12 +58,15 @@ internal sealed class Subscription : IDisposable
 
     private bool HasWithheld => _replays?.IsWithholding == true;
 
+    private bool HasSubscribed => Filters.HasSubscribed || Probe.HasCausedReplay;
+
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
     public async Task<string?> RunAsync(CancellationToken stopping)
     {
         Task draining = DrainAfterAsync(stopping);
         Task roleWatch = AbortUnlessPrimaryAsync();
+        Task silenceWatch = SilentPatterns.WarnAsync(_options.Patterns, () => Filters.Unrenewed, _report, _time, _aborted.Token);
         try
         {
             await StartAsync();
@@ -80,7 +84,7 @@ internal sealed class Subscription : IDisposable
         finally
         {
             await _aborted.CancelAsync();
-            await Task.WhenAll(roleWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(roleWatch, silenceWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
         }
     }
@@ -102,21 +106,19 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
-        bool hadFilters = session.Value.Filters is not [];
-        if (!isPresent && (hadFilters || MayHaveLostState()))
-        {
-            _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
-        }
-
+        bool isPresent = await ConnectAsync(session);
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
-        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => Filters.HasSubscribed || Probe.HasCausedReplay));
+        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => HasSubscribed));
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
             await CompleteFiltersAsync(Report);
-            await Filters.ReplaceOnCommandAsync(ended: _storing, _aborted.Token);
-            Report();
+            await RecordTopicsAsync();
+            if (await Filters.WaitForCommandAsync(ended: _storing))
+            {
+                await (_subscribing = Filters.RunCommandAsync(_aborted.Token));
+                Report();
+            }
         }
         catch (MqttCommunicationException)
         {
@@ -130,7 +132,9 @@ internal sealed class Subscription : IDisposable
         }
 
         await Task.WhenAny(_storing, _topics.WhenMany);
-        await (_topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask);
+        await RecordTopicsAsync();
+
+        Task RecordTopicsAsync() => _topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask;
 
         void Report()
         {
@@ -141,18 +145,45 @@ internal sealed class Subscription : IDisposable
         }
     }
 
+    // Returns true if the broker has a session.
+    private async Task<bool> ConnectAsync(StoredSession session)
+    {
+        (bool wasInterrupted, bool hadFilters) = (session.Value.IsConnecting, session.Value.Filters is not []);
+        bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
+        if (!isPresent && (hadFilters || MayHaveLostState()))
+        {
+            _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
+        }
+        else if (isPresent && !hadFilters && _options.ClientId is not null)
+        {
+            _report.Warn("The filters of the session are unknown", "if it had other patterns, start once with those, so that their filters can be removed");
+        }
+
+        bool isKnown = isPresent && hadFilters && (!wasInterrupted || await HasFiltersAsync());
+        await session.ChangeAsync((isKnown ? session.Value : session.Value.WithoutFindings()) with { IsConnecting = false }, _aborted.Token);
+        return isPresent;
+
+        // A session that an unanswered CONNECT has created delivers nothing. MQTT 5 need not wait for that, because it renews at no cost.
+        async Task<bool> HasFiltersAsync() => !_options.IsVersion5 && (await _queue.ReceivesWithinAsync(FirstMessageTimeout)
+            ?? throw new MqttCommunicationException(_connection.EndReason ?? "the connection has ended"));
+    }
+
     // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
     private async Task<bool> FlagsBacklogAsync(StoredSession session, bool isPresent)
     {
-        await (isPresent ? Task.CompletedTask : session.ChangeAsync(session.Value with { IsAedes = null }, _aborted.Token));
-        if (session.Value.IsAedes is null && !_options.IsVersion5) // which Aedes lacks
+        if (_options.IsVersion5) // which Aedes lacks
+        {
+            return false;
+        }
+
+        if ((_options.IsAedes ?? session.Value.IsAedes) is not { } isAedes)
         {
             string[] permitted = isPresent ? [.. session.Value.Filters, .. _options.Filters] : _options.Filters;
-            bool isAedes = await Probe.IsAedesAsync(permitted[0], _aborted.Token);
+            isAedes = await Probe.IsAedesAsync(permitted[0], _aborted.Token);
             await session.ChangeAsync(session.Value with { IsAedes = isAedes }, _aborted.Token);
         }
 
-        return isPresent && session.Value.IsAedes == true;
+        return isPresent && isAedes;
     }
 
     private async Task CompleteFiltersAsync(Action report)
@@ -173,11 +204,17 @@ internal sealed class Subscription : IDisposable
 
     private void Receive(MqttApplicationMessageReceivedEventArgs received)
     {
-        if (!Probe.TryTake(received.ApplicationMessage))
+        if (Probe.TryTake(received.ApplicationMessage))
+        {
+            return;
+        }
+
+        if (!_options.IsVersion5) // which has no replays
         {
             _topics.Add(received.ApplicationMessage);
-            _queue.Add(received);
         }
+
+        _queue.Add(received);
     }
 
     private async Task StoreAsync(ReplayFilter replays)
@@ -185,6 +222,13 @@ internal sealed class Subscription : IDisposable
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> resolved = await replays.ApplyAsync(batch);
+            if (!HasSubscribed && resolved.Exists(one => one is { IsReplay: true, IsUnrepeatable: false }))
+            {
+                _report.Warn(
+                    "Skipped retained messages that were queued",
+                    $"they are the rest of a replay, unless the broker is Aedes before 0.40, which needs {MqttSettings.Aedes.Option}");
+            }
+
             await _writer.StoreAsync(resolved, _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
             if (Handover is not null)

@@ -70,6 +70,10 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
 
     public Task PublishAsync(string topic, byte[] message, params string[] options) => RunPublisherAsync(message, ["-t", topic, "-q", "1", "-s", .. options]);
 
+    /// <summary>Publishes a retained message to each of the topics <c>m/d0</c> and following. Each publisher mostly waits, so several run at once.</summary>
+    public Task RetainAsync(int topics) => Parallel.ForAsync(
+        0, topics, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, _) => await PublishAsync($"m/d{i}", ["{\"n\":1}"], retains: true));
+
     public async ValueTask DisposeAsync()
     {
         using Process? running = _process;

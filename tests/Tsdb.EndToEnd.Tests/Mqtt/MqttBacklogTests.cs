@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -12,7 +11,6 @@ public sealed class MqttBacklogTests
     private const string Narrow = "m/a/{device}?db=home";
     private const string Widened = "m/{room}/{device}?db=home";
     private const string CountAll = "SELECT count(n) FROM m";
-    private const byte Subscribe = 0x82;
 
     private TemporaryDirectory _directory = null!;
 
@@ -62,7 +60,7 @@ public sealed class MqttBacklogTests
         await Subscriber.UntilNumberAsync(server, $"{CountAll} WHERE room = 'b'", 1);
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(3002));
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero, "the answer to the probe");
-        Assert.That(await ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+        Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
     }
 
     [Test]
@@ -77,7 +75,7 @@ public sealed class MqttBacklogTests
         await broker.PublishAsync("m/b/early", ["{\"n\":100}"]);
         await broker.PublishAsync("m/a/one", ["{\"n\":1}"], retains: true);
         await Subscriber.UntilNumberAsync(server, CountAll, 1);
-        Assert.That(await ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+        Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
         await broker.PublishAsync("m/a/one", ["{\"n\":2}"]);
         await broker.PublishAsync("m/b/new", ["{\"n\":4}"]);
 
@@ -142,6 +140,7 @@ public sealed class MqttBacklogTests
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], options);
 
         await AssertStoresAsync(server, broker, "m/last", rows: 50);
+        Assert.That(server.Output, Does.Contain("The filters of the session are unknown"));
     }
 
     [Test]
@@ -168,7 +167,7 @@ public sealed class MqttBacklogTests
         const int topics = 401;
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await (areFromTheBacklog ? SubscribeAndStopAsync(broker, Topic, "3.1.1") : Task.CompletedTask);
-        await RetainAsync(broker, topics);
+        await broker.RetainAsync(topics);
 
         Assert.That(await CountReplaysAsync("data"), Is.EqualTo(areFromTheBacklog ? 0 : topics));
         Assert.That(await CountReplaysAsync("data"), Is.Zero);
@@ -190,101 +189,6 @@ public sealed class MqttBacklogTests
         }
     }
 
-    // The test speaks MQTT 3.1.1 itself, to control when the broker sends what.
-    [Test]
-    public async Task Start_WithAnUnknownSessionAndACutProbe_StoresEachMessageOnce_AndNoReplay()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using ServerProcess server = await StartAsync(listener);
-        using (TcpClient first = await listener.AcceptTcpClientAsync())
-        {
-            await ReadPacketAsync(first.GetStream());
-            await first.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
-            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
-            await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > 0);
-        }
-
-        using TcpClient second = await listener.AcceptTcpClientAsync();
-        NetworkStream stream = second.GetStream();
-        await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
-        await AnswerProbeAsync(stream, results: 2);
-        await GrantAsync(stream);
-        await stream.WriteAsync(Message(2, isRetained: true));
-
-        await Subscriber.UntilHandledAsync(server, 3);
-        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
-        Assert.That(await Subscriber.NumberAsync(server, "SELECT sum(value) FROM m"), Is.EqualTo(8));
-    }
-
-    [Test]
-    public async Task Restart_OnAedes_SubscribesOnlyIfAConnectionMayHaveCreatedTheSession([Values] bool losesResponse)
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await SubscribeToAedesAndKillAsync(listener);
-        await using ServerProcess server = await StartAsync(listener);
-        if (losesResponse)
-        {
-            using TcpClient unanswered = await listener.AcceptTcpClientAsync();
-            await ReadPacketAsync(unanswered.GetStream());
-        }
-
-        using TcpClient client = await listener.AcceptTcpClientAsync();
-        NetworkStream stream = client.GetStream();
-        await ReadPacketAsync(stream);
-        await stream.WriteAsync((byte[])[0x20, 2, 1, 0]);
-        if (losesResponse)
-        {
-            byte[] renewal = await ReadPacketAsync(stream);
-            Assert.That((await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean(), Is.False, "The filter may be missing.");
-            await stream.WriteAsync((byte[])[0x90, 3, renewal[2], renewal[3], 1]);
-        }
-
-        await Subscriber.UntilConnectedAsync(server);
-        await stream.WriteAsync(Message(1));
-        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
-    }
-
-    [Test]
-    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay()
-    {
-        const int retained = 200;
-        await using Broker broker = await Broker.StartAsync(_directory.Path);
-        await RetainAsync(broker, retained);
-
-        // The first connection gets through to the broker, but not back, so nothing is acknowledged.
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using (ServerProcess first = await StartAsync(listener))
-        {
-            using TcpClient client = await listener.AcceptTcpClientAsync();
-            using var upstream = new TcpClient("127.0.0.1", broker.Port);
-            for (int exchange = 0; exchange < 3; exchange++) // CONNECT, and the two of the probe
-            {
-                await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
-                await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
-            }
-
-            await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
-            Assert.That((await ReadPacketAsync(upstream.GetStream()))[0], Is.EqualTo(0x90), "SUBACK");
-        }
-
-        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 30), retains: true);
-        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
-
-        await Subscriber.UntilHandledAsync(server, (2 * retained) + 31); // the rest of the first replay, the backlog, and the second replay
-        Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
-        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
-    }
-
-    private static byte[] Message(byte number, bool isRetained = false) =>
-        [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
-
-    // Each publisher mostly waits.
-    private static Task RetainAsync(Broker broker, int topics) => Parallel.ForAsync(
-        0, topics, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, _) => await broker.PublishAsync($"m/d{i}", ["{\"n\":1}"], retains: true));
-
     // A last message shows that nothing else follows the expected rows.
     private static async Task AssertStoresAsync(ServerProcess server, Broker broker, string lastTopic, int rows)
     {
@@ -295,60 +199,10 @@ public sealed class MqttBacklogTests
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(rows + 1));
     }
 
-    private static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
-    {
-        using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/replace_filters", content: null);
-        return response.StatusCode;
-    }
-
-    private static async Task AnswerProbeAsync(NetworkStream stream, int results)
-    {
-        await GrantAsync(stream, results);
-        byte[] unsubscribe = await ReadPacketAsync(stream);
-        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
-    }
-
-    private static async Task GrantAsync(NetworkStream stream, int filters = 1)
-    {
-        byte[] packet;
-        while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
-        {
-            Assert.That(packet[0], Is.Not.EqualTo(0xA2), "UNSUBSCRIBE");
-        }
-
-        await stream.WriteAsync((byte[])[0x90, (byte)(2 + filters), packet[2], packet[3], .. Enumerable.Repeat<byte>(1, filters)]);
-    }
-
-    // Of up to 129 bytes.
-    private static async Task<byte[]> ReadPacketAsync(NetworkStream stream)
-    {
-        byte[] header = new byte[2];
-        await stream.ReadExactlyAsync(header).AsTask().WaitAsync(Eventually.MaxWait);
-        byte[] packet = [.. header, .. new byte[header[1]]];
-        await stream.ReadExactlyAsync(packet.AsMemory(2));
-        return packet;
-    }
-
     private async Task SubscribeAndStopAsync(Broker broker, string topic, string protocol)
     {
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [topic], "--mqtt-protocol", protocol);
         await server.TerminateAsync();
         await server.WaitForExitAsync();
     }
-
-    private async Task SubscribeToAedesAndKillAsync(TcpListener broker)
-    {
-        ServerProcess server = await StartAsync(broker);
-        using TcpClient client = await broker.AcceptTcpClientAsync();
-        await using (server) // before the connection ends, so that it opens no other
-        {
-            await client.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
-            await AnswerProbeAsync(client.GetStream(), results: 1);
-            await GrantAsync(client.GetStream());
-            await Subscriber.UntilConnectedAsync(server);
-        }
-    }
-
-    private Task<ServerProcess> StartAsync(TcpListener broker) => ServerProcess.StartAsync(
-        _directory["data"], "--mqtt-broker", $"mqtt://{broker.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1");
 }

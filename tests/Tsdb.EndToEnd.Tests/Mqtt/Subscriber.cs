@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.Testing.Processes;
@@ -41,6 +42,12 @@ internal static class Subscriber
         server,
         status => status.GetProperty("queuedBytes").GetInt64() == 0
             && status.GetProperty("patterns").EnumerateArray().Sum(pattern => pattern.GetProperty("messages").GetInt64()) >= messages);
+
+    public static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
+    {
+        using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/replace_filters", content: null);
+        return response.StatusCode;
+    }
 
     /// <summary>Returns the first value of an InfluxQL query; 0 if it has none, or fails.</summary>
     public static async Task<long> NumberAsync(ServerProcess server, string query)

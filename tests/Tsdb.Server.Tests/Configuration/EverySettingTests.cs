@@ -109,6 +109,7 @@ public sealed partial class EverySettingTests
         ["Mqtt:TlsKey"] = [.. Subscriber, "--mqtt-tls-certificate", "client.pem"],
         ["Mqtt:ClientId"] = Subscriber,
         ["Mqtt:Protocol"] = Subscriber,
+        ["Mqtt:Aedes"] = Subscriber,
         ["Mqtt:Token"] = Subscriber,
         ["Storage:TierAfter"] = ["--storage-tier-url", "s3://bucket/tsdb"],
         ["Storage:TierEndpoint"] = ["--storage-tier-url", "s3://bucket/tsdb"],

@@ -23,7 +23,7 @@ public sealed class MqttSessionTests
 
         var session = MqttSession.Decode(golden);
 
-        Assert.That((session.GrantedTo, session.HasManyTopics, session.IsAedes), Is.EqualTo(("91d2c07e6a3b5f48", true, false)));
+        Assert.That((session.GrantedTo, session.HasManyTopics, session.IsAedes, session.IsConnecting), Is.EqualTo(("91d2c07e6a3b5f48", true, false, true)));
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 

@@ -1,0 +1,205 @@
+using System.Net;
+using System.Net.Sockets;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Mqtt;
+
+/// <summary>Connections that end at a chosen packet. The tests speak MQTT 3.1.1 themselves, to control when the broker sends what.</summary>
+public sealed class MqttHandshakeTests
+{
+    private const string Topic = "m/{device}?db=home";
+    private const string CountAll = "SELECT count(n) FROM m";
+    private const string SumAll = "SELECT sum(value) FROM m";
+    private const byte Subscribe = 0x82;
+    private const int AedesResults = 1; // for the probe
+    private const int StandardResults = 2;
+
+    private TemporaryDirectory _directory = null!;
+    private TcpListener _listener = null!;
+
+    [SetUp]
+    public void Listen()
+    {
+        (_directory, _listener) = (new TemporaryDirectory(), new TcpListener(IPAddress.Loopback, 0));
+        _listener.Start();
+    }
+
+    [TearDown]
+    public void Close()
+    {
+        _listener.Dispose();
+        _directory.Dispose();
+    }
+
+    [Test]
+    public async Task Start_WithAnUnknownSessionAndACutProbe_StoresEachMessageOnce_AndNoReplay()
+    {
+        await using ServerProcess server = await StartAsync();
+        using (TcpClient first = await _listener.AcceptTcpClientAsync())
+        {
+            await ReadPacketAsync(first.GetStream());
+            await first.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
+            Assert.That((await ReadPacketAsync(first.GetStream()))[0], Is.EqualTo(Subscribe), "the probe");
+            await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > 0);
+        }
+
+        using TcpClient second = await _listener.AcceptTcpClientAsync();
+        NetworkStream stream = second.GetStream();
+        await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
+        await AnswerProbeAsync(stream, StandardResults);
+        await GrantAsync(stream);
+        await stream.WriteAsync(Message(2, isRetained: true));
+
+        await Subscriber.UntilHandledAsync(server, 3);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(1));
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(8));
+    }
+
+    [Test]
+    public async Task Restart_OnAedes_SubscribesOnlyOnCommand([Values] bool losesResponse)
+    {
+        await SubscribeAndKillAsync(AedesResults);
+        await using ServerProcess server = await StartAsync();
+        await (losesResponse ? LoseResponseAsync() : Task.CompletedTask);
+        using TcpClient client = await ResumeAsync(Message(1));
+        NetworkStream stream = client.GetStream();
+
+        await Subscriber.UntilConnectedAsync(server);
+        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
+        Assert.That(client.Available, Is.Zero);
+
+        Task<HttpStatusCode> command = Subscriber.ReplaceFiltersAsync(server);
+        await GrantAsync(stream);
+        Assert.That(await command, Is.EqualTo(HttpStatusCode.NoContent));
+        Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+    }
+
+    [Test]
+    public async Task Restart_AfterALostResponse_IdentifiesTheBrokerOfASilentSessionAgain_AndSubscribes()
+    {
+        await SubscribeAndKillAsync(StandardResults);
+        await using ServerProcess server = await StartAsync();
+        await LoseResponseAsync();
+        (await ResumeAsync()).Dispose(); // which ends too early to show whether the session is empty
+        using (TcpClient client = await ResumeAsync())
+        {
+            await AnswerProbeAsync(client.GetStream(), AedesResults);
+            Assert.That((await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean(), Is.False, "The filter may be missing.");
+            await GrantAsync(client.GetStream());
+            await Subscriber.UntilConnectedAsync(server);
+        }
+
+        using TcpClient last = await ResumeAsync(Message(7, isRetained: true));
+
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Restart_OnAnEarlyAedes_StoresTheRetainedBacklogWithTheSetting_AndElseNamesIt([Values] bool isSet)
+    {
+        await SubscribeAndKillAsync(StandardResults);
+        await using ServerProcess server = await StartAsync(isSet ? ["--mqtt-aedes"] : []);
+
+        using TcpClient client = await ResumeAsync(Message(7, isRetained: true));
+
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(isSet ? 7 : 0));
+        await server.TerminateAsync();
+        await server.WaitForExitAsync();
+        Assert.That(server.Output.Contains("which needs --mqtt-aedes", StringComparison.Ordinal), Is.EqualTo(!isSet));
+    }
+
+    [Test]
+    public async Task Crash_DuringAReplay_StoresTheBacklogAndNoneOfTheReplay()
+    {
+        const int retained = 200;
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await broker.RetainAsync(retained);
+
+        // The first connection gets through to the broker, but not back, so nothing is acknowledged.
+        await using (ServerProcess first = await StartAsync())
+        {
+            using TcpClient client = await _listener.AcceptTcpClientAsync();
+            using var upstream = new TcpClient("127.0.0.1", broker.Port);
+            for (int exchange = 0; exchange < 3; exchange++) // CONNECT, and the two of the probe
+            {
+                await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
+                await client.GetStream().WriteAsync(await ReadPacketAsync(upstream.GetStream()));
+            }
+
+            await upstream.GetStream().WriteAsync(await ReadPacketAsync(client.GetStream()));
+            Assert.That((await ReadPacketAsync(upstream.GetStream()))[0], Is.EqualTo(0x90), "SUBACK");
+        }
+
+        await broker.PublishAsync("m/a", Enumerable.Repeat("{\"n\":1}", 30), retains: true);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
+
+        await Subscriber.UntilHandledAsync(server, (2 * retained) + 31); // the rest of the first replay, the backlog, and the second replay
+        Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
+        Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
+    }
+
+    private static byte[] Message(byte number, bool isRetained = false) =>
+        [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
+
+    private static async Task AnswerProbeAsync(NetworkStream stream, int results)
+    {
+        await GrantAsync(stream, results);
+        byte[] unsubscribe = await ReadPacketAsync(stream);
+        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+    }
+
+    private static async Task GrantAsync(NetworkStream stream, int filters = 1)
+    {
+        byte[] packet;
+        while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
+        {
+            Assert.That(packet[0], Is.Not.EqualTo(0xA2), "UNSUBSCRIBE");
+        }
+
+        await stream.WriteAsync((byte[])[0x90, (byte)(2 + filters), packet[2], packet[3], .. Enumerable.Repeat<byte>(1, filters)]);
+    }
+
+    // Of up to 129 bytes.
+    private static async Task<byte[]> ReadPacketAsync(NetworkStream stream)
+    {
+        byte[] header = new byte[2];
+        await stream.ReadExactlyAsync(header).AsTask().WaitAsync(Eventually.MaxWait);
+        byte[] packet = [.. header, .. new byte[header[1]]];
+        await stream.ReadExactlyAsync(packet.AsMemory(2));
+        return packet;
+    }
+
+    private async Task SubscribeAndKillAsync(int probeResults)
+    {
+        ServerProcess server = await StartAsync();
+        using TcpClient client = await _listener.AcceptTcpClientAsync();
+        await using (server) // before the connection ends, so that it opens no other
+        {
+            await client.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
+            await AnswerProbeAsync(client.GetStream(), probeResults);
+            await GrantAsync(client.GetStream());
+            await Subscriber.UntilConnectedAsync(server);
+        }
+    }
+
+    private async Task LoseResponseAsync()
+    {
+        using TcpClient client = await _listener.AcceptTcpClientAsync();
+        await ReadPacketAsync(client.GetStream());
+    }
+
+    // Answers the next CONNECT with a session that is present.
+    private async Task<TcpClient> ResumeAsync(params byte[] backlog)
+    {
+        TcpClient client = await _listener.AcceptTcpClientAsync();
+        await ReadPacketAsync(client.GetStream());
+        await client.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, .. backlog]);
+        return client;
+    }
+
+    private Task<ServerProcess> StartAsync(params string[] options) => ServerProcess.StartAsync(
+        _directory["data"], ["--mqtt-broker", $"mqtt://{_listener.LocalEndpoint}", "--mqtt-topics", Topic, "--mqtt-protocol", "3.1.1", .. options]);
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using MQTTnet;
+using MQTTnet.Packets;
+using MQTTnet.Protocol;
+using Tsdb.Ingest.Messages;
+using Tsdb.Server.Configuration;
+using Tsdb.Server.Mqtt;
+using Tsdb.Testing.Logging;
+
+namespace Tsdb.Server.Tests.Mqtt;
+
+/// <summary>The limits of minutes, on a simulated clock.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class MqttTimeLimitTests : IDisposable
+{
+    private readonly TopicPattern[] _patterns = [new("busy/{device}"), new("silent/{device}"), new("renewed/{device}")];
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+    private readonly FakeTimeProvider _time = new();
+    private readonly ListLogger<MqttReport> _log = new();
+    private readonly MqttReport _report;
+
+    public MqttTimeLimitTests()
+    {
+        var options = new MqttOptions
+        {
+            Broker = new DnsEndPoint("localhost", 1883),
+            Tls = null,
+            Patterns = _patterns,
+            Username = null,
+            Password = null,
+            ClientId = null,
+            IsVersion5 = false,
+            IsAedes = null,
+            Token = null,
+        };
+        _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, _log);
+    }
+
+    public void Dispose() => _services.Dispose();
+
+    [Test]
+    public async Task SilentPatterns_WarnsOfAnUnrenewedPatternWithoutMessagesOnThisConnection()
+    {
+        _report.Admit(new Delivery(Message(isRetained: false), 0), pattern: 1);
+        Task watch = SilentPatterns.WarnAsync(_patterns, () => ["busy/+", "silent/+"], _report, _time, CancellationToken.None);
+        _report.Admit(new Delivery(Message(isRetained: false), 0), pattern: 0);
+
+        _time.Advance(SilentPatterns.Limit);
+        await watch;
+
+        Assert.That(_log.Messages.Single().Message, Does.Contain("nothing has arrived for silent/{device} in 10 min").And.Contain(FilterUpdate.ReplacePath));
+    }
+
+    [TestCase(0, 120)]
+    [TestCase(30, 150)]
+    public async Task BacklogEnd_UnderSteadyTraffic_IsTwoMinutesAfterTheLastRetainedMessage(int retainedSeconds, int endSeconds)
+    {
+        var queue = new MessageQueue(_report, _time);
+        var clock = new SteppingClock(_time, elapsed => queue.Add(Message(isRetained: elapsed <= TimeSpan.FromSeconds(retainedSeconds))));
+
+        Assert.That(await BacklogEnd.WaitAsync(queue, ended: new TaskCompletionSource().Task, onBusy: () => { }, clock), Is.True);
+
+        Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromSeconds(endSeconds)));
+    }
+
+    private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained) => new(
+        "client",
+        new MqttApplicationMessage { Topic = "busy/a", Retain = isRetained, QualityOfServiceLevel = MqttQualityOfServiceLevel.AtLeastOnce },
+        new MqttPublishPacket(),
+        (_, _) => Task.CompletedTask);
+
+    /// <summary>Lets the time of each timer pass at once, and reports the total before the timer fires.</summary>
+    private sealed class SteppingClock(FakeTimeProvider time, Action<TimeSpan> onStep) : TimeProvider
+    {
+        public override long TimestampFrequency => time.TimestampFrequency;
+
+        public override long GetTimestamp() => time.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            time.Advance(dueTime);
+            onStep(time.GetUtcNow() - time.Start);
+            return System.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
+    }
+}
