@@ -47,7 +47,8 @@ internal sealed class BrokerConnection : IDisposable
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
     public async Task<bool> ConnectAsync(StoredSession session, CancellationToken cancellationToken)
     {
-        _dialer.OnOpen = () => session.ChangeAsync(session.Value with { IsConnecting = true }, cancellationToken);
+        MqttSession before = session.Value;
+        _dialer.OnOpen = () => session.ChangeAsync(before with { IsConnecting = true }, cancellationToken);
 
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
         var options = new MqttClientOptions
@@ -64,6 +65,12 @@ internal sealed class BrokerConnection : IDisposable
         };
 
         MqttClientConnectResult result = await ConnectAsync(options, cancellationToken);
+        if (result.ResultCode == MqttClientConnectResultCode.Success)
+        {
+            return result.IsSessionPresent;
+        }
+
+        await session.ChangeAsync(before, cancellationToken); // a refusal creates no session
         string advice = result.ResultCode switch
         {
             MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>
@@ -72,9 +79,7 @@ internal sealed class BrokerConnection : IDisposable
                 $"; check {MqttSettings.Protocol.Key}",
             _ => "",
         };
-        return result.ResultCode == MqttClientConnectResultCode.Success
-            ? result.IsSessionPresent
-            : throw new MqttCommunicationException($"the broker has refused the connection ({result.ResultCode}){advice}");
+        throw new MqttCommunicationException($"the broker has refused the connection ({result.ResultCode}){advice}");
 
         static byte[]? Utf8(string? text) => text is null ? null : System.Text.Encoding.UTF8.GetBytes(text);
     }

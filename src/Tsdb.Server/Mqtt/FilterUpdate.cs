@@ -24,7 +24,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private readonly TaskCompletionSource<bool> _replacement = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string[] _outdated = [];
     private volatile string[] _unrenewed = [];
-    private volatile bool _hasSubscribed;
+    private volatile string[] _sent = []; // subscribed on this connection
     private StoredSession _session = null!;
     private string[] _deferred = [];
     private bool _defersReplacement;
@@ -34,7 +34,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
 
     /// <summary>True from before the first subscription is sent.</summary>
-    public bool HasSubscribed => _hasSubscribed;
+    public bool HasSubscribed => _sent is not [];
 
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
@@ -87,10 +87,14 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _defersReplacement = false;
     }
 
+    /// <summary>Returns true if a subscription of this connection matches a topic.</summary>
+    public bool MayReplay(string topic) => TopicFilters.OverlapsAny(topic, _sent);
+
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing()
     {
-        if (HasDeferred)
+        bool defersOnlyRenewals = _wasGranted && !_defersReplacement && _deferred.All(Recorded.Contains);
+        if (HasDeferred && !defersOnlyRenewals)
         {
             return $"the server waits for the end of the backlog before it subscribes to {string.Join(", ", _deferred.Concat(Replacing))}";
         }
@@ -133,7 +137,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     {
         bool isRenewal = removed is [] && added.All(Recorded.Contains);
         await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
-        _hasSubscribed |= added is not [];
+        _sent = [.. _sent.Union(added)];
         string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
         _unrenewed = [.. options.Filters.Except(Answered.Filters)];

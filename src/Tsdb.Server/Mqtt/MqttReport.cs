@@ -44,7 +44,7 @@ internal sealed partial class MqttReport
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
         Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
         Count("mqtt_overwrites", "Messages that overwrote a recent one with the same tags and time.", now => now.Patterns.Sum(one => one.Overwrites));
-        Count("mqtt_sessions_lost", "Connections at which the broker had lost the session.", now => now.SessionsLost);
+        Count("mqtt_sessions_lost", "Connections at which the broker had lost the session, or may have.", now => now.SessionsLost);
 
         void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
     }

@@ -27,7 +27,7 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("QoS 0 messages that were received but could not be kept.")]
     public long Dropped { get; init; }
 
-    [Description("Connections at which the broker had lost the session, and so any messages in it.")]
+    [Description("Connections at which the broker had lost the session, or may have, and so any messages in it.")]
     public long SessionsLost { get; init; }
 
     public MqttPatternStatus[] Patterns { get; init; } = [];

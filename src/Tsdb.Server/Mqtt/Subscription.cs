@@ -58,8 +58,6 @@ internal sealed class Subscription : IDisposable
 
     private bool HasWithheld => _replays?.IsWithholding == true;
 
-    private bool HasSubscribed => Filters.HasSubscribed || Probe.HasCausedReplay;
-
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
     public async Task<string?> RunAsync(CancellationToken stopping)
@@ -108,7 +106,7 @@ internal sealed class Subscription : IDisposable
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         bool isPresent = await ConnectAsync(session);
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
-        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => HasSubscribed));
+        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => Filters.HasSubscribed || Probe.HasCausedReplay));
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
@@ -150,22 +148,27 @@ internal sealed class Subscription : IDisposable
     {
         (bool wasInterrupted, bool hadFilters) = (session.Value.IsConnecting, session.Value.Filters is not []);
         bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
+        bool mayBeEmpty = isPresent && hadFilters && wasInterrupted && !await ReceivesMessageAsync();
         if (!isPresent && (hadFilters || MayHaveLostState()))
         {
             _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
+        }
+        else if (mayBeEmpty)
+        {
+            _report.SessionLost("a connection ended before the broker said whether it had kept the session, which has delivered nothing since");
         }
         else if (isPresent && !hadFilters && _options.ClientId is not null)
         {
             _report.Warn("The filters of the session are unknown", "if it had other patterns, start once with those, so that their filters can be removed");
         }
 
-        bool isKnown = isPresent && hadFilters && (!wasInterrupted || await HasFiltersAsync());
+        bool isKnown = isPresent && hadFilters && !mayBeEmpty;
         await session.ChangeAsync((isKnown ? session.Value : session.Value.WithoutFindings()) with { IsConnecting = false }, _aborted.Token);
         return isPresent;
 
-        // A session that an unanswered CONNECT has created delivers nothing. MQTT 5 need not wait for that, because it renews at no cost.
-        async Task<bool> HasFiltersAsync() => !_options.IsVersion5 && (await _queue.ReceivesWithinAsync(FirstMessageTimeout)
-            ?? throw new MqttCommunicationException(_connection.EndReason ?? "the connection has ended"));
+        // A session that an unanswered CONNECT has created has no filters.
+        async Task<bool> ReceivesMessageAsync() =>
+            await _queue.ReceivesWithinAsync(FirstMessageTimeout) ?? throw new MqttCommunicationException(_connection.EndReason ?? "the connection has ended");
     }
 
     // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
@@ -222,7 +225,7 @@ internal sealed class Subscription : IDisposable
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> resolved = await replays.ApplyAsync(batch);
-            if (!HasSubscribed && resolved.Exists(one => one is { IsReplay: true, IsUnrepeatable: false }))
+            if (!Probe.HasCausedReplay && resolved.Exists(one => one is { IsReplay: true, IsUnrepeatable: false } && !Filters.MayReplay(one.Message.Topic)))
             {
                 _report.Warn(
                     "Skipped retained messages that were queued",

@@ -68,6 +68,7 @@ public sealed class MqttHandshakeTests
         await Subscriber.UntilConnectedAsync(server);
         Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
         Assert.That(client.Available, Is.Zero);
+        Assert.That(await SessionsLostAsync(server), Is.Zero);
 
         Task<HttpStatusCode> command = Subscriber.ReplaceFiltersAsync(server);
         await GrantAsync(stream);
@@ -94,15 +95,52 @@ public sealed class MqttHandshakeTests
 
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(7));
+        Assert.That(await SessionsLostAsync(server), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Restart_AfterARefusal_DoesNotDoubtASilentSession()
+    {
+        await SubscribeAndKillAsync(AedesResults);
+        await using ServerProcess server = await StartAsync();
+        using TcpClient refused = await _listener.AcceptTcpClientAsync();
+        await ReadPacketAsync(refused.GetStream());
+        await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
+
+        using TcpClient client = await ResumeAsync();
+
+        await Subscriber.UntilConnectedAsync(server);
+        Assert.That(await SessionsLostAsync(server), Is.Zero);
+    }
+
+    [Test]
+    public async Task Restart_WithABusyBacklogBeforeTheRenewal_ReportsNoError()
+    {
+        await SubscribeAndKillAsync(StandardResults);
+        await using ServerProcess server = await StartAsync();
+        using TcpClient client = await ResumeAsync();
+        byte[] burst = [.. Enumerable.Repeat((byte[])[0x30, 6, 0, 3, .. "m/a1"u8], 200).SelectMany(message => message)]; // with QoS 0
+
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                await client.GetStream().WriteAsync(burst);
+                return (await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean() || client.Available > 0;
+            },
+            Eventually.MaxWait,
+            () => server.Output);
+
+        Assert.That((await Subscriber.StatusAsync(server)).TryGetProperty("error", out _), Is.False, server.Output);
     }
 
     [Test]
     public async Task Restart_OnAnEarlyAedes_StoresTheRetainedBacklogWithTheSetting_AndElseNamesIt([Values] bool isSet)
     {
         await SubscribeAndKillAsync(StandardResults);
-        await using ServerProcess server = await StartAsync(isSet ? ["--mqtt-aedes"] : []);
+        await using ServerProcess server = await StartAsync(isSet ? ["--mqtt-aedes"] : ["--mqtt-topics", "added/#"]);
 
-        using TcpClient client = await ResumeAsync(Message(7, isRetained: true));
+        using TcpClient client = await ResumeAsync(Message(7, isRetained: true)); // which the added filter cannot replay
+        await (isSet ? Task.CompletedTask : GrantAsync(client.GetStream()));
 
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(isSet ? 7 : 0));
@@ -140,6 +178,8 @@ public sealed class MqttHandshakeTests
         Assert.That(await Subscriber.NumberAsync(server, $"{CountAll} WHERE device = 'a'"), Is.EqualTo(30));
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
     }
+
+    private static async Task<long> SessionsLostAsync(ServerProcess server) => (await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64();
 
     private static byte[] Message(byte number, bool isRetained = false) =>
         [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];

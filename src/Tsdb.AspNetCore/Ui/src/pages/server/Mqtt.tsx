@@ -65,7 +65,7 @@ export function Mqtt({ status }: { status: MqttStatus }) {
         </Notice>
       )}
       {status.sessionsLost > 0 && (
-        <Notice kind="warning" title="The broker has lost the session">
+        <Notice kind="warning" title="The broker may have lost the session">
           Messages from before the reconnection may be missing. Turn on the broker's persistence.
         </Notice>
       )}
