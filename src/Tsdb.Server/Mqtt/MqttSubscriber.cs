@@ -6,7 +6,6 @@ using Tsdb.Storage.Files;
 using Tsdb.Storage.Groups;
 using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
-using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -25,14 +24,13 @@ internal sealed class MqttSubscriber(
     private const int SuspiciousEnds = 3;
     private const int MaxUnfinishedProbes = 2;
 
-    private static readonly Backoff Reconnection = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30));
     private static readonly TimeSpan StableConnection = TimeSpan.FromMinutes(1);
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly ReconnectionPause _pause = new();
     private Task _work = Task.CompletedTask;
     private volatile FilterUpdate? _filters; // of the last connection
     private AnsweredFilters? _handover; // for the next connection
-    private int _failures; // in a row
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // in a row
 
@@ -97,13 +95,13 @@ internal sealed class MqttSubscriber(
         subscription.Filters.Answered = _handover ?? AnsweredFilters.None;
         string? failure = await subscription.RunAsync(_stopping.Token);
         _handover = failure is null && cluster.AcceptsWrites ? subscription.Handover : null;
-        bool wasStable = time.GetElapsedTime(start) >= StableConnection;
+        TimeSpan duration = time.GetElapsedTime(start);
+        bool wasStable = duration >= StableConnection;
         if (failure is null || wasStable)
         {
-            (_failures, _shortConnections, _unfinishedProbes) = (0, 0, 0);
+            (_shortConnections, _unfinishedProbes) = (0, 0);
         }
 
-        _failures += failure is null ? 0 : 1;
         if (subscription.Probe.IsUnfinished is { } isUnfinished)
         {
             _unfinishedProbes = isUnfinished ? _unfinishedProbes + 1 : 0;
@@ -116,6 +114,6 @@ internal sealed class MqttSubscriber(
         }
 
         report.Disconnected(_stopping.IsCancellationRequested ? null : failure);
-        return Reconnection.After(_failures);
+        return _pause.After(duration, hasFailed: failure is not null);
     }
 }

@@ -12,7 +12,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
-/// <summary>The limits of minutes, on a simulated clock.</summary>
+/// <summary>The long waits of the subscriber, on a simulated clock.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class MqttTimeLimitTests : IDisposable
 {
@@ -64,6 +64,18 @@ public sealed class MqttTimeLimitTests : IDisposable
         Assert.That(await BacklogEnd.WaitAsync(queue, ended: new TaskCompletionSource().Task, onBusy: () => { }, clock), Is.True);
 
         Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromSeconds(endSeconds)));
+    }
+
+    [TestCase(0, new[] { 1, 2, 4, 8, 16, 30, 30 })]
+    [TestCase(15, new[] { 1, 1, 1, 1, 1, 1, 1 })]
+    public void ReconnectionPause_GrowsOnlyWhileConnectionsFailQuickly(int connectionSeconds, int[] pauseSeconds)
+    {
+        var pause = new ReconnectionPause();
+
+        double[] actual = Array.ConvertAll(pauseSeconds, _ => pause.After(TimeSpan.FromSeconds(connectionSeconds), hasFailed: true).TotalSeconds);
+
+        Assert.That(actual, Is.EqualTo(pauseSeconds));
+        Assert.That(pause.After(TimeSpan.Zero, hasFailed: false), Is.EqualTo(TimeSpan.Zero));
     }
 
     private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained) => new(
