@@ -36,6 +36,7 @@ public sealed class BindingTests
     [TestCase("SELECT k, a.k FROM (VALUES (1)) a(k) FULL JOIN (VALUES (2)) b(k) USING (k) ORDER BY 1", "1i 1i, 2i null")]
     [TestCase("SELECT to_timestamp_millis(time + INTERVAL '2s')::bigint, from_unixtime(n)::double FROM m WHERE n = 4", "2000i 4")]
     [TestCase("SELECT '1970-01-01T00:00:02'::timestamp(6)::bigint, to_timestamp_seconds(-3)::bigint", "2000000i -3i")]
+    [TestCase("SELECT concat_ws(NULL, 'a'), concat_ws('-', NULL, 'a', 'b')", "null a-b")]
     [TestCase("SELECT max(n) AS n FROM m GROUP BY host HAVING n > 2", "4i")]
     [TestCase("SELECT -n AS n FROM m GROUP BY -n HAVING -n < -1 ORDER BY -n", "-4i, -2i")]
     [TestCase("SELECT 'a%' LIKE 'a!%' ESCAPE '!', 0.0 / 0 > 1e308, 18446744073709551615 % 10", "True True 5i")]

@@ -67,6 +67,13 @@ public sealed partial class FuzzTests
         return CheckAsync(random.GetItems(Functions, Count).Select(function => $"SELECT {Expression(function)} FROM \"Device Log\""));
     }
 
+    [Test]
+    public Task Query_WithANullInEachPosition_AnswersOrFailsClearly() => CheckAsync(
+        from function in Functions
+        from arguments in (string[])["NULL", "NULL, ?", "?, NULL", "NULL, ?, ?", "?, NULL, ?", "?, ?, NULL"]
+        from other in (string[])["'a'", "1"]
+        select $"SELECT {function}({arguments.Replace("?", other, StringComparison.Ordinal)})");
+
     [TestCase("SELECT * FROM \"m?\"")]
     [TestCase("SELECT * FROM m WHERE h IN ('?', 'a')")]
     [TestCase("SELECT * FROM m WHERE h IN ($text, 'a')")]
@@ -83,9 +90,10 @@ public sealed partial class FuzzTests
         await using TestDatabase test = await TestDatabase.OpenAsync(
             RecordedCases.Lines, options => options with { Query = new() { MaxBytesPerQuery = 16 << 20 } });
         var faults = new Dictionary<string, string>();
-        int answered = 0;
+        (int tried, int answered) = (0, 0);
         foreach (string query in queries)
         {
+            tried++;
             try
             {
                 test.Query(query);
@@ -101,6 +109,6 @@ public sealed partial class FuzzTests
         }
 
         Assert.That(faults, Has.Count.Zero, $"TSDB_SEED={TestSize.Seed}\n{string.Join('\n', faults.Values)}");
-        Assert.That(answered, Is.GreaterThan(Count / 50), "Too few queries were executed.");
+        Assert.That(answered, Is.GreaterThan(tried / 50), "Too few queries were executed.");
     }
 }

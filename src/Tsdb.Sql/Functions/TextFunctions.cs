@@ -36,7 +36,7 @@ internal static class TextFunctions
         new("concat", 1, int.MaxValue, call => Concatenate(call) with { IsStrict = false }),
         new("concat_ws", 2, int.MaxValue, call => new Case(
             [new IsNull(call[0])],
-            [Constant.Null(SqlType.Text), call.Apply(SqlType.Text, Kernels.OfText(row => Join(row, row.Text(0), 1)), SqlType.Text) with { IsStrict = false }])),
+            [Constant.Null(SqlType.Text), call.Apply(SqlType.Text, Kernels.OfText(JoinWithSeparator), SqlType.Text) with { IsStrict = false }])),
     ];
 
     public static Call Concatenate(Invocation call) => call.Apply(SqlType.Text, Kernels.OfText(row => Join(row, [], 0)), SqlType.Text);
@@ -189,6 +189,9 @@ internal static class TextFunctions
 
         int Find(ReadOnlySpan<byte> within) => row.Text(1).IsEmpty ? -1 : row.IndexOf(within, row.Text(1));
     }
+
+    // Constants are folded even in the branch that a null separator does not take.
+    private static ReadOnlySpan<byte> JoinWithSeparator(ArgumentRow row) => row.Has(0) ? Join(row, row.Text(0), 1) : [];
 
     private static ReadOnlySpan<byte> Join(ArgumentRow row, ReadOnlySpan<byte> separator, int first)
     {
