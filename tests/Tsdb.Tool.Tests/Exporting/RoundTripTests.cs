@@ -205,6 +205,28 @@ public sealed class RoundTripTests
         Assert.That(warnings.Sentences, Does.Contain("Fields whose integers of 2^53 or more are rounded: 1; use --format lp. Examples: mixed.m.v"));
     }
 
+    [TestCase("wide", "9007199254740993i", true)]
+    [TestCase("shadowed", "9007199254740993i \"on\"", true)]
+    [TestCase("replaced", "9007199254740993i 5i", false)]
+    [TestCase("replaced_beneath", "9007199254740993i \"on\" 5i", false)]
+    [TestCase("wide_again", "9007199254740993i 5i \"on\" 9007199254740995i", true)]
+    public async Task Series_ValuesAtOneTime_AreReportedAsRoundedIfTheLastNumberIsWide(string database, string values, bool isRounded)
+    {
+        foreach (string value in values.Split(' '))
+        {
+            await PostAsync($"/write?db={database}&precision=s", $"m v={value} 100\n");
+        }
+
+        Assert.That(await IsReportedAsync("false"), Is.EqualTo(isRounded));
+        Assert.That(await IsReportedAsync("true"), Is.EqualTo(isRounded && values.Contains('"', StringComparison.Ordinal)), "A plain integer is exported.");
+
+        async Task<bool> IsReportedAsync(string typed)
+        {
+            using HttpResponseMessage response = await _source.Client.GetAsync($"/api/v1/export?match[]={{db='{database}'}}&typed={typed}");
+            return response.EnsureSuccessStatusCode().Headers.GetValues("X-Tsdb-Omitted").Single().Contains("\"roundedFields\":1", StringComparison.Ordinal);
+        }
+    }
+
     [Test]
     public async Task Lines_DurationsAndContinuousQueries_AreReported()
     {

@@ -8,34 +8,36 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 
 /// <summary>Reads strings, and the exact copies of the wide integers that queries return. An import of an outdated copy would replace its float.</summary>
 /// <remarks>Copies are compared in batches, since each selection is a call to every shard group.</remarks>
-internal sealed class CurrentValues(
-    OpenDatabase database, SeriesSelection[] selections, Func<LabelSet, DatabaseSchema> schemaOf, CancellationToken cancellationToken)
+internal sealed class CurrentValues(OpenDatabase database, SeriesSelection[] selections, SeriesSchemas schemas, CancellationToken cancellationToken)
 {
     private const int MaxBatchSeries = 1000;
     private const int MaxBatchValues = 50_000;
 
     private readonly SeriesSelection _any = selections[0] with { Matchers = [] };
 
+    /// <summary>Returns the wanted values of the cursor's current series, which has these labels.</summary>
+    public delegate IEnumerable<(long TimestampNs, FieldValue Value)> SeriesReader(LabelSet series, ISeriesCursor cursor);
+
     private ISeriesSource Typed => database.Data.TypedSeries;
 
-    /// <summary>Returns the values, each with the labels of its typed series.</summary>
-    public IEnumerable<(LabelSet Series, long TimestampNs, FieldValue Value)> Read()
+    /// <summary>Returns those values of a reader that are current, each with the labels of its typed series.</summary>
+    public IEnumerable<(LabelSet Series, long TimestampNs, FieldValue Value)> Read(SeriesReader read)
     {
         SeriesSelection[] colocated = Array.ConvertAll(selections, one => one with { Matchers = [.. one.Matchers, ColocatedCopies.Only] });
-        return InBatches(selections, KeepCurrent).Concat(InBatches(colocated, KeepUncopied)).Select(one => (one.Series, one.TimestampNs, one.Value));
+        return InBatches(selections, read, KeepCurrent).Concat(InBatches(colocated, read, KeepUncopied)).Select(one => (one.Series, one.TimestampNs, one.Value));
     }
 
     private static bool Matches(FieldValue copy, FieldValue number) => copy.IsNumber && number.IsNumber && copy.AsDouble() == number.AsDouble();
 
     // Strings need no comparison, and are not held.
-    private IEnumerable<Copy> InBatches(SeriesSelection[] selected, Func<List<Copy>, IEnumerable<Copy>> compare)
+    private IEnumerable<Copy> InBatches(SeriesSelection[] selected, SeriesReader read, Func<List<Copy>, IEnumerable<Copy>> compare)
     {
         (List<Copy> batch, int seriesCount) = ([], 0);
         foreach (ISeriesCursor cursor in SelectedSeries.Of(Typed, selected, cancellationToken))
         {
             (LabelSet series, LabelSet ofFloat) = NamesOf(cursor.Labels);
             seriesCount++;
-            foreach ((long timestampNs, FieldValue value) in SamplesAt.ValuesOf(cursor))
+            foreach ((long timestampNs, FieldValue value) in read(series, cursor))
             {
                 var copy = new Copy(series, ofFloat, timestampNs, value);
                 if (!value.IsNumber)
@@ -94,7 +96,7 @@ internal sealed class CurrentValues(
     private (LabelSet Series, LabelSet OfFloat) NamesOf(ReadOnlySpan<byte> typed)
     {
         LabelSet labels = ColocatedCopies.Contains(typed) ? ColocatedCopies.FloatOf(typed) : LabelSet.FromTrusted(typed);
-        string owner = schemaOf(labels).Owners.GetValueOrDefault(labels.MetricName)?.Name ?? "";
+        string owner = schemas.Of(labels).Owners.GetValueOrDefault(labels.MetricName)?.Name ?? "";
         return labels[SchemaNames.FieldLabel] is "" ? (SchemaNames.WithField(labels, owner), labels)
             : (labels, labels[SchemaNames.FieldLabel] == owner ? SchemaNames.WithField(labels, "") : labels);
     }

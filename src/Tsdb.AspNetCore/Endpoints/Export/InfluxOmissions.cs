@@ -15,35 +15,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     /// <param name="typed">Adds strings and wide integers to the export; null if nothing does.</param>
     public IEnumerable<Omission> OfSeries(TypedValues? typed)
     {
-        (HashSet<string> strings, HashSet<string> integers) = ([], []);
-        HashSet<string> mixedKeys =
-        [
-            .. from name in database.Data.Schema.Databases
-               from entry in database.Data.Schema.Read(name).Entries.OfType<FieldEntry>()
-               where entry.SharesTypedSeries
-               select entry.Name,
-        ];
-        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.TypedSeries, selections, cancellationToken))
-        {
-            var labels = LabelSet.FromTrusted(cursor.Labels);
-            string key = labels[SchemaNames.FieldLabel];
-            string field = Name(labels[SchemaNames.DatabaseLabel], SchemaNames.MeasurementOf(labels[LabelNames.MetricName], key), key);
-            (bool Strings, bool Integers) covered = typed?.Covers(labels) ?? default;
-            for (IHistogramReader values = cursor.Histograms; MayOmitMore(field, key) && values.MoveNext();)
-            {
-                bool isString = values.Encoded[0] == OpaqueValue.TextTag;
-                if (!(isString ? covered.Strings : covered.Integers))
-                {
-                    (isString ? strings : integers).Add(field);
-                }
-
-                if (!values.ShadowedInteger.IsEmpty)
-                {
-                    integers.Add(field);
-                }
-            }
-        }
-
+        (HashSet<string> strings, HashSet<string> integers) = FieldsWithOmittedValues(typed);
         yield return new Omission("stringFields", "String fields omitted", Remedy).Add(strings);
         yield return new Omission("roundedFields", "Fields whose integers of 2^53 or more are rounded", Remedy).Add(integers);
 
@@ -61,8 +33,6 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         yield return fields;
         yield return policies;
         yield return Rollups();
-
-        bool MayOmitMore(string field, string key) => !strings.Contains(field) || (mixedKeys.Contains(key) && !integers.Contains(field));
     }
 
     /// <summary>For line protocol, of one database or, for null, all.</summary>
@@ -87,6 +57,54 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         field is not ({ Types: [FieldType.Text] } or { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] });
 
     private static string Name(params string[] parts) => string.Join('.', parts.Where(part => part.Length > 0));
+
+    private static string FieldOf(LabelSet series)
+    {
+        string key = series[SchemaNames.FieldLabel];
+        return Name(series[SchemaNames.DatabaseLabel], SchemaNames.MeasurementOf(series[LabelNames.MetricName], key), key);
+    }
+
+    // An exact copy outlives a write of a small integer at its time, so only a current one counts.
+    private (HashSet<string> Strings, HashSet<string> Integers) FieldsWithOmittedValues(TypedValues? typed)
+    {
+        (HashSet<string> strings, HashSet<string> integers) = ([], []);
+        HashSet<string> mixedKeys =
+        [
+            .. from name in database.Data.Schema.Databases
+               from entry in database.Data.Schema.Read(name).Entries.OfType<FieldEntry>()
+               where entry.SharesTypedSeries
+               select entry.Name,
+        ];
+        foreach ((LabelSet series, _, _) in new CurrentValues(database, selections, new SeriesSchemas(database), cancellationToken).Read(OmittedCopies))
+        {
+            integers.Add(FieldOf(series));
+        }
+
+        return (strings, integers);
+
+        // It notes the strings on the way.
+        IEnumerable<(long TimestampNs, FieldValue Value)> OmittedCopies(LabelSet series, ISeriesCursor cursor)
+        {
+            (string field, bool isMixed) = (FieldOf(series), mixedKeys.Contains(series[SchemaNames.FieldLabel]));
+            (bool Strings, bool Integers) covered = typed?.Covers(series) ?? default;
+            for (IHistogramReader values = cursor.Histograms; MayOmitMore(field, isMixed) && values.MoveNext();)
+            {
+                bool isString = values.Encoded[0] == OpaqueValue.TextTag;
+                if (isString && !covered.Strings)
+                {
+                    strings.Add(field);
+                }
+
+                bool hasOmittedCopy = isString ? !values.ShadowedInteger.IsEmpty : !covered.Integers;
+                if (hasOmittedCopy && !integers.Contains(field))
+                {
+                    yield return (values.TimestampNs, OpaqueValue.Decode(isString ? values.ShadowedInteger : values.Encoded));
+                }
+            }
+        }
+
+        bool MayOmitMore(string field, bool isMixed) => !strings.Contains(field) || (isMixed && !integers.Contains(field));
+    }
 
     // Here, m_f is also the field f of m. Imported, it is only a measurement.
     private Omission UnrecordedFields() =>

@@ -12,12 +12,12 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 /// <summary>Exports strings and wide integers, each as a <see cref="TypedLine"/>. Used by one request.</summary>
 internal sealed class TypedValues(OpenDatabase database)
 {
-    private readonly Dictionary<string, DatabaseSchema> _schemas = [];
+    private readonly SeriesSchemas _schemas = new(database);
 
     /// <summary>Returns which values of a typed series are exported.</summary>
     /// <remarks>An imported integer gives its field the metric name and its type, which must be right for all float samples of that name.</remarks>
     public (bool Strings, bool Integers) Covers(LabelSet series) => TypedLine.CanHold(series)
-        ? (true, SchemaOf(series).Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])
+        ? (true, _schemas.Of(series).Owners.GetValueOrDefault(series.MetricName) is { Types.Length: 1 } owner && owner.Name == series[SchemaNames.FieldLabel])
         : default;
 
     /// <summary>Writes a line at each step, and yields the <see cref="JsonOutput.PendingBytes"/>.</summary>
@@ -26,7 +26,8 @@ internal sealed class TypedValues(OpenDatabase database)
         var line = new ArrayBufferWriter<byte>();
         var json = new JsonText(line);
         (LabelSet? Series, (bool Strings, bool Integers) Covered) last = default;
-        foreach ((LabelSet series, long timestampNs, FieldValue value) in new CurrentValues(database, selections, SchemaOf, cancellationToken).Read())
+        var current = new CurrentValues(database, selections, _schemas, cancellationToken);
+        foreach ((LabelSet series, long timestampNs, FieldValue value) in current.Read((_, cursor) => SamplesAt.ValuesOf(cursor)))
         {
             last = ReferenceEquals(series, last.Series) ? last : (series, Covers(series));
             if (value.Type == FieldType.Text ? last.Covered.Strings : last.Covered.Integers)
@@ -58,11 +59,5 @@ internal sealed class TypedValues(OpenDatabase database)
 
         json.Raw("}}"u8);
         json.Commit();
-    }
-
-    private DatabaseSchema SchemaOf(LabelSet series)
-    {
-        string name = database.Databases.OfSeries(series[SchemaNames.DatabaseLabel]).Label;
-        return _schemas.TryGetValue(name, out DatabaseSchema? known) ? known : _schemas[name] = database.Data.Schema.Read(name);
     }
 }
