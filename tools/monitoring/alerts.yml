@@ -231,6 +231,7 @@ groups:
         expr: >-
           increase(mqtt_messages_dropped_total{job="tsdb"}[1h]) > 0 or increase(mqtt_sessions_lost_total{job="tsdb"}[1h]) > 0
           or increase(mqtt_messages_invalid_total{job="tsdb"}[1h]) > 0 or increase(mqtt_lines_rejected_total{job="tsdb"}[1h]) > 0
+          or increase(mqtt_large_replays_total{job="tsdb"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has not stored some MQTT messages. Its Server page gives the counts and an example."

@@ -30,6 +30,8 @@ internal sealed class MqttOptions
     /// <summary>Null if the broker is to be asked.</summary>
     public required bool? IsAedes { get; init; }
 
+    public required bool AlwaysRenew { get; init; }
+
     public required string? Token { get; init; }
 
     public string Url => new UriBuilder(Tls is null ? "mqtt" : "mqtts", Broker.Host, Broker.Port).ToString().TrimEnd('/');
@@ -76,6 +78,7 @@ internal sealed class MqttOptions
                 ClientId = reader.Get(MqttSettings.ClientId),
                 IsVersion5 = reader.Get(MqttSettings.Protocol),
                 IsAedes = reader.Get(MqttSettings.Aedes),
+                AlwaysRenew = reader.Get(MqttSettings.AlwaysRenew),
                 Token = reader.Get(MqttSettings.Token),
             };
     }

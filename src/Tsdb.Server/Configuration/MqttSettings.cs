@@ -48,12 +48,15 @@ internal static class MqttSettings
     public static Setting<bool?> Aedes { get; } = SettingTypes.FlagOrAuto(
         "Mqtt:Aedes", "Whether the broker is Aedes, whose backlog has the retain flag in MQTT 3.1.1. `auto` recognizes version 0.40 and later.");
 
+    public static Setting<bool> AlwaysRenew { get; } = SettingTypes.Flag(
+        "Mqtt:AlwaysRenew", false, "In MQTT 3.1.1, renew the subscriptions at every connection. The broker's queue must hold all retained messages.");
+
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",
         "Access token for storing the messages, which also selects their tenant. Without it, they have the permissions of anonymous requests.");
 
     public static IReadOnlyList<Setting> All { get; } =
-        [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Aedes, Token];
+        [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Aedes, AlwaysRenew, Token];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description) =>
         new(key, valueName, $"{range}, or {None}", None, description)

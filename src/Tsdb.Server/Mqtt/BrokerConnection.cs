@@ -18,14 +18,16 @@ internal sealed class BrokerConnection : IDisposable
 
     private readonly IMqttClient _client = new MqttClientFactory().CreateMqttClient();
     private readonly MqttOptions _options;
+    private readonly ReplayWatch _replays;
     private readonly BrokerDialer _dialer;
 
     /// <param name="options">The settings.</param>
+    /// <param name="replays">Is told of the subscriptions and acknowledgments.</param>
     /// <param name="onMessage">Receives the messages, and must not block.</param>
     /// <param name="onEnd">Is called when the connection ends.</param>
-    public BrokerConnection(MqttOptions options, Action<MqttApplicationMessageReceivedEventArgs> onMessage, Action onEnd)
+    public BrokerConnection(MqttOptions options, ReplayWatch replays, Action<MqttApplicationMessageReceivedEventArgs> onMessage, Action onEnd)
     {
-        (_options, _dialer) = (options, new BrokerDialer(options.Tls));
+        (_options, _replays, _dialer) = (options, replays, new BrokerDialer(options.Tls));
         _client.ApplicationMessageReceivedAsync += received =>
         {
             onMessage(received);
@@ -70,7 +72,8 @@ internal sealed class BrokerConnection : IDisposable
             return result.IsSessionPresent;
         }
 
-        await session.ChangeAsync(before, cancellationToken); // a refusal creates no session
+        // A refusal creates no session. If that cannot be recorded, it only causes a doubt, and must not hide the refusal.
+        await session.ChangeAsync(before, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         string advice = result.ResultCode switch
         {
             MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>
@@ -148,6 +151,8 @@ internal sealed class BrokerConnection : IDisposable
         {
             // The client reports the end of the connection.
         }
+
+        _replays.Check(stored);
     }
 
     /// <summary>Ends the connection, once the broker has read all acknowledgments.</summary>
@@ -165,6 +170,11 @@ internal sealed class BrokerConnection : IDisposable
     private Task<MqttClientSubscribeResult> SubscribeAsync(
         string[] filters, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)
     {
+        if (level != MqttQualityOfServiceLevel.AtMostOnce)
+        {
+            Array.ForEach(filters, _replays.Subscribing);
+        }
+
         var options = new MqttClientSubscribeOptions
         {
             TopicFilters = [.. filters.Select(filter => new MqttTopicFilter { Topic = filter, QualityOfServiceLevel = level, RetainHandling = replays })],

@@ -26,9 +26,6 @@ internal sealed class BrokerProbe(BrokerConnection connection, string[] taken, T
     /// <summary>True from adding such a filter until the broker has confirmed its removal; null before.</summary>
     public bool? IsUnfinished { get; private set; }
 
-    /// <summary>True if it has subscribed to a filter of the session.</summary>
-    public bool HasCausedReplay { get; private set; }
-
     /// <summary>Subscribes to one filter twice in a packet, for which Aedes alone returns a single result. That needs no permission for <c>$SYS</c>.</summary>
     /// <param name="permitted">A filter of the session.</param>
     /// <param name="cancellationToken">Aborts the probe.</param>
@@ -36,7 +33,6 @@ internal sealed class BrokerProbe(BrokerConnection connection, string[] taken, T
     {
         if (!MayAddFilters)
         {
-            HasCausedReplay = true;
             return await connection.MergesRepeatedFilterAsync(permitted, MqttQualityOfServiceLevel.AtLeastOnce, cancellationToken);
         }
 

@@ -23,8 +23,6 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private readonly TaskCompletionSource _confirmation = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<bool> _replacement = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string[] _outdated = [];
-    private volatile string[] _unrenewed = [];
-    private volatile string[] _sent = []; // subscribed on this connection
     private StoredSession _session = null!;
     private string[] _deferred = [];
     private bool _defersReplacement;
@@ -33,16 +31,13 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>Those of this connection. Set it to those of one that has just ended, so that they cause no second replay.</summary>
     public AnsweredFilters Answered { get; set; } = AnsweredFilters.None;
 
-    /// <summary>True from before the first subscription is sent.</summary>
-    public bool HasSubscribed => _sent is not [];
-
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
 
     /// <summary>The filters of the patterns that are not among the <see cref="Answered"/> ones.</summary>
-    public string[] Unrenewed => _unrenewed;
+    public string[] Unrenewed => [.. options.Filters.Except(Answered.Filters)];
 
-    private bool AcceptsCommand => _outdated is not [] || _unrenewed is not [];
+    private bool MayOmitRenewal => _wasGranted && !options.AlwaysRenew;
 
     private string[] Recorded => _session.Value.Filters;
 
@@ -64,14 +59,14 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         _wasGranted = session.IsGranted;
         bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.Value.HasManyTopics);
-        string[] settled = _wasGranted && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
+        string[] settled = MayOmitRenewal && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
         _deferred = options.IsVersion5 ? [] : Array.FindAll(needed, filter => isAedes || kept.Contains(filter));
         _defersReplacement = isAedes && _outdated is not [];
         await ChangeAsync([.. needed.Except(_deferred)], [.. Recorded.Except(wanted).Except(_outdated)], cancellationToken);
         if (!isAedes && _outdated is not [] && await probe.IsMosquittoAsync(cancellationToken))
         {
-            await ReplaceAsync(Replacing, cancellationToken);
+            await ReplaceAsync(cancellationToken);
         }
     }
 
@@ -80,15 +75,12 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <param name="cancellationToken">Aborts the update.</param>
     public async Task CompleteAsync(bool hasManyTopics, CancellationToken cancellationToken)
     {
-        string[] added = _wasGranted && hasManyTopics ? [.. _deferred.Except(Recorded)] : _deferred;
+        string[] added = MayOmitRenewal && hasManyTopics ? [.. _deferred.Except(Recorded)] : _deferred;
         _deferred = [];
         await ChangeAsync(added, [], cancellationToken);
-        await (_defersReplacement ? ReplaceAsync(Replacing, cancellationToken) : Task.CompletedTask);
+        await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
         _defersReplacement = false;
     }
-
-    /// <summary>Returns true if a subscription of this connection matches a topic.</summary>
-    public bool MayReplay(string topic) => TopicFilters.OverlapsAny(topic, _sent);
 
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing()
@@ -105,16 +97,13 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
                 + $"filter that is replaced; once that has arrived, send POST {ReplacePath}";
     }
 
-    /// <summary>Waits for an operator's command. Returns false if it would have nothing to do, or if the connection ends first.</summary>
-    public async Task<bool> WaitForCommandAsync(Task ended) => AcceptsCommand && await Task.WhenAny(ended, _confirmation.Task) != ended;
+    /// <summary>Waits for an operator's command to <see cref="ReplaceAsync"/>. Returns false if none is needed, or if the connection ends first.</summary>
+    public async Task<bool> WaitForCommandAsync(Task ended) => _outdated is not [] && await Task.WhenAny(ended, _confirmation.Task) != ended;
 
-    /// <summary>Carries out that command: replaces the outdated filters, and renews the trusted ones.</summary>
-    public Task RunCommandAsync(CancellationToken cancellationToken) => ReplaceAsync([.. Replacing.Union(_unrenewed)], cancellationToken);
-
-    /// <summary>Gives that command. Returns false if it has nothing to do, or if the connection ends first.</summary>
+    /// <summary>Gives that command. Returns false if no filter waits for it, or if the connection ends first.</summary>
     public Task<bool> TryReplaceAsync()
     {
-        if (!AcceptsCommand)
+        if (_outdated is [])
         {
             return Task.FromResult(false);
         }
@@ -124,11 +113,12 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     }
 
     /// <summary>Answers the command, once nothing more will change.</summary>
-    public void Finish() => _replacement.TrySetResult(!AcceptsCommand);
+    public void Finish() => _replacement.TrySetResult(_outdated is []);
 
-    private async Task ReplaceAsync(string[] added, CancellationToken cancellationToken)
+    /// <summary>Replaces the filters that overlap those of the patterns.</summary>
+    public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
-        await ChangeAsync(added, _outdated, cancellationToken);
+        await ChangeAsync(Replacing, _outdated, cancellationToken);
         _outdated = [];
     }
 
@@ -137,10 +127,8 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     {
         bool isRenewal = removed is [] && added.All(Recorded.Contains);
         await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
-        _sent = [.. _sent.Union(added)];
         string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
-        _unrenewed = [.. options.Filters.Except(Answered.Filters)];
         bool areAllAnswered = _wasGranted || _deferred is [];
         await _session.SetFiltersAsync([.. Recorded.Except(removed)], areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
     }

@@ -45,6 +45,7 @@ internal sealed partial class MqttReport
         Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
         Count("mqtt_overwrites", "Messages that overwrote a recent one with the same tags and time.", now => now.Patterns.Sum(one => one.Overwrites));
         Count("mqtt_sessions_lost", "Connections at which the broker had lost the session, or may have.", now => now.SessionsLost);
+        Count("mqtt_large_replays", "Replays of retained messages that may have filled the broker's queue.", now => now.LargeReplays);
 
         void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
     }
@@ -104,6 +105,12 @@ internal sealed partial class MqttReport
     {
         Change(now => now with { SessionsLost = now.SessionsLost + 1 });
         Warn("Messages may be missing", reason);
+    }
+
+    public void LargeReplay(string reason)
+    {
+        Change(now => now with { LargeReplays = now.LargeReplays + 1 });
+        Warn("A replay may have displaced messages", reason);
     }
 
     public void Dropped(int count, string reason)

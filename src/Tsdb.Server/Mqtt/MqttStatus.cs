@@ -30,6 +30,9 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("Connections at which the broker had lost the session, or may have, and so any messages in it.")]
     public long SessionsLost { get; init; }
 
+    [Description("Replays of retained messages that may have filled the broker's queue, and so displaced new ones.")]
+    public long LargeReplays { get; init; }
+
     public MqttPatternStatus[] Patterns { get; init; } = [];
 }
 

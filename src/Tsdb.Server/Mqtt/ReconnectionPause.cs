@@ -14,7 +14,8 @@ internal sealed class ReconnectionPause
     /// <param name="hasFailed">False if this server has ended it.</param>
     public TimeSpan After(TimeSpan duration, bool hasFailed)
     {
-        _failures = !hasFailed ? 0 : duration < QuickFailure ? _failures + 1 : 1;
+        int earlierFailures = duration < QuickFailure ? _failures : 0;
+        _failures = hasFailed ? earlierFailures + 1 : 0;
         return Pauses.After(_failures);
     }
 }

@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Messages;
+using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -24,7 +25,7 @@ internal static class SilentPatterns
             report.Warn(
                 "A subscription may be missing",
                 $"nothing has arrived for {string.Join(", ", silent.Select(one => one.Text))} in {Limit.TotalMinutes} min; if the broker or this server has "
-                + $"returned to an earlier state, send POST {FilterUpdate.ReplacePath} while little is published");
+                + $"returned to an earlier state, start it once with {MqttSettings.AlwaysRenew.Option}");
         }
     }
 }

@@ -19,6 +19,7 @@ internal sealed class Subscription : IDisposable
     private readonly MqttReport _report;
     private readonly TimeProvider _time;
     private readonly MessageQueue _queue;
+    private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly TopicCount _topics = new();
     private readonly CancellationTokenSource _aborted;
@@ -32,7 +33,8 @@ internal sealed class Subscription : IDisposable
         (_options, _state, _writer, _report, _time) = (options, state, writer, report, time);
         _aborted = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         report.Queue = _queue = new MessageQueue(report, time);
-        _connection = new BrokerConnection(options, Receive, _queue.Close);
+        _replayWatch = new ReplayWatch(report);
+        _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
     }
@@ -105,8 +107,9 @@ internal sealed class Subscription : IDisposable
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         bool isPresent = await ConnectAsync(session);
+        _replayWatch.ReportsOverflow = isPresent && !_options.AlwaysRenew; // a new session has nothing to lose
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
-        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => Filters.HasSubscribed || Probe.HasCausedReplay));
+        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
@@ -114,7 +117,7 @@ internal sealed class Subscription : IDisposable
             await RecordTopicsAsync();
             if (await Filters.WaitForCommandAsync(ended: _storing))
             {
-                await (_subscribing = Filters.RunCommandAsync(_aborted.Token));
+                await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
                 Report();
             }
         }
@@ -197,7 +200,7 @@ internal sealed class Subscription : IDisposable
         }
 
         // A replay can fill the broker's queue for a moment, or end the connection.
-        if (Filters.HasSubscribed && !_options.IsVersion5)
+        if (_replayWatch.HasSubscribed && !_options.IsVersion5)
         {
             await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time));
         }
@@ -225,13 +228,6 @@ internal sealed class Subscription : IDisposable
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> resolved = await replays.ApplyAsync(batch);
-            if (!Probe.HasCausedReplay && resolved.Exists(one => one is { IsReplay: true, IsUnrepeatable: false } && !Filters.MayReplay(one.Message.Topic)))
-            {
-                _report.Warn(
-                    "Skipped retained messages that were queued",
-                    $"they are the rest of a replay, unless the broker is Aedes before 0.40, which needs {MqttSettings.Aedes.Option}");
-            }
-
             await _writer.StoreAsync(resolved, _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
             if (Handover is not null)

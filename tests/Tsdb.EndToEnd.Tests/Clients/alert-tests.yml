@@ -185,3 +185,8 @@ tests:
       - { series: 'mqtt_sessions_lost_total{job="tsdb"}', values: 0x10 1x10 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'mqtt_large_replays_total{job="tsdb"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }

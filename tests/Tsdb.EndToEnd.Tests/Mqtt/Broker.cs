@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
+using MQTTnet;
+using MQTTnet.Protocol;
 using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.Testing.Processes;
 
@@ -48,7 +50,7 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         return broker;
     }
 
-    /// <summary>Starts or restarts Mosquitto, without its sessions.</summary>
+    /// <summary>Starts Mosquitto, or kills and restarts it. It keeps only the sessions that it has <see cref="SaveAsync">saved</see>.</summary>
     public async Task RestartAsync()
     {
         await DisposeAsync();
@@ -56,6 +58,15 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         string global = $"user {Environment.UserName}\nmax_queued_messages 0";
         await File.WriteAllTextAsync(file, $"{global}\nlistener {Port} 127.0.0.1\nallow_anonymous true\n{configuration}\n");
         await LaunchAsync("mosquitto", "-c", file);
+    }
+
+    /// <summary>Makes Mosquitto write its database, if it has <c>persistence</c>.</summary>
+    public async Task SaveAsync()
+    {
+        string file = Path.Combine(directory, "mosquitto.db");
+        File.Delete(file);
+        await ClientProgram.RunAsync(directory, ClientProgram.PathOf("bash"), ["-c", $"kill -USR1 {_process!.Id}"]);
+        await Eventually.HoldsAsync(() => Task.FromResult(File.Exists(file)), Eventually.MaxWait, () => Output);
     }
 
     /// <summary>Publishes each line as a message, and returns once the broker has them.</summary>
@@ -70,9 +81,16 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
 
     public Task PublishAsync(string topic, byte[] message, params string[] options) => RunPublisherAsync(message, ["-t", topic, "-q", "1", "-s", .. options]);
 
-    /// <summary>Publishes a retained message to each of the topics <c>m/d0</c> and following. Each publisher mostly waits, so several run at once.</summary>
-    public Task RetainAsync(int topics) => Parallel.ForAsync(
-        0, topics, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, _) => await PublishAsync($"m/d{i}", ["{\"n\":1}"], retains: true));
+    /// <summary>Publishes a retained message to each of the topics <c>m/d0</c> and following, on one connection, which <c>mosquitto_pub</c> cannot.</summary>
+    public async Task RetainAsync(int topics)
+    {
+        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
+        await client.ConnectAsync(new MqttClientOptionsBuilder().WithTcpServer("127.0.0.1", Port).Build());
+        for (int i = 0; i < topics; i++)
+        {
+            await client.PublishStringAsync($"m/d{i}", "{\"n\":1}", MqttQualityOfServiceLevel.AtLeastOnce, retain: true);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

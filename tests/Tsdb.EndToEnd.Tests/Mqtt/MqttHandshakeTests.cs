@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -57,23 +58,38 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
-    public async Task Restart_OnAedes_SubscribesOnlyOnCommand([Values] bool losesResponse)
+    public async Task Restart_OnAedes_DoesNotSubscribe([Values] bool losesResponse)
     {
         await SubscribeAndKillAsync(AedesResults);
         await using ServerProcess server = await StartAsync();
         await (losesResponse ? LoseResponseAsync() : Task.CompletedTask);
         using TcpClient client = await ResumeAsync(Message(1));
-        NetworkStream stream = client.GetStream();
 
         await Subscriber.UntilConnectedAsync(server);
-        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
+        Assert.That(await ReadPacketAsync(client.GetStream()), Is.EqualTo((byte[])[0x40, 2, 0, 1]), "PUBACK");
         Assert.That(client.Available, Is.Zero);
         Assert.That(await SessionsLostAsync(server), Is.Zero);
+    }
 
-        Task<HttpStatusCode> command = Subscriber.ReplaceFiltersAsync(server);
-        await GrantAsync(stream);
-        Assert.That(await command, Is.EqualTo(HttpStatusCode.NoContent));
-        Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+    [Test]
+    public async Task Restart_OnAedesWithAlwaysRenew_SubscribesOnce_AndStoresNoReplay()
+    {
+        await SubscribeAndKillAsync(AedesResults);
+        await using ServerProcess server = await StartAsync("--mqtt-always-renew");
+        using (TcpClient first = await ResumeAsync())
+        {
+            await GrantAsync(first.GetStream());
+            await first.GetStream().WriteAsync(Message(7, isRetained: true));
+            Assert.That(await ReadPacketAsync(first.GetStream()), Is.EqualTo((byte[])[0xC0, 0]), "PINGREQ, which precedes DISCONNECT");
+            await first.GetStream().WriteAsync((byte[])[0xD0, 0]);
+            Assert.That(await ReadPacketAsync(first.GetStream()), Is.EqualTo((byte[])[0xE0, 0]), "DISCONNECT");
+        }
+
+        using TcpClient second = await ResumeAsync(Message(1));
+
+        await Subscriber.UntilConnectedAsync(server);
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1));
     }
 
     [Test]
@@ -118,19 +134,25 @@ public sealed class MqttHandshakeTests
     {
         await SubscribeAndKillAsync(StandardResults);
         await using ServerProcess server = await StartAsync();
-        using TcpClient client = await ResumeAsync();
         byte[] burst = [.. Enumerable.Repeat((byte[])[0x30, 6, 0, 3, .. "m/a1"u8], 200).SelectMany(message => message)]; // with QoS 0
+        JsonElement status = default;
 
-        await Eventually.HoldsAsync(
-            async () =>
+        // No renewal is granted, so only a busy backlog leads to this status. If a pause lets the renewal start, the next connection gets the bursts.
+        await Eventually.HoldsAsync(IsConnectedBeforeRenewalAsync, Eventually.MaxWait, () => server.Output);
+
+        Assert.That(status.TryGetProperty("error", out _), Is.False, server.Output);
+
+        async Task<bool> IsConnectedBeforeRenewalAsync()
+        {
+            using TcpClient client = await ResumeAsync();
+            do
             {
                 await client.GetStream().WriteAsync(burst);
-                return (await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean() || client.Available > 0;
-            },
-            Eventually.MaxWait,
-            () => server.Output);
-
-        Assert.That((await Subscriber.StatusAsync(server)).TryGetProperty("error", out _), Is.False, server.Output);
+                status = await Subscriber.StatusAsync(server);
+            }
+            while (!status.GetProperty("connected").GetBoolean() && client.Available == 0);
+            return status.GetProperty("connected").GetBoolean();
+        }
     }
 
     [Test]

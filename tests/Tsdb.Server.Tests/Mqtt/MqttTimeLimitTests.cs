@@ -34,6 +34,7 @@ public sealed class MqttTimeLimitTests : IDisposable
             ClientId = null,
             IsVersion5 = false,
             IsAedes = null,
+            AlwaysRenew = false,
             Token = null,
         };
         _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, _log);
@@ -51,7 +52,7 @@ public sealed class MqttTimeLimitTests : IDisposable
         _time.Advance(SilentPatterns.Limit);
         await watch;
 
-        Assert.That(_log.Messages.Single().Message, Does.Contain("nothing has arrived for silent/{device} in 10 min").And.Contain(FilterUpdate.ReplacePath));
+        Assert.That(_log.Messages.Single().Message, Does.Contain("nothing has arrived for silent/{device} in 10 min").And.Contain("--mqtt-always-renew"));
     }
 
     [TestCase(0, 120)]

@@ -21,9 +21,8 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
         routes.MapGet("/api/v1/status/mqtt", StatusAsync).WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus).Documented(
             "Status", "Returns the state of the MQTT subscriber", "The connection and, for each pattern, its counts, last message and last error.");
         routes.MapCommand(FilterUpdate.ReplacePath, ReplaceAsync).Documented(
-            "Administration", "Subscribes to the MQTT patterns that this connection has left out",
-            "These are changed patterns that overlap earlier ones, whose backlog the broker may discard, and those that MQTT 3.1.1 has not renewed to avoid a "
-            + "replay. Returns 409 unless this node is connected and has such a pattern.");
+            "Administration", "Subscribes to changed MQTT patterns that overlap earlier ones",
+            "The broker may discard what it still has for the earlier ones. Returns 409 unless this node is connected and waits for that decision.");
     }
 
     private Task StatusAsync(HttpContext context) =>
@@ -34,7 +33,7 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
         if (subscriber is null || !await subscriber.TryReplaceFiltersAsync().WaitAsync(context.RequestAborted))
         {
             throw new RequestException(
-                StatusCodes.Status409Conflict, "This node has no MQTT connection with a filter to replace or renew. See /api/v1/status/mqtt.");
+                StatusCodes.Status409Conflict, "This node has no MQTT connection with a filter that is to be replaced. See /api/v1/status/mqtt.");
         }
     }
 }

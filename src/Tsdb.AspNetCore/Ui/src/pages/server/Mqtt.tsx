@@ -36,6 +36,7 @@ export interface MqttStatus {
   lastUnmatchedTopic?: string;
   dropped: number;
   sessionsLost: number;
+  largeReplays: number;
   patterns: Pattern[];
 }
 
@@ -67,6 +68,11 @@ export function Mqtt({ status }: { status: MqttStatus }) {
       {status.sessionsLost > 0 && (
         <Notice kind="warning" title="The broker may have lost the session">
           Messages from before the reconnection may be missing. Turn on the broker's persistence.
+        </Notice>
+      )}
+      {status.largeReplays > 0 && (
+        <Notice kind="warning" title="A replay of retained messages may have filled the broker's queue">
+          Messages from that moment may be missing. Use MQTT 5, or raise the broker's limit.
         </Notice>
       )}
       <div class="tiles">
