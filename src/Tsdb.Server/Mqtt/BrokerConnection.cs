@@ -45,6 +45,9 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Null while the connection lasts.</summary>
     public string? EndReason { get; private set; }
 
+    /// <summary>True if the broker marks each message with the <see cref="FilterShape"/> of its subscription.</summary>
+    public bool HasIdentifiers { get; private set; }
+
     /// <summary>Connects, and returns true if the broker has kept the session.</summary>
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
     public async Task<bool> ConnectAsync(StoredSession session, CancellationToken cancellationToken)
@@ -69,6 +72,7 @@ internal sealed class BrokerConnection : IDisposable
         MqttClientConnectResult result = await ConnectAsync(options, cancellationToken);
         if (result.ResultCode == MqttClientConnectResultCode.Success)
         {
+            HasIdentifiers = _options.IsVersion5 && result.SubscriptionIdentifiersAvailable;
             return result.IsSessionPresent;
         }
 
@@ -97,10 +101,10 @@ internal sealed class BrokerConnection : IDisposable
     {
         MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
         Task<MqttClientSubscribeResult[]> results =
-            Task.WhenAll(added.Select(filter => SubscribeAsync([filter], MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken)));
+            Task.WhenAll(added.Select(filter => SubscribeAsync(filter, times: 1, MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken)));
         try
         {
-            await Task.WhenAll(results, UnsubscribeAsync(removed, cancellationToken));
+            await Task.WhenAll([results, .. removed.Select(filter => UnsubscribeAsync(filter, cancellationToken))]);
         }
         catch (MqttCommunicationException error) when (added is not [])
         {
@@ -114,14 +118,14 @@ internal sealed class BrokerConnection : IDisposable
 
     /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
     public Task ReadRetainedAsync(string topic, CancellationToken cancellationToken) =>
-        SubscribeAsync([topic], MqttQualityOfServiceLevel.AtMostOnce, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+        SubscribeAsync(topic, times: 1, MqttQualityOfServiceLevel.AtMostOnce, MqttRetainHandling.SendAtSubscribe, cancellationToken);
 
     /// <summary>Subscribes to a filter twice in one packet. Returns true if the broker does not answer each, as clause 3.8.4 requires.</summary>
     public async Task<bool> MergesRepeatedFilterAsync(string filter, MqttQualityOfServiceLevel level, CancellationToken cancellationToken)
     {
         try
         {
-            await SubscribeAsync([filter, filter], level, MqttRetainHandling.SendAtSubscribe, cancellationToken);
+            await SubscribeAsync(filter, times: 2, level, MqttRetainHandling.SendAtSubscribe, cancellationToken);
             return false;
         }
         catch (MqttProtocolViolationException) when (_client.IsConnected)
@@ -130,9 +134,8 @@ internal sealed class BrokerConnection : IDisposable
         }
     }
 
-    public Task UnsubscribeAsync(string[] filters, CancellationToken cancellationToken) => filters is []
-        ? Task.CompletedTask
-        : _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [.. filters] }, CancellationToken.None).WaitAsync(cancellationToken);
+    public Task UnsubscribeAsync(string filter, CancellationToken cancellationToken) =>
+        _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [filter] }, CancellationToken.None).WaitAsync(cancellationToken);
 
     /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
     public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
@@ -168,17 +171,16 @@ internal sealed class BrokerConnection : IDisposable
     public void Dispose() => _client.Dispose();
 
     private Task<MqttClientSubscribeResult> SubscribeAsync(
-        string[] filters, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)
+        string filter, int times, MqttQualityOfServiceLevel level, MqttRetainHandling replays, CancellationToken cancellationToken)
     {
+        var request = new MqttTopicFilter { Topic = filter, QualityOfServiceLevel = level, RetainHandling = replays };
+        var options = new MqttClientSubscribeOptions { TopicFilters = [.. Enumerable.Repeat(request, times)] };
         if (level != MqttQualityOfServiceLevel.AtMostOnce)
         {
-            Array.ForEach(filters, _replays.Subscribing);
+            _replays.Subscribing(filter);
+            options.SubscriptionIdentifier = HasIdentifiers ? FilterShape.Of(filter) : 0;
         }
 
-        var options = new MqttClientSubscribeOptions
-        {
-            TopicFilters = [.. filters.Select(filter => new MqttTopicFilter { Topic = filter, QualityOfServiceLevel = level, RetainHandling = replays })],
-        };
         return _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
     }
 

@@ -122,14 +122,21 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _outdated = [];
     }
 
-    // A filter is recorded before it is subscribed and forgotten after it is unsubscribed, so that none remains after a crash.
+    // A filter is recorded before it is subscribed and becomes a former one after it is unsubscribed, so that none remains after a crash.
     private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
         bool isRenewal = removed is [] && added.All(Recorded.Contains);
         await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
-        string? refusal = await connection.ChangeFiltersAsync(added, removed, cancellationToken);
+        string? refusal = await connection.ChangeFiltersAsync(added, [.. removed, .. NeedlessFormerFilters(added)], cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
         bool areAllAnswered = _wasGranted || _deferred is [];
         await _session.SetFiltersAsync([.. Recorded.Except(removed)], areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
+    }
+
+    // If the broker has a former filter again, it lacks the replacement, so that must be subscribed first.
+    private IEnumerable<string> NeedlessFormerFilters(string[] added)
+    {
+        string[] pending = [.. Unrenewed.Except(added)];
+        return _session.FormerFilters.Where(filter => !TopicFilters.OverlapsAny(filter, pending));
     }
 }

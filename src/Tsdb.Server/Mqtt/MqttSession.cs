@@ -11,6 +11,10 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
 {
     public const int CurrentVersion = 1;
 
+    /// <summary>The filters that were last unsubscribed, which a broker has again if it returns to an earlier state.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string[]? FormerFilters { get; init; }
+
     /// <summary>The URL of the broker that the following members are about.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Broker { get; init; }

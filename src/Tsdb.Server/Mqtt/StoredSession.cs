@@ -9,6 +9,8 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>The state record of the <see cref="MqttSession"/>, during one connection. Each change is durable on return. Not thread-safe.</summary>
 internal sealed class StoredSession
 {
+    private const int MaxFormerFilters = 100;
+
     private readonly IHomeState _state;
     private readonly string _owner;
 
@@ -18,6 +20,12 @@ internal sealed class StoredSession
 
     /// <summary>True if the broker has granted all its filters to this server.</summary>
     public bool IsGranted => Value.GrantedTo == _owner;
+
+    /// <summary>True if it has granted them to the server that this one is a copy of, which may have changed them since.</summary>
+    public bool IsRestored => Value.GrantedTo is not null && !IsGranted;
+
+    /// <inheritdoc cref="MqttSession.FormerFilters"/>
+    public string[] FormerFilters => Value.FormerFilters ?? [];
 
     /// <summary>Returns the stored session, or stores a new one.</summary>
     /// <param name="state">The state.</param>
@@ -47,8 +55,13 @@ internal sealed class StoredSession
         return new StoredSession(state, owner, stored);
     }
 
-    public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken) =>
-        ChangeAsync(Value with { Filters = filters, GrantedTo = areGranted ? _owner : null }, cancellationToken);
+    /// <summary>Records the filters, and those that it had until now as former ones.</summary>
+    public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken)
+    {
+        string[] former = [.. FormerFilters.Union(Value.Filters).Except(filters).TakeLast(MaxFormerFilters)];
+        return ChangeAsync(
+            Value with { Filters = filters, FormerFilters = former is [] ? null : former, GrantedTo = areGranted ? _owner : null }, cancellationToken);
+    }
 
     public async Task ChangeAsync(MqttSession changed, CancellationToken cancellationToken)
     {

@@ -11,7 +11,6 @@ internal sealed class Subscription : IDisposable
     public static readonly TimeSpan RoleCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan FirstMessageTimeout = TimeSpan.FromSeconds(2);
 
     private readonly MqttOptions _options;
     private readonly IHomeState _state;
@@ -22,6 +21,7 @@ internal sealed class Subscription : IDisposable
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly TopicCount _topics = new();
+    private readonly StrayFilter _stray = new();
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -106,16 +106,18 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        bool isPresent = await ConnectAsync(session);
+        _stray.Known = [.. _options.Filters, .. session.Value.Filters, .. session.FormerFilters];
+        bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
         _replayWatch.ReportsOverflow = isPresent && !_options.AlwaysRenew; // a new session has nothing to lose
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
         _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
+        Task ending = Task.WhenAny(_storing, _stray.Found);
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
             await CompleteFiltersAsync(Report);
             await RecordTopicsAsync();
-            if (await Filters.WaitForCommandAsync(ended: _storing))
+            if (await Filters.WaitForCommandAsync(ending))
             {
                 await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
                 Report();
@@ -132,8 +134,9 @@ internal sealed class Subscription : IDisposable
             Filters.Finish();
         }
 
-        await Task.WhenAny(_storing, _topics.WhenMany);
+        await Task.WhenAny(ending, _topics.WhenMany);
         await RecordTopicsAsync();
+        await RecordStrayAsync(session);
 
         Task RecordTopicsAsync() => _topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask;
 
@@ -146,32 +149,16 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    // Returns true if the broker has a session.
-    private async Task<bool> ConnectAsync(StoredSession session)
+    // The next connection removes it, as it does the filter of a removed pattern.
+    private async Task RecordStrayAsync(StoredSession session)
     {
-        (bool wasInterrupted, bool hadFilters) = (session.Value.IsConnecting, session.Value.Filters is not []);
-        bool isPresent = await _connection.ConnectAsync(session, _aborted.Token);
-        bool mayBeEmpty = isPresent && hadFilters && wasInterrupted && !await ReceivesMessageAsync();
-        if (!isPresent && (hadFilters || MayHaveLostState()))
+        if (_stray.Found.IsCompleted)
         {
-            _report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
+            string filter = await _stray.Found;
+            _report.Warn("The session has a filter of other patterns", $"{filter} is to be removed; messages that also match a pattern may be stored twice");
+            await session.SetFiltersAsync([.. session.Value.Filters, filter], areGranted: false, _aborted.Token);
+            _queue.Close();
         }
-        else if (mayBeEmpty)
-        {
-            _report.SessionLost("a connection ended before the broker said whether it had kept the session, which has delivered nothing since");
-        }
-        else if (isPresent && !hadFilters && _options.ClientId is not null)
-        {
-            _report.Warn("The filters of the session are unknown", "if it had other patterns, start once with those, so that their filters can be removed");
-        }
-
-        bool isKnown = isPresent && hadFilters && !mayBeEmpty;
-        await session.ChangeAsync((isKnown ? session.Value : session.Value.WithoutFindings()) with { IsConnecting = false }, _aborted.Token);
-        return isPresent;
-
-        // A session that an unanswered CONNECT has created has no filters.
-        async Task<bool> ReceivesMessageAsync() =>
-            await _queue.ReceivesWithinAsync(FirstMessageTimeout) ?? throw new MqttCommunicationException(_connection.EndReason ?? "the connection has ended");
     }
 
     // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
@@ -215,7 +202,11 @@ internal sealed class Subscription : IDisposable
             return;
         }
 
-        if (!_options.IsVersion5) // which has no replays
+        if (_options.IsVersion5)
+        {
+            _stray.Add(received.ApplicationMessage);
+        }
+        else
         {
             _topics.Add(received.ApplicationMessage);
         }

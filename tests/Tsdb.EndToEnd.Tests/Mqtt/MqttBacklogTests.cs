@@ -168,12 +168,14 @@ public sealed class MqttBacklogTests
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await (areFromTheBacklog ? SubscribeAndStopAsync(broker, Topic, "3.1.1") : Task.CompletedTask);
         await broker.RetainAsync(topics);
+        int warnings = 0;
 
         Assert.That(await CountReplaysAsync("data"), Is.EqualTo(areFromTheBacklog ? 0 : topics));
         Assert.That(await CountReplaysAsync("data"), Is.Zero);
         TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
         Assert.That(await CountReplaysAsync("copy"), Is.EqualTo(topics));
         Assert.That(await CountReplaysAsync("copy"), Is.Zero);
+        Assert.That(warnings, Is.EqualTo(1), "The original may have changed the patterns.");
 
         async Task<long> CountReplaysAsync(string name)
         {
@@ -185,6 +187,7 @@ public sealed class MqttBacklogTests
             long replays = await Subscriber.SumAsync(server, "retained");
             await server.TerminateAsync();
             await server.WaitForExitAsync();
+            warnings += server.Output.Contains("The filters of the session are unknown", StringComparison.Ordinal) ? 1 : 0;
             return replays;
         }
     }

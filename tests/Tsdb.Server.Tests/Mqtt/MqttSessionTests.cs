@@ -28,6 +28,17 @@ public sealed class MqttSessionTests
     }
 
     [Test]
+    public void GoldenFile_WithFormerFilters_IsReadAndWrittenUnchanged()
+    {
+        byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", "mqtt-session-1-former.json"));
+
+        var session = MqttSession.Decode(golden);
+
+        Assert.That(session.FormerFilters, Is.EqualTo((string[])["tele/plug/#"]));
+        Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
+    }
+
+    [Test]
     public void Decode_LaterVersion_Throws() =>
         Assert.That(() => MqttSession.Decode("""{"version":2,"clientId":"a","filters":[]}"""u8), Throws.TypeOf<InvalidDataException>());
 }
