@@ -24,7 +24,8 @@ internal sealed class CurrentValues(OpenDatabase database, SeriesSelection[] sel
     public IEnumerable<(LabelSet Series, long TimestampNs, FieldValue Value)> Read(SeriesReader read)
     {
         SeriesSelection[] colocated = Array.ConvertAll(selections, one => one with { Matchers = [.. one.Matchers, ColocatedCopies.Only] });
-        return InBatches(selections, read, KeepCurrent).Concat(InBatches(colocated, read, KeepUncopied)).Select(one => (one.Series, one.TimestampNs, one.Value));
+        IEnumerable<Copy> current = InBatches(selections, read, KeepCurrent).Concat(InBatches(colocated, read, KeepUncopied));
+        return current.Select(one => (one.Series, one.TimestampNs, one.Value));
     }
 
     private static bool Matches(FieldValue copy, FieldValue number) => copy.IsNumber && number.IsNumber && copy.AsDouble() == number.AsDouble();
