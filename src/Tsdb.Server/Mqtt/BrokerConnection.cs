@@ -3,6 +3,7 @@ using MQTTnet.Exceptions;
 using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
+using Tsdb.Encoding.Checksums;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
@@ -45,8 +46,11 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Null while the connection lasts.</summary>
     public string? EndReason { get; private set; }
 
-    /// <summary>True if the broker marks each message with the <see cref="FilterShape"/> of its subscription.</summary>
+    /// <summary>True if the broker marks each message with the <see cref="IdentifierOf">identifier</see> of its subscription.</summary>
     public bool HasIdentifiers { get; private set; }
+
+    /// <summary>Returns the subscription identifier of a filter, which brokers store (docs/formats/state-records.md#mqtt-session).</summary>
+    public static uint IdentifierOf(string filter) => (Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(filter)) >> 4) | 1;
 
     /// <summary>Connects, and returns true if the broker has kept the session.</summary>
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
@@ -134,8 +138,13 @@ internal sealed class BrokerConnection : IDisposable
         }
     }
 
-    public Task UnsubscribeAsync(string filter, CancellationToken cancellationToken) =>
-        _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [filter] }, CancellationToken.None).WaitAsync(cancellationToken);
+    /// <summary>Unsubscribes. In MQTT 5, it returns true if the session had the filter.</summary>
+    public async Task<bool> UnsubscribeAsync(string filter, CancellationToken cancellationToken)
+    {
+        var options = new MqttClientUnsubscribeOptions { TopicFilters = [filter] };
+        MqttClientUnsubscribeResult result = await _client.UnsubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
+        return result.Items.Single().ResultCode == MqttClientUnsubscribeResultCode.Success;
+    }
 
     /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>
     public async Task AcknowledgeAsync(List<Delivery> stored, CancellationToken cancellationToken)
@@ -178,7 +187,7 @@ internal sealed class BrokerConnection : IDisposable
         if (level != MqttQualityOfServiceLevel.AtMostOnce)
         {
             _replays.Subscribing(filter);
-            options.SubscriptionIdentifier = HasIdentifiers ? FilterShape.Of(filter) : 0;
+            options.SubscriptionIdentifier = HasIdentifiers ? IdentifierOf(filter) : 0;
         }
 
         return _client.SubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);

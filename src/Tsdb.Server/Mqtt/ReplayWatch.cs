@@ -6,15 +6,18 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>Knows which replays a connection has caused, and reports those that may have cost messages. One thread subscribes, and one acknowledges.</summary>
 internal sealed class ReplayWatch(MqttReport report)
 {
-    private const int DefaultQueueLength = 1000; // of Mosquitto
+    // Mosquitto's default limit, and with room for the messages in flight.
+    private const int MinFullQueue = 1000;
+    private const int MaxFullQueue = 1100;
 
     private volatile Request[] _requests = [];
     private long _acknowledged; // QoS 1 messages
+    private (Request Cause, long Position)? _replay; // its last message so far
 
     /// <summary>True from before the first QoS 1 subscription is sent.</summary>
     public bool HasSubscribed => _requests is not [];
 
-    /// <summary>True while a full queue at the broker would be a loss that has not been reported.</summary>
+    /// <summary>True if a full queue at the broker would be a loss.</summary>
     public bool ReportsOverflow { private get; set; }
 
     /// <summary>Notes a QoS 1 subscription, before it is sent.</summary>
@@ -28,27 +31,46 @@ internal sealed class ReplayWatch(MqttReport report)
             Interlocked.Increment(ref _acknowledged);
             if (delivery.IsReplay)
             {
-                CheckReplay(delivery.Message.Topic);
+                ContinueReplay(delivery.Message.Topic);
+            }
+            else
+            {
+                EndReplay();
             }
         }
     }
 
-    // The broker queues a replay at once, behind all that is unacknowledged. So the queue was as long as the position of its last message.
-    private void CheckReplay(string topic)
+    /// <summary>Reports the current replay if it has ended at the limit of the queue.</summary>
+    /// <remarks>The broker queues a replay at once, behind all that is unacknowledged. So the queue was as long as the position of its last message.</remarks>
+    public void EndReplay()
     {
-        if (Array.FindLast(_requests, request => TopicFilters.Overlap(topic, request.Filter)) is not { } cause)
+        if (ReportsOverflow && _replay is { Position: >= MinFullQueue and <= MaxFullQueue, Cause.Filter: var filter })
+        {
+            report.LargeReplay(
+                $"the retained messages of {filter} seem to have filled the broker's queue of {MinFullQueue}, which then drops new ones; "
+                + "use MQTT 5, or raise that limit");
+        }
+
+        _replay = null;
+    }
+
+    private void ContinueReplay(string topic)
+    {
+        Request? cause = Array.FindLast(_requests, request => TopicFilters.Overlap(topic, request.Filter));
+        if (cause is null)
         {
             report.Warn(
                 "Skipped retained messages that were queued",
                 $"they are the rest of a replay, unless the broker is Aedes before 0.40, which needs {MqttSettings.Aedes.Option}");
+            return;
         }
-        else if (ReportsOverflow && _acknowledged - cause.AcknowledgedBefore >= DefaultQueueLength)
+
+        if (cause != _replay?.Cause)
         {
-            ReportsOverflow = false;
-            report.LargeReplay(
-                $"with the retained messages of {cause.Filter}, the broker has queued {DefaultQueueLength} or more, and may have dropped new ones; use MQTT 5, "
-                + $"or raise its limit and set {MqttSettings.AlwaysRenew.Option}");
+            EndReplay();
         }
+
+        _replay = (cause, _acknowledged - cause.AcknowledgedBefore);
     }
 
     private sealed record Request(string Filter, long AcknowledgedBefore);

@@ -21,7 +21,6 @@ internal sealed class Subscription : IDisposable
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly TopicCount _topics = new();
-    private readonly StrayFilter _stray = new();
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -86,6 +85,7 @@ internal sealed class Subscription : IDisposable
             await _aborted.CancelAsync();
             await Task.WhenAll(roleWatch, silenceWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
+            _replayWatch.EndReplay();
         }
     }
 
@@ -106,18 +106,16 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        _stray.Known = [.. _options.Filters, .. session.Value.Filters, .. session.FormerFilters];
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
-        _replayWatch.ReportsOverflow = isPresent && !_options.AlwaysRenew; // a new session has nothing to lose
+        _replayWatch.ReportsOverflow = isPresent; // a new session has nothing to lose
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
-        _storing = StoreAsync(_replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
-        Task ending = Task.WhenAny(_storing, _stray.Found);
+        _storing = StoreAsync(session, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
             await CompleteFiltersAsync(Report);
             await RecordTopicsAsync();
-            if (await Filters.WaitForCommandAsync(ending))
+            if (await Filters.WaitForCommandAsync(ended: _storing))
             {
                 await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
                 Report();
@@ -134,9 +132,8 @@ internal sealed class Subscription : IDisposable
             Filters.Finish();
         }
 
-        await Task.WhenAny(ending, _topics.WhenMany);
+        await Task.WhenAny(_storing, _topics.WhenMany);
         await RecordTopicsAsync();
-        await RecordStrayAsync(session);
 
         Task RecordTopicsAsync() => _topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask;
 
@@ -146,18 +143,6 @@ internal sealed class Subscription : IDisposable
             {
                 _report.Connected(session.Value.ClientId, Filters.DescribeMissing());
             }
-        }
-    }
-
-    // The next connection removes it, as it does the filter of a removed pattern.
-    private async Task RecordStrayAsync(StoredSession session)
-    {
-        if (_stray.Found.IsCompleted)
-        {
-            string filter = await _stray.Found;
-            _report.Warn("The session has a filter of other patterns", $"{filter} is to be removed; messages that also match a pattern may be stored twice");
-            await session.SetFiltersAsync([.. session.Value.Filters, filter], areGranted: false, _aborted.Token);
-            _queue.Close();
         }
     }
 
@@ -202,11 +187,7 @@ internal sealed class Subscription : IDisposable
             return;
         }
 
-        if (_options.IsVersion5)
-        {
-            _stray.Add(received.ApplicationMessage);
-        }
-        else
+        if (!_options.IsVersion5) // which has no replays
         {
             _topics.Add(received.ApplicationMessage);
         }
@@ -214,13 +195,15 @@ internal sealed class Subscription : IDisposable
         _queue.Add(received);
     }
 
-    private async Task StoreAsync(ReplayFilter replays)
+    private async Task StoreAsync(StoredSession session, ReplayFilter replays)
     {
+        var strays = new StrayFilters(_options, _connection, _report, _time);
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> resolved = await replays.ApplyAsync(batch);
             await _writer.StoreAsync(resolved, _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
+            await strays.RemoveAsync(resolved, session.Value.Filters, _aborted.Token);
             if (Handover is not null)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.

@@ -44,25 +44,26 @@ public sealed class MqttRenewalTests
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("sessionsLost").GetInt64(), Is.Zero, "The broker has the earlier session.");
     }
 
-    [TestCase(Narrow, Widened)]
-    [TestCase(Widened, Narrow)]
-    [TestCase(Narrow, "m/#?db=home")]
-    public async Task Start_WithAStateFromBeforeAChangeOfPatterns_RemovesTheLaterFilter(string earlier, string later)
+    [TestCase(Narrow, Widened, "5")]
+    [TestCase(Widened, Narrow, "5")]
+    [TestCase(Narrow, "m/#?db=home", "3.1.1")] // whose filters have no identifier
+    public async Task Start_WithAStateFromBeforeAChangeOfPatterns_RemovesTheLaterFilter(string earlier, string later, string laterProtocol)
     {
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await RunAsync(broker, [earlier]);
         TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
-        await RunAsync(broker, [later]);
+        await RunAsync(broker, [later], "--mqtt-protocol", laterProtocol);
         await broker.PublishAsync("m/a/queued", Enumerable.Repeat("{\"n\":10}", 5));
 
         await using ServerProcess server = await Subscriber.StartAsync(_directory["copy"], broker, [earlier]);
-        await Eventually.HoldsAsync(() => Task.FromResult(server.Output.Split("Connected to the MQTT").Length > 2), Eventually.MaxWait, () => server.Output);
+        await broker.PublishAsync("m/a/doubled", ["{\"other\":1}"]);
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(server.Output.Contains("it was removed", StringComparison.Ordinal)), Eventually.MaxWait, () => server.Output);
         await broker.PublishAsync("m/a/old", ["{\"n\":1}"]);
         await broker.PublishAsync("m/a/last", ["{\"n\":100}"]);
 
         await Subscriber.UntilNumberAsync(server, SumAll, 151);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(151));
-        Assert.That(server.Output, Does.Contain("The session has a filter of other patterns"));
     }
 
     [Test]
@@ -83,21 +84,23 @@ public sealed class MqttRenewalTests
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero);
     }
 
-    [TestCase(900, 0)]
-    [TestCase(1500, 1)]
-    [TestCase(1500, 0, AlwaysRenew)]
-    public async Task Restart_WithAnAddedPattern_ReportsAReplayThatFillsTheDefaultQueue(int topics, int reports, params string[] options)
+    [TestCase(900, 1000, 0)]
+    [TestCase(1500, 1000, 1)]
+    [TestCase(1500, 2000, 0)]
+    public async Task Restart_WithAnAddedPattern_ReportsAReplayThatFillsTheDefaultQueue(int topics, int queueLength, int reports)
     {
-        string[] arguments = ["--mqtt-protocol", "3.1.1", .. options];
-        await using Broker broker = await Broker.StartAsync(_directory.Path, "max_queued_messages 1000");
+        await using Broker broker = await Broker.StartAsync(_directory.Path, $"max_queued_messages {queueLength}");
         await broker.RetainAsync(topics);
-        await RunAsync(broker, [Narrow], arguments);
+        await RunAsync(broker, [Narrow], "--mqtt-protocol", "3.1.1");
 
-        await using ServerProcess server = await StartAsync(broker, [Narrow, Retained], arguments);
+        await using ServerProcess server = await StartAsync(broker, [Narrow, Retained], "--mqtt-protocol", "3.1.1");
+        await Subscriber.UntilHandledAsync(server, Math.Min(topics, queueLength));
+        await broker.PublishAsync("m/last", ["{\"n\":1}"]);
 
-        await Subscriber.UntilHandledAsync(server, Math.Min(topics, 1000));
+        await Subscriber.UntilNumberAsync(server, SumAll, 1);
+        await Subscriber.UntilHandledAsync(server, 1);
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("largeReplays").GetInt64(), Is.EqualTo(reports));
-        Assert.That(broker.Output.Contains("messages are being dropped", StringComparison.Ordinal), Is.EqualTo(topics > 1000), broker.Output);
+        Assert.That(broker.Output.Contains("messages are being dropped", StringComparison.Ordinal), Is.EqualTo(reports > 0), broker.Output);
     }
 
     // Returns once all subscriptions are made.

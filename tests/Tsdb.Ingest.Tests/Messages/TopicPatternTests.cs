@@ -54,4 +54,17 @@ public sealed class TopicPatternTests
             Assert.That(copies.Distinct(), Is.All.EqualTo(1), string.Join(' ', filters));
         }
     }
+
+    [TestCase("a/b", "# a/# a/b/# a/b a/+/# a/+ +/# +/b/# +/b +/+/# +/+")]
+    [TestCase("$SYS/b", "$SYS/# $SYS/b/# $SYS/b $SYS/+/# $SYS/+")]
+    public void Matching_ReturnsEveryFilterOfATopic(string topic, string filters) =>
+        Assert.That(TopicFilters.Matching(topic), Is.EquivalentTo(filters.Split(' ')));
+
+    [Test]
+    public void Matching_ALongTopic_IsBounded()
+    {
+        string topic = string.Join('/', Enumerable.Range(0, 40));
+
+        Assert.That(TopicFilters.Matching(topic).ToList(), Has.Count.EqualTo(3071).And.Contain(topic));
+    }
 }

@@ -38,6 +38,10 @@ public sealed class MqttSessionTests
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 
+    // CRC-32C has the check value E3069283.
+    [Test]
+    public void IdentifierOf_IsStable() => Assert.That(BrokerConnection.IdentifierOf("123456789"), Is.EqualTo(0xE306929));
+
     [Test]
     public void Decode_LaterVersion_Throws() =>
         Assert.That(() => MqttSession.Decode("""{"version":2,"clientId":"a","filters":[]}"""u8), Throws.TypeOf<InvalidDataException>());
