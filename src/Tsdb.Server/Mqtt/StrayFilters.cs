@@ -1,6 +1,7 @@
 using System.Buffers;
 using MQTTnet;
 using MQTTnet.Exceptions;
+using MQTTnet.Protocol;
 using Tsdb.Ingest.Messages;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Telemetry;
@@ -15,57 +16,89 @@ namespace Tsdb.Server.Mqtt;
 internal sealed class StrayFilters(MqttOptions options, BrokerConnection connection, MqttReport report, TimeProvider time)
 {
     private readonly uint[] _identifiers = Array.ConvertAll(options.Filters, BrokerConnection.IdentifierOf);
-    private readonly LogThrottle _attempts = new(time, TimeSpan.FromSeconds(5)); // queued copies keep arriving after a removal
+    private readonly LogThrottle _failures = new(time, TimeSpan.FromSeconds(5));
+    private readonly HashSet<(uint Identifier, MqttQualityOfServiceLevel Level)> _delivering = [];
+    private bool _hasFailed; // the last attempt found no filter
+    private string[] _removed = [];
     private MqttApplicationMessage? _previous;
 
-    /// <summary>Looks for copies among the next messages of the connection.</summary>
-    /// <param name="stored">The messages.</param>
+    /// <summary>Returns the next messages of the connection, without the copies for filters that proved to be strays.</summary>
+    /// <param name="batch">The messages.</param>
     /// <param name="recorded">The filters that are no strays.</param>
-    /// <param name="cancellationToken">Aborts the removal.</param>
-    public async Task RemoveAsync(List<Delivery> stored, string[] recorded, CancellationToken cancellationToken)
+    /// <param name="cancellationToken">Aborts a removal.</param>
+    public async ValueTask<List<Delivery>> WithoutCopiesAsync(List<Delivery> batch, string[] recorded, CancellationToken cancellationToken)
     {
-        if (!connection.HasIdentifiers || FindDoubledTopic(stored) is not { } topic || !_attempts.IsDue())
+        if (!connection.HasIdentifiers)
         {
-            return;
+            return batch;
         }
 
+        List<Delivery> originals = new(batch.Count);
+        foreach (Delivery delivery in batch)
+        {
+            MqttApplicationMessage message = delivery.Message;
+            bool isCopy = RepeatsPrevious(message) && await ConfirmAsync(message.Topic, recorded, cancellationToken);
+
+            // Until a pattern's filter has delivered, a stray alone may have, and its last reading may equal this one.
+            bool isFirstOfFilter = IsForPattern(message) && _delivering.Add((message.SubscriptionIdentifiers[0], message.QualityOfServiceLevel));
+            if (isCopy && !isFirstOfFilter)
+            {
+                _previous = null; // which has no further copy
+                continue;
+            }
+
+            originals.Add(delivery);
+            _previous = message;
+        }
+
+        return originals;
+    }
+
+    // Equal readings before and after a change of filters look like copies too, but no stray matches them.
+    private async Task<bool> ConfirmAsync(string topic, string[] recorded, CancellationToken cancellationToken)
+    {
+        if (TopicFilters.OverlapsAny(topic, _removed))
+        {
+            return true;
+        }
+
+        if (_hasFailed && !_failures.IsDue())
+        {
+            return false;
+        }
+
+        string[] removed = await UnsubscribeAsync([.. TopicFilters.Matching(topic).Except(recorded).Except(options.Filters)], cancellationToken);
+        (_removed, _hasFailed) = ([.. _removed, .. removed], removed is []);
+        if (_hasFailed)
+        {
+            report.Warn("Messages may be stored twice", $"two filters have delivered {topic}; if that goes on, set a new {MqttSettings.ClientId.Option}");
+            return false;
+        }
+
+        report.Warn("Removed a filter of other patterns", $"the session had {string.Join(", ", removed)}, which doubled messages");
+        return true;
+    }
+
+    // Returns those that the session had.
+    private async Task<string[]> UnsubscribeAsync(string[] candidates, CancellationToken cancellationToken)
+    {
         try
         {
-            string[] candidates = [.. TopicFilters.Matching(topic).Except(recorded).Except(options.Filters)];
             bool[] existed = await Task.WhenAll(candidates.Select(filter => connection.UnsubscribeAsync(filter, cancellationToken)));
-            if (existed.Contains(true))
-            {
-                report.Warn("Messages were stored twice", $"the session had a second filter for {topic}, which this server did not know; it was removed");
-            }
-            else
-            {
-                report.Warn("Messages may be stored twice", $"two filters have delivered {topic}; if that goes on, set a new {MqttSettings.ClientId.Option}");
-            }
+            return [.. candidates.Where((_, i) => existed[i])];
         }
         catch (MqttCommunicationException)
         {
-            // The queued messages are still to be stored. The next connection tries again.
+            return []; // the queued messages are still to be stored
         }
     }
 
-    private string? FindDoubledTopic(List<Delivery> stored)
-    {
-        string? topic = null;
-        foreach (Delivery delivery in stored)
-        {
-            if (_previous is not null && AreCopies(_previous, delivery.Message))
-            {
-                topic = _previous.Topic;
-            }
-
-            _previous = delivery.Message;
-        }
-
-        return topic;
-    }
-
-    private bool AreCopies(MqttApplicationMessage one, MqttApplicationMessage other) =>
-        IsForPattern(one) != IsForPattern(other) && one.Topic == other.Topic && one.Payload.ToArray().SequenceEqual(other.Payload.ToArray());
+    // Returns true if another filter has just delivered its equal. A message with QoS 0 can overtake the queue, so the levels must match.
+    private bool RepeatsPrevious(MqttApplicationMessage message) =>
+        _previous is { } previous
+        && IsForPattern(previous) != IsForPattern(message)
+        && (previous.Topic, previous.QualityOfServiceLevel) == (message.Topic, message.QualityOfServiceLevel)
+        && previous.Payload.ToArray().SequenceEqual(message.Payload.ToArray());
 
     private bool IsForPattern(MqttApplicationMessage message) => message.SubscriptionIdentifiers is [var first, ..] && _identifiers.Contains(first);
 }

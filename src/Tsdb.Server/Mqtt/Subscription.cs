@@ -201,9 +201,8 @@ internal sealed class Subscription : IDisposable
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> resolved = await replays.ApplyAsync(batch);
-            await _writer.StoreAsync(resolved, _aborted.Token);
+            await _writer.StoreAsync(await strays.WithoutCopiesAsync(resolved, session.Value.Filters, _aborted.Token), _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
-            await strays.RemoveAsync(resolved, session.Value.Filters, _aborted.Token);
             if (Handover is not null)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.

@@ -56,14 +56,29 @@ public sealed class MqttRenewalTests
         await broker.PublishAsync("m/a/queued", Enumerable.Repeat("{\"n\":10}", 5));
 
         await using ServerProcess server = await Subscriber.StartAsync(_directory["copy"], broker, [earlier]);
-        await broker.PublishAsync("m/a/doubled", ["{\"other\":1}"]);
-        await Eventually.HoldsAsync(
-            () => Task.FromResult(server.Output.Contains("it was removed", StringComparison.Ordinal)), Eventually.MaxWait, () => server.Output);
-        await broker.PublishAsync("m/a/old", ["{\"n\":1}"]);
+        await broker.PublishAsync("m/a/queued", Enumerable.Repeat("{\"n\":10}", 200)); // equal to those of the later filter alone
+        await broker.PublishAsync("m/a/last", ["{\"n\":10000}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 10_000);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.AnyOf(12_050, 12_060), "The first copy may be another reading, and is kept.");
+        await server.TerminateAsync();
+        await server.WaitForExitAsync();
+        Assert.That(server.Output, Does.Contain("Removed a filter of other patterns").And.Not.Contain("stored twice"));
+    }
+
+    [Test]
+    public async Task Restart_FromMqtt311_TakesNoEqualReadingForACopy()
+    {
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await RunAsync(broker, [Narrow], "--mqtt-protocol", "3.1.1");
+        await broker.PublishAsync("m/a/equal", ["{\"n\":1}"]);
+
+        await using ServerProcess server = await StartAsync(broker, [Narrow]);
+        await broker.PublishAsync("m/a/equal", ["{\"n\":1}"]);
         await broker.PublishAsync("m/a/last", ["{\"n\":100}"]);
 
-        await Subscriber.UntilNumberAsync(server, SumAll, 151);
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(151));
+        await Subscriber.UntilNumberAsync(server, SumAll, 100);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(102));
     }
 
     [Test]
