@@ -6,7 +6,7 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>Knows which replays a connection has caused, and reports those that may have cost messages. One thread subscribes, and one acknowledges.</summary>
 internal sealed class ReplayWatch(MqttReport report)
 {
-    // Mosquitto's default limit, and with room for the messages in flight.
+    // Mosquitto's default limit, without and with the messages in flight.
     private const int MinFullQueue = 1000;
     private const int MaxFullQueue = 1100;
 

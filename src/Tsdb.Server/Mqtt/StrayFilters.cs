@@ -93,11 +93,11 @@ internal sealed class StrayFilters(MqttOptions options, BrokerConnection connect
         }
     }
 
-    // Returns true if another filter has just delivered its equal. A message with QoS 0 can overtake the queue, so the levels must match.
+    // Returns true if another filter has just delivered its equal. A message with QoS 0 can overtake the queue, and a retained one is not stored.
     private bool RepeatsPrevious(MqttApplicationMessage message) =>
         _previous is { } previous
         && IsForPattern(previous) != IsForPattern(message)
-        && (previous.Topic, previous.QualityOfServiceLevel) == (message.Topic, message.QualityOfServiceLevel)
+        && (previous.Topic, previous.QualityOfServiceLevel, previous.Retain) == (message.Topic, message.QualityOfServiceLevel, message.Retain)
         && previous.Payload.ToArray().SequenceEqual(message.Payload.ToArray());
 
     private bool IsForPattern(MqttApplicationMessage message) => message.SubscriptionIdentifiers is [var first, ..] && _identifiers.Contains(first);
