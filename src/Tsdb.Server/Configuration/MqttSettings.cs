@@ -49,7 +49,7 @@ internal static class MqttSettings
         "Mqtt:Aedes", "Whether the broker is Aedes, whose backlog has the retain flag in MQTT 3.1.1. `auto` recognizes version 0.40 and later.");
 
     public static Setting<bool> AlwaysRenew { get; } = SettingTypes.Flag(
-        "Mqtt:AlwaysRenew", false, "In MQTT 3.1.1, renew the subscriptions at every connection. The broker's queue must hold all retained messages.");
+        "Mqtt:AlwaysRenew", true, "In MQTT 3.1.1, renew the subscriptions at every connection. The broker's queue must hold all retained messages.");
 
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",

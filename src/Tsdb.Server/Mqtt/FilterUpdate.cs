@@ -34,20 +34,14 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
 
-    /// <summary>The filters of the patterns that are not among the <see cref="Answered"/> ones.</summary>
-    public string[] Unrenewed => [.. options.Filters.Except(Answered.Filters)];
-
-    private bool MayOmitRenewal => _wasGranted && !options.AlwaysRenew;
+    private bool OmitsRenewal => _wasGranted && !options.IsVersion5 && !options.AlwaysRenew;
 
     private string[] Recorded => _session.Value.Filters;
 
     private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
     /// <summary>Makes the changes that need no operator, and need not wait for the <see cref="BacklogEnd"/>.</summary>
-    /// <remarks>
-    /// The broker may lack a recorded filter, so it is renewed. In 3.1.1 that causes a replay, and waits. It is omitted if the filter was granted and the
-    /// replay could cost messages: a large one fills the broker's queue, and on Aedes any one ends the connection.
-    /// </remarks>
+    /// <remarks>The broker may lack a recorded filter, so it is renewed. In 3.1.1 that causes a replay, and waits.</remarks>
     /// <param name="session">The stored session.</param>
     /// <param name="isPresent">True if the broker has kept it.</param>
     /// <param name="isAedes">True if that broker is Aedes.</param>
@@ -58,8 +52,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         (string[] wanted, string[] kept) = (options.Filters, isPresent ? Recorded : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         _wasGranted = session.IsGranted;
-        bool isReplayHarmful = !options.IsVersion5 && (isAedes || session.Value.HasManyTopics);
-        string[] settled = MayOmitRenewal && isReplayHarmful ? kept : [.. kept.Intersect(Answered.Filters)];
+        string[] settled = OmitsRenewal ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
         _deferred = options.IsVersion5 ? [] : Array.FindAll(needed, filter => isAedes || kept.Contains(filter));
         _defersReplacement = isAedes && _outdated is not [];
@@ -71,11 +64,9 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     }
 
     /// <summary>Makes the changes that were deferred.</summary>
-    /// <param name="hasManyTopics">True if the backlog has shown that.</param>
-    /// <param name="cancellationToken">Aborts the update.</param>
-    public async Task CompleteAsync(bool hasManyTopics, CancellationToken cancellationToken)
+    public async Task CompleteAsync(CancellationToken cancellationToken)
     {
-        string[] added = MayOmitRenewal && hasManyTopics ? [.. _deferred.Except(Recorded)] : _deferred;
+        string[] added = _deferred;
         _deferred = [];
         await ChangeAsync(added, [], cancellationToken);
         await (_defersReplacement ? ReplaceAsync(cancellationToken) : Task.CompletedTask);
@@ -136,7 +127,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     // If the broker has a former filter again, it lacks the replacement, so that must be subscribed first.
     private IEnumerable<string> NeedlessFormerFilters(string[] added)
     {
-        string[] pending = [.. Unrenewed.Except(added)];
+        string[] pending = [.. options.Filters.Except(Answered.Filters).Except(added)];
         return _session.FormerFilters.Where(filter => !TopicFilters.OverlapsAny(filter, pending));
     }
 }

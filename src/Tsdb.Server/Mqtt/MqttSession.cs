@@ -23,10 +23,6 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? GrantedTo { get; init; }
 
-    /// <summary>True once a connection has had <see cref="TopicCount">many topics</see>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasManyTopics { get; init; }
-
     /// <summary>Whether the broker is Aedes; null if it was not asked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IsAedes { get; init; }
@@ -41,7 +37,7 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
             : throw new InvalidDataException("The stored MQTT session has a version that this release cannot read.");
 
     /// <summary>Returns the record without what earlier connections have found, for a broker that may be another, or may have lost the session.</summary>
-    public MqttSession WithoutFindings() => this with { GrantedTo = null, HasManyTopics = false, IsAedes = null };
+    public MqttSession WithoutFindings() => this with { GrantedTo = null, IsAedes = null };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, SessionJson.Default.MqttSession);
 }

@@ -48,7 +48,7 @@ internal sealed class ReplayWatch(MqttReport report)
         {
             report.LargeReplay(
                 $"the retained messages of {filter} seem to have filled the broker's queue of {MinFullQueue}, which then drops new ones; "
-                + "use MQTT 5, or raise that limit");
+                + $"use MQTT 5, raise that limit, or set {MqttSettings.AlwaysRenew.Key} to false");
         }
 
         _replay = null;

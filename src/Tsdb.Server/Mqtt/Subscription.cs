@@ -20,7 +20,6 @@ internal sealed class Subscription : IDisposable
     private readonly MessageQueue _queue;
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
-    private readonly TopicCount _topics = new();
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -65,7 +64,6 @@ internal sealed class Subscription : IDisposable
     {
         Task draining = DrainAfterAsync(stopping);
         Task roleWatch = AbortUnlessPrimaryAsync();
-        Task silenceWatch = SilentPatterns.WarnAsync(_options.Patterns, () => Filters.Unrenewed, _report, _time, _aborted.Token);
         try
         {
             await StartAsync();
@@ -83,7 +81,7 @@ internal sealed class Subscription : IDisposable
         finally
         {
             await _aborted.CancelAsync();
-            await Task.WhenAll(roleWatch, silenceWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(roleWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
             _replayWatch.EndReplay();
         }
@@ -114,7 +112,6 @@ internal sealed class Subscription : IDisposable
         {
             await (_subscribing = Filters.SubscribeAsync(session, isPresent, await _flagsBacklog, _aborted.Token));
             await CompleteFiltersAsync(Report);
-            await RecordTopicsAsync();
             if (await Filters.WaitForCommandAsync(ended: _storing))
             {
                 await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
@@ -131,11 +128,6 @@ internal sealed class Subscription : IDisposable
         {
             Filters.Finish();
         }
-
-        await Task.WhenAny(_storing, _topics.WhenMany);
-        await RecordTopicsAsync();
-
-        Task RecordTopicsAsync() => _topics.AreMany ? session.ChangeAsync(session.Value with { HasManyTopics = true }, _aborted.Token) : Task.CompletedTask;
 
         void Report()
         {
@@ -168,7 +160,7 @@ internal sealed class Subscription : IDisposable
     {
         if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
         {
-            await (_subscribing = Filters.CompleteAsync(_topics.AreMany, _aborted.Token));
+            await (_subscribing = Filters.CompleteAsync(_aborted.Token));
         }
 
         // A replay can fill the broker's queue for a moment, or end the connection.
@@ -182,17 +174,10 @@ internal sealed class Subscription : IDisposable
 
     private void Receive(MqttApplicationMessageReceivedEventArgs received)
     {
-        if (Probe.TryTake(received.ApplicationMessage))
+        if (!Probe.TryTake(received.ApplicationMessage))
         {
-            return;
+            _queue.Add(received);
         }
-
-        if (!_options.IsVersion5) // which has no replays
-        {
-            _topics.Add(received.ApplicationMessage);
-        }
-
-        _queue.Add(received);
     }
 
     private async Task StoreAsync(StoredSession session, ReplayFilter replays)

@@ -162,15 +162,14 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
-    public async Task Restart_WithManyTopics_CausesAReplayOnlyInACopyOfTheDirectory([Values] bool areFromTheBacklog)
+    public async Task Restart_WithoutRenewals_CausesAReplayOnlyInACopyOfTheDirectory()
     {
-        const int topics = 401;
+        const int topics = 10;
         await using Broker broker = await Broker.StartAsync(_directory.Path);
-        await (areFromTheBacklog ? SubscribeAndStopAsync(broker, Topic, "3.1.1") : Task.CompletedTask);
         await broker.RetainAsync(topics);
         int warnings = 0;
 
-        Assert.That(await CountReplaysAsync("data"), Is.EqualTo(areFromTheBacklog ? 0 : topics));
+        Assert.That(await CountReplaysAsync("data"), Is.EqualTo(topics));
         Assert.That(await CountReplaysAsync("data"), Is.Zero);
         TemporaryDirectory.Copy(_directory["data"], _directory["copy"]);
         Assert.That(await CountReplaysAsync("copy"), Is.EqualTo(topics));
@@ -179,7 +178,7 @@ public sealed class MqttBacklogTests
 
         async Task<long> CountReplaysAsync(string name)
         {
-            await using ServerProcess server = await Subscriber.StartAsync(_directory[name], broker, [Topic], "--mqtt-protocol", "3.1.1");
+            await using ServerProcess server = await Subscriber.StartAsync(_directory[name], broker, [Topic], "--mqtt-protocol", "3.1.1", Subscriber.NoRenewals);
             await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _));
             string marker = $"{Guid.NewGuid()}";
             await broker.PublishAsync($"m/{marker}", ["{\"n\":1}"]); // which follows any replay

@@ -58,10 +58,10 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
-    public async Task Restart_OnAedes_DoesNotSubscribe([Values] bool losesResponse)
+    public async Task Restart_WithoutRenewals_DoesNotSubscribe([Values] bool losesResponse)
     {
         await SubscribeAndKillAsync(AedesResults);
-        await using ServerProcess server = await StartAsync();
+        await using ServerProcess server = await StartAsync(Subscriber.NoRenewals);
         await (losesResponse ? LoseResponseAsync() : Task.CompletedTask);
         using TcpClient client = await ResumeAsync(Message(1));
 
@@ -72,10 +72,10 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
-    public async Task Restart_OnAedesWithAlwaysRenew_SubscribesOnce_AndStoresNoReplay()
+    public async Task Restart_OnAedes_SubscribesOnce_AndStoresNoReplay()
     {
         await SubscribeAndKillAsync(AedesResults);
-        await using ServerProcess server = await StartAsync("--mqtt-always-renew");
+        await using ServerProcess server = await StartAsync();
         using (TcpClient first = await ResumeAsync())
         {
             await GrantAsync(first.GetStream());
@@ -96,7 +96,7 @@ public sealed class MqttHandshakeTests
     public async Task Restart_AfterALostResponse_IdentifiesTheBrokerOfASilentSessionAgain_AndSubscribes()
     {
         await SubscribeAndKillAsync(StandardResults);
-        await using ServerProcess server = await StartAsync();
+        await using ServerProcess server = await StartAsync(Subscriber.NoRenewals);
         await LoseResponseAsync();
         (await ResumeAsync()).Dispose(); // which ends too early to show whether the session is empty
         using (TcpClient client = await ResumeAsync())
@@ -124,6 +124,7 @@ public sealed class MqttHandshakeTests
         await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
 
         using TcpClient client = await ResumeAsync();
+        await GrantAsync(client.GetStream());
 
         await Subscriber.UntilConnectedAsync(server);
         Assert.That(await SessionsLostAsync(server), Is.Zero);

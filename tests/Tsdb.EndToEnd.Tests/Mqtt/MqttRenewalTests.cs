@@ -9,7 +9,6 @@ public sealed class MqttRenewalTests
     private const string Narrow = "m/a/{device}?db=home";
     private const string Widened = "m/{room}/{device}?db=home";
     private const string Retained = "m/{device}?db=home";
-    private const string AlwaysRenew = "--mqtt-always-renew";
     private const string SumAll = "SELECT sum(n) FROM m";
 
     private TemporaryDirectory _directory = null!;
@@ -22,10 +21,10 @@ public sealed class MqttRenewalTests
 
     [TestCase("5", 0)]
     [TestCase("3.1.1", 0)]
-    [TestCase("3.1.1", 401, AlwaysRenew)]
-    public async Task BrokerCrash_ThatUndoesAChangeOfPatterns_LeavesNoFilterMissingOrOverlapping(string protocol, int topics, params string[] options)
+    [TestCase("3.1.1", 401)]
+    public async Task BrokerCrash_ThatUndoesAChangeOfPatterns_LeavesNoFilterMissingOrOverlapping(string protocol, int topics)
     {
-        string[] arguments = ["--mqtt-protocol", protocol, .. options];
+        string[] arguments = ["--mqtt-protocol", protocol];
         await using Broker broker = await Broker.StartAsync(
             _directory.Path, $"persistence true\npersistence_location {_directory.Path}/\nallow_duplicate_messages true");
         await broker.RetainAsync(topics);
@@ -64,6 +63,26 @@ public sealed class MqttRenewalTests
         await server.TerminateAsync();
         await server.WaitForExitAsync();
         Assert.That(server.Output, Does.Contain("Removed a filter of other patterns").And.Not.Contain("stored twice"));
+    }
+
+    [Test]
+    public async Task Start_OnAedesAfterARollbackOfTheDirectory_SubscribesToTheFilterThatWasRemovedSince()
+    {
+        string[] arguments = ["--mqtt-protocol", "3.1.1"];
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
+        await broker.PublishAsync("m/a/old", ["{\"n\":10}"], retains: true);
+        await RunAsync(broker, [Retained, Narrow], arguments);
+        TemporaryDirectory.Copy(_directory["data"], _directory["snapshot"]);
+        await RunAsync(broker, [Retained], arguments);
+        RollBack(_directory["data"], _directory["snapshot"]);
+
+        await using ServerProcess server = await StartAsync(broker, [Retained, Narrow], arguments);
+        await broker.PublishAsync("m/a/new", ["{\"n\":1}"]);
+        await broker.PublishAsync("m/last", ["{\"n\":100}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 100);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(101));
+        Assert.That(server.Output, Does.Not.Contain("The filters of the session are unknown"), "The server cannot notice the rollback.");
     }
 
     [Test]
@@ -116,6 +135,13 @@ public sealed class MqttRenewalTests
         await Subscriber.UntilHandledAsync(server, 1);
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("largeReplays").GetInt64(), Is.EqualTo(reports));
         Assert.That(broker.Output.Contains("messages are being dropped", StringComparison.Ordinal), Is.EqualTo(reports > 0), broker.Output);
+    }
+
+    // As the rollback of a volume does, it keeps the identity of blocks/, by which the server would recognize a copy.
+    private static void RollBack(string directory, string snapshot)
+    {
+        Array.ForEach(Directory.GetFiles(directory, "*", SearchOption.AllDirectories), File.Delete);
+        TemporaryDirectory.Copy(snapshot, directory);
     }
 
     // Returns once all subscriptions are made.

@@ -17,14 +17,15 @@ public sealed class MqttSessionTests
     }
 
     [Test]
-    public void GoldenFile_WithTheOptionalMembers_IsReadAndWrittenUnchanged()
+    public void GoldenFile_WithTheOptionalMembers_IsReadAndWrittenWithoutTheIgnoredOne()
     {
         byte[] golden = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Server.Tests", "Mqtt", "mqtt-session-1-granted.json"));
 
         var session = MqttSession.Decode(golden);
 
-        Assert.That((session.GrantedTo, session.HasManyTopics, session.IsAedes, session.IsConnecting), Is.EqualTo(("91d2c07e6a3b5f48", true, false, true)));
-        Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
+        Assert.That((session.GrantedTo, session.IsAedes, session.IsConnecting), Is.EqualTo(("91d2c07e6a3b5f48", false, true)));
+        string expected = System.Text.Encoding.UTF8.GetString(golden).TrimEnd().Replace("\"hasManyTopics\":true,", "", StringComparison.Ordinal);
+        Assert.That(System.Text.Encoding.UTF8.GetString(session.Encode()), Is.EqualTo(expected));
     }
 
     [Test]

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MQTTnet;
 using MQTTnet.Packets;
@@ -8,7 +9,6 @@ using MQTTnet.Protocol;
 using Tsdb.Ingest.Messages;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Mqtt;
-using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
@@ -16,10 +16,8 @@ namespace Tsdb.Server.Tests.Mqtt;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class MqttTimeLimitTests : IDisposable
 {
-    private readonly TopicPattern[] _patterns = [new("busy/{device}"), new("silent/{device}"), new("renewed/{device}")];
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly FakeTimeProvider _time = new();
-    private readonly ListLogger<MqttReport> _log = new();
     private readonly MqttReport _report;
 
     public MqttTimeLimitTests()
@@ -28,32 +26,19 @@ public sealed class MqttTimeLimitTests : IDisposable
         {
             Broker = new DnsEndPoint("localhost", 1883),
             Tls = null,
-            Patterns = _patterns,
+            Patterns = [new TopicPattern("busy/{device}")],
             Username = null,
             Password = null,
             ClientId = null,
             IsVersion5 = false,
             IsAedes = null,
-            AlwaysRenew = false,
+            AlwaysRenew = true,
             Token = null,
         };
-        _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, _log);
+        _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, NullLogger<MqttReport>.Instance);
     }
 
     public void Dispose() => _services.Dispose();
-
-    [Test]
-    public async Task SilentPatterns_WarnsOfAnUnrenewedPatternWithoutMessagesOnThisConnection()
-    {
-        _report.Admit(new Delivery(Message(isRetained: false), 0), pattern: 1);
-        Task watch = SilentPatterns.WarnAsync(_patterns, () => ["busy/+", "silent/+"], _report, _time, CancellationToken.None);
-        _report.Admit(new Delivery(Message(isRetained: false), 0), pattern: 0);
-
-        _time.Advance(SilentPatterns.Limit);
-        await watch;
-
-        Assert.That(_log.Messages.Single().Message, Does.Contain("nothing has arrived for silent/{device} in 10 min").And.Contain("--mqtt-always-renew"));
-    }
 
     [TestCase(0, 120)]
     [TestCase(30, 150)]
