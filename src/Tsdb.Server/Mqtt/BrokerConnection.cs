@@ -23,7 +23,7 @@ internal sealed class BrokerConnection : IDisposable
     private readonly BrokerDialer _dialer;
 
     /// <param name="options">The settings.</param>
-    /// <param name="replays">Is told of the subscriptions and acknowledgments.</param>
+    /// <param name="replays">Is notified of the subscriptions and acknowledgments.</param>
     /// <param name="onMessage">Receives the messages, and must not block.</param>
     /// <param name="onEnd">Is called when the connection ends.</param>
     public BrokerConnection(MqttOptions options, ReplayWatch replays, Action<MqttApplicationMessageReceivedEventArgs> onMessage, Action onEnd)

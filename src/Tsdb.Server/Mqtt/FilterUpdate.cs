@@ -14,7 +14,7 @@ internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 /// <summary>Gives the session the filters of the patterns, on one connection. Single use.</summary>
 /// <remarks>
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
-/// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or if an operator says so.
+/// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or on an operator's command.
 /// </remarks>
 internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe)
 {
@@ -25,6 +25,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private volatile string[] _outdated = [];
     private StoredSession _session = null!;
     private string[] _deferred = [];
+    private string[] _former = []; // not yet unsubscribed on this connection
     private bool _defersReplacement;
     private bool _wasGranted; // the broker has the recorded filters, unless it has lost data
 
@@ -51,6 +52,7 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         _session = session;
         (string[] wanted, string[] kept) = (options.Filters, isPresent ? Recorded : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
+        _former = [.. session.FormerFilters.Except(wanted)];
         _wasGranted = session.IsGranted;
         string[] settled = OmitsRenewal ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
@@ -118,16 +120,18 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     {
         bool isRenewal = removed is [] && added.All(Recorded.Contains);
         await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
-        string? refusal = await connection.ChangeFiltersAsync(added, [.. removed, .. NeedlessFormerFilters(added)], cancellationToken);
+        string? refusal = await connection.ChangeFiltersAsync(added, [.. removed, .. TakeNeedlessFormerFilters(added)], cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
         bool areAllAnswered = _wasGranted || _deferred is [];
         await _session.SetFiltersAsync([.. Recorded.Except(removed)], areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
     }
 
     // If the broker has a former filter again, it lacks the replacement, so that must be subscribed first.
-    private IEnumerable<string> NeedlessFormerFilters(string[] added)
+    private string[] TakeNeedlessFormerFilters(string[] added)
     {
         string[] pending = [.. options.Filters.Except(Answered.Filters).Except(added)];
-        return _session.FormerFilters.Where(filter => !TopicFilters.OverlapsAny(filter, pending));
+        string[] needless = Array.FindAll(_former, filter => !TopicFilters.OverlapsAny(filter, pending));
+        _former = [.. _former.Except(needless)];
+        return needless;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class MqttSubscriber(
     private readonly ReconnectionPause _pause = new();
     private Task _work = Task.CompletedTask;
     private volatile FilterUpdate? _filters; // of the last connection
-    private AnsweredFilters? _handover; // for the next connection
+    private AnsweredFilters _handover = AnsweredFilters.None; // of a connection that this server has ended, and resumes at once
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // in a row
 
@@ -92,9 +92,9 @@ internal sealed class MqttSubscriber(
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
         _filters = subscription.Filters;
-        subscription.Filters.Answered = _handover ?? AnsweredFilters.None;
+        subscription.Filters.Answered = _handover;
         string? failure = await subscription.RunAsync(_stopping.Token);
-        _handover = failure is null && cluster.AcceptsWrites ? subscription.Handover : null;
+        _handover = failure is null && cluster.AcceptsWrites ? subscription.Filters.Answered : AnsweredFilters.None;
         TimeSpan duration = time.GetElapsedTime(start);
         bool wasStable = duration >= StableConnection;
         if (failure is null || wasStable)

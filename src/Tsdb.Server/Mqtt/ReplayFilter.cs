@@ -1,6 +1,6 @@
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>Tells the retained messages that a subscription replays from the backlog of a session, on one connection. Not thread-safe.</summary>
+/// <summary>Distinguishes the retained messages that a subscription replays from the backlog of a session, on one connection. Not thread-safe.</summary>
 /// <remarks>
 /// By the standard, only a replay has the retain flag, but Aedes keeps it in a backlog. Aedes repeats an unacknowledged message on the next connection unless
 /// that is a replay, so a connection that does not subscribe gets the backlog alone.

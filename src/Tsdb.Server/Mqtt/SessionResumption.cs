@@ -23,7 +23,7 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
         }
         else if (mayBeEmpty)
         {
-            report.SessionLost("a connection ended before the broker said whether it had kept the session, which has delivered nothing since");
+            report.SessionLost("a connection ended before the broker reported whether it had kept the session, which has delivered nothing since");
         }
 
         bool mayHaveStrays = hadFilters ? session.IsRestored : options.ClientId is not null;

@@ -59,8 +59,8 @@ internal sealed class StoredSession
     public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken)
     {
         string[] former = [.. FormerFilters.Union(Value.Filters).Except(filters).TakeLast(MaxFormerFilters)];
-        return ChangeAsync(
-            Value with { Filters = filters, FormerFilters = former is [] ? null : former, GrantedTo = areGranted ? _owner : null }, cancellationToken);
+        string? grantedTo = areGranted ? _owner : null;
+        return ChangeAsync(Value with { Filters = filters, FormerFilters = former is [] ? null : former, GrantedTo = grantedTo }, cancellationToken);
     }
 
     public async Task ChangeAsync(MqttSession changed, CancellationToken cancellationToken)

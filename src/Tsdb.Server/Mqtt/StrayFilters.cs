@@ -10,8 +10,8 @@ namespace Tsdb.Server.Mqtt;
 
 /// <summary>Removes filters that the session has and its record lacks, as after a restore, once they double a message. Not thread-safe.</summary>
 /// <remarks>
-/// A broker cannot be asked for its filters, so all that match the topic are unsubscribed. Only the subscription identifiers of MQTT 5 tell a copy from a
-/// repeated reading. A copy also shows that the stray's own backlog has arrived, which a broker may discard with it.
+/// A broker cannot be asked for its filters, so all that match the topic are unsubscribed. Only the subscription identifiers of MQTT 5 distinguish a copy from
+/// a repeated reading. A copy also shows that the stray's own backlog has arrived, which a broker may discard with it.
 /// </remarks>
 internal sealed class StrayFilters(MqttOptions options, BrokerConnection connection, MqttReport report, TimeProvider time)
 {

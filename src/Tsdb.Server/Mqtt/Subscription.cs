@@ -53,10 +53,10 @@ internal sealed class Subscription : IDisposable
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
 
-    /// <summary>Its subscriptions, if it has left messages of Aedes to the next connection; else null.</summary>
-    public AnsweredFilters? Handover => HasWithheld && _flagsBacklog.IsCompletedSuccessfully ? Filters.Answered : null;
-
     private bool HasWithheld => _replays?.IsWithholding == true;
+
+    // It has left messages of Aedes to the next connection.
+    private bool HandsOver => HasWithheld && _flagsBacklog.IsCompletedSuccessfully;
 
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
     /// <param name="stopping">Ends the connection once the received messages are stored.</param>
@@ -188,7 +188,7 @@ internal sealed class Subscription : IDisposable
             List<Delivery> resolved = await replays.ApplyAsync(batch);
             await _writer.StoreAsync(await strays.WithoutCopiesAsync(resolved, session.Value.Filters, _aborted.Token), _aborted.Token);
             await _connection.AcknowledgeAsync(resolved, _aborted.Token);
-            if (Handover is not null)
+            if (HandsOver)
             {
                 // The queue stays open until the connection has ended, for the QoS 0 messages.
                 await _subscribing;
@@ -196,7 +196,7 @@ internal sealed class Subscription : IDisposable
             }
         }
 
-        WasEndedByBroker = _connection.EndReason is not null && Handover is null;
+        WasEndedByBroker = _connection.EndReason is not null && !HandsOver;
         if (!WasEndedByBroker)
         {
             await _connection.CloseAsync(_aborted.Token);
