@@ -36,6 +36,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
+    private readonly BatchPace _pace = new(time);
     private long _bytes;
     private long _count;
     private long _flaggedCount;
@@ -92,11 +93,13 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
         _batch.Clear();
         await _messages.Reader.WaitToReadAsync(cancellationToken);
+        await _pace.WaitAsync(cancellationToken);
         for (long bytes = 0; bytes < MaxBatchBytes && _messages.Reader.TryRead(out Delivery? next); bytes += next.SizeBytes)
         {
             _batch.Add(next);
         }
 
+        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
         return _batch;
     }
 

@@ -12,7 +12,7 @@ using Tsdb.Server.Mqtt;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
-/// <summary>The long waits of the subscriber, on a simulated clock.</summary>
+/// <summary>The waits of the subscriber, on a simulated clock.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class MqttTimeLimitTests : IDisposable
 {
@@ -52,6 +52,25 @@ public sealed class MqttTimeLimitTests : IDisposable
         Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromSeconds(endSeconds)));
     }
 
+    [TestCase(32, MqttQualityOfServiceLevel.AtLeastOnce, 0)]
+    [TestCase(200, MqttQualityOfServiceLevel.AtLeastOnce, 4)]
+    [TestCase(1000, MqttQualityOfServiceLevel.AtLeastOnce, 10)]
+    [TestCase(1000, MqttQualityOfServiceLevel.AtMostOnce, 0)]
+    public async Task MessageQueue_DelaysTheNextBatch_OnlyAsFarAsTheBrokersWindowAllows(int firstBatch, MqttQualityOfServiceLevel level, int delayMs)
+    {
+        var queue = new MessageQueue(_report, new SteppingClock(_time, onStep: _ => { }));
+        Enumerable.Repeat(Message(isRetained: false, level), firstBatch).ToList().ForEach(queue.Add);
+        Assert.That(await queue.TakeAsync(CancellationToken.None), Has.Count.EqualTo(firstBatch));
+
+        queue.Add(Message(isRetained: false));
+        await queue.TakeAsync(CancellationToken.None);
+        Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromMilliseconds(delayMs)));
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        queue.Add(Message(isRetained: false));
+        Assert.That(queue.TakeAsync(CancellationToken.None).IsCompleted, Is.True, "A message after a pause does not wait.");
+    }
+
     [TestCase(0, new[] { 1, 2, 4, 8, 16, 30, 30 })]
     [TestCase(15, new[] { 1, 1, 1, 1, 1, 1, 1 })]
     public void ReconnectionPause_GrowsOnlyWhileConnectionsFailQuickly(int connectionSeconds, int[] pauseSeconds)
@@ -64,9 +83,9 @@ public sealed class MqttTimeLimitTests : IDisposable
         Assert.That(pause.After(TimeSpan.Zero, hasFailed: false), Is.EqualTo(TimeSpan.Zero));
     }
 
-    private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained) => new(
+    private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained, MqttQualityOfServiceLevel level = MqttQualityOfServiceLevel.AtLeastOnce) => new(
         "client",
-        new MqttApplicationMessage { Topic = "busy/a", Retain = isRetained, QualityOfServiceLevel = MqttQualityOfServiceLevel.AtLeastOnce },
+        new MqttApplicationMessage { Topic = "busy/a", Retain = isRetained, QualityOfServiceLevel = level },
         new MqttPublishPacket(),
         (_, _) => Task.CompletedTask);
 
