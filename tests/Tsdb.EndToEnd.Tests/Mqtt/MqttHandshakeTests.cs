@@ -16,6 +16,8 @@ public sealed class MqttHandshakeTests
     private const int AedesResults = 1; // for the probe
     private const int StandardResults = 2;
 
+    private static readonly byte[] Burst = [.. Enumerable.Repeat((byte[])[0x30, 6, 0, 3, .. "m/a1"u8], 200).SelectMany(message => message)]; // with QoS 0
+
     private TemporaryDirectory _directory = null!;
     private TcpListener _listener = null!;
 
@@ -80,9 +82,7 @@ public sealed class MqttHandshakeTests
         {
             await GrantAsync(first.GetStream());
             await first.GetStream().WriteAsync(Message(7, isRetained: true));
-            Assert.That(await ReadPacketAsync(first.GetStream()), Is.EqualTo((byte[])[0xC0, 0]), "PINGREQ, which precedes DISCONNECT");
-            await first.GetStream().WriteAsync((byte[])[0xD0, 0]);
-            Assert.That(await ReadPacketAsync(first.GetStream()), Is.EqualTo((byte[])[0xE0, 0]), "DISCONNECT");
+            await AnswerClosingAsync(first.GetStream());
         }
 
         using TcpClient second = await ResumeAsync(Message(1));
@@ -131,11 +131,61 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
+    public async Task Start_WithARefusalOnAFullDisk_ReportsTheRefusal()
+    {
+        using SmallDisk disk = SmallDisk.TryMount(_directory["data"], mebibytes: 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
+        await using ServerProcess server = await StartAsync();
+        using TcpClient refused = await _listener.AcceptTcpClientAsync();
+        await ReadPacketAsync(refused.GetStream());
+
+        disk.Fill();
+        await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
+
+        await Eventually.HoldsAsync(
+            () => Task.FromResult(server.Output.Contains("the broker has refused the connection", StringComparison.Ordinal)),
+            Eventually.MaxWait,
+            () => server.Output);
+    }
+
+    [Test]
+    public async Task Reconnection_ForAFullQueue_DoesNotSubscribeAgain()
+    {
+        const int QueueBytes = 32 << 20;
+        await SubscribeAndKillAsync(StandardResults);
+        await using ServerProcess server = await StartAsync();
+        using (TcpClient first = await ResumeAsync())
+        {
+            await GrantAsync(first.GetStream());
+            await Subscriber.UntilConnectedAsync(server);
+            await LimitRateAsync("1");
+            await Eventually.HoldsAsync(() => StallsAfterBurstAsync(first.GetStream()), Eventually.MaxWait, () => server.Output);
+            byte[] tooLarge = [0x32, 0x87, 0x80, 0x80, 0x10, 0, 3, .. "m/a"u8, 0, 1, .. new byte[QueueBytes]];
+            await first.GetStream().WriteAsync((byte[])[.. tooLarge, .. Burst]);
+            await Subscriber.UntilAsync(server, status => status.GetProperty("dropped").GetInt64() > 0);
+            await LimitRateAsync("none");
+            await AnswerClosingAsync(first.GetStream());
+        }
+
+        using TcpClient second = await ResumeAsync();
+
+        await Subscriber.UntilConnectedAsync(server); // which a renewal without an answer would prevent
+        Assert.That(second.Available, Is.Zero);
+
+        async Task LimitRateAsync(string rate) =>
+            (await server.Client.PutAsync($"/api/v1/admin/tenants?name=default&samples_per_second={rate}", content: null)).EnsureSuccessStatusCode();
+
+        async Task<bool> StallsAfterBurstAsync(NetworkStream stream)
+        {
+            await stream.WriteAsync(Burst);
+            return (await Subscriber.StatusAsync(server)).TryGetProperty("error", out _);
+        }
+    }
+
+    [Test]
     public async Task Restart_WithABusyBacklogBeforeTheRenewal_ReportsNoError()
     {
         await SubscribeAndKillAsync(StandardResults);
         await using ServerProcess server = await StartAsync();
-        byte[] burst = [.. Enumerable.Repeat((byte[])[0x30, 6, 0, 3, .. "m/a1"u8], 200).SelectMany(message => message)]; // with QoS 0
         JsonElement status = default;
 
         // No renewal is granted, so only a busy backlog leads to this status. If a pause lets the renewal start, the next connection gets the bursts.
@@ -148,7 +198,7 @@ public sealed class MqttHandshakeTests
             using TcpClient client = await ResumeAsync();
             do
             {
-                await client.GetStream().WriteAsync(burst);
+                await client.GetStream().WriteAsync(Burst);
                 status = await Subscriber.StatusAsync(server);
             }
             while (!status.GetProperty("connected").GetBoolean() && client.Available == 0);
@@ -212,6 +262,13 @@ public sealed class MqttHandshakeTests
         await GrantAsync(stream, results);
         byte[] unsubscribe = await ReadPacketAsync(stream);
         await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
+    }
+
+    private static async Task AnswerClosingAsync(NetworkStream stream)
+    {
+        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0xC0, 0]), "PINGREQ, which precedes DISCONNECT");
+        await stream.WriteAsync((byte[])[0xD0, 0]);
+        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0xE0, 0]), "DISCONNECT");
     }
 
     private static async Task GrantAsync(NetworkStream stream, int filters = 1)
