@@ -113,6 +113,8 @@ internal sealed partial class MqttReport
         Warn("A replay may have displaced messages", reason);
     }
 
+    public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });
+
     public void Dropped(int count, string reason)
     {
         Change(now => now with { Dropped = now.Dropped + count });

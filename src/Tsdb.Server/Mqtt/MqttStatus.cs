@@ -27,6 +27,9 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("QoS 0 messages that were received but could not be kept.")]
     public long Dropped { get; init; }
 
+    [Description("Copies that were skipped, of messages that an unknown filter had doubled.")]
+    public long SkippedCopies { get; init; }
+
     [Description("Connections at which the broker had lost the session, or may have, and so any messages in it.")]
     public long SessionsLost { get; init; }
 

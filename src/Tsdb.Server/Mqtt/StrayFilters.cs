@@ -44,6 +44,7 @@ internal sealed class StrayFilters(MqttOptions options, BrokerConnection connect
             if (isCopy && !isFirstOfFilter)
             {
                 _previous = null; // which has no further copy
+                report.SkippedCopy();
                 continue;
             }
 

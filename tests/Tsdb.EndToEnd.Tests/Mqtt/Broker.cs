@@ -92,6 +92,15 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         }
     }
 
+    /// <summary>Adds a filter to the session of an absent client, in MQTT 5.</summary>
+    public async Task AddFilterAsync(string clientId, string filter)
+    {
+        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
+        MqttClientOptionsBuilder options = new MqttClientOptionsBuilder().WithTcpServer("127.0.0.1", Port).WithClientId(clientId);
+        await client.ConnectAsync(options.WithCleanStart(false).WithSessionExpiryInterval(uint.MaxValue).Build());
+        await client.SubscribeAsync(filter, MqttQualityOfServiceLevel.AtLeastOnce);
+    }
+
     public async ValueTask DisposeAsync()
     {
         using Process? running = _process;

@@ -66,6 +66,23 @@ public sealed class MqttRenewalTests
     }
 
     [Test]
+    public async Task Restart_WithABacklogThatAnUnknownFilterHasDoubled_CountsTheSkippedCopies()
+    {
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await RunAsync(broker, [Narrow], "--mqtt-client-id", "site");
+        await broker.AddFilterAsync("site", "m/#");
+        await broker.PublishAsync("m/a/queued", Enumerable.Range(1, 10).Select(i => $"{{\"n\":{i}}}"));
+
+        await using ServerProcess server = await StartAsync(broker, [Narrow], "--mqtt-client-id", "site");
+        await Subscriber.UntilAsync(server, status => status.GetProperty("skippedCopies").GetInt64() >= 9);
+        await broker.PublishAsync("m/a/last", ["{\"n\":1000}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 1000);
+        long skipped = (await Subscriber.StatusAsync(server)).GetProperty("skippedCopies").GetInt64();
+        Assert.That((await Subscriber.NumberAsync(server, SumAll), skipped), Is.AnyOf((1055L, 10L), (1056L, 9L)), "The first copy may be kept.");
+    }
+
+    [Test]
     public async Task Start_OnAedesAfterARollbackOfTheDirectory_SubscribesToTheFilterThatWasRemovedSince()
     {
         string[] arguments = ["--mqtt-protocol", "3.1.1"];
