@@ -17,9 +17,6 @@ internal sealed class ReplayWatch(MqttReport report)
     /// <summary>True from before the first QoS 1 subscription is sent.</summary>
     public bool HasSubscribed => _requests is not [];
 
-    /// <summary>True if a full queue at the broker would be a loss.</summary>
-    public bool ReportsOverflow { private get; set; }
-
     /// <summary>Notes a QoS 1 subscription, before it is sent.</summary>
     public void Subscribing(string filter) => _requests = [.. _requests, new Request(filter, Volatile.Read(ref _acknowledged))];
 
@@ -44,11 +41,11 @@ internal sealed class ReplayWatch(MqttReport report)
     /// <remarks>The broker queues a replay at once, behind all that is unacknowledged. So the queue was as long as the position of its last message.</remarks>
     public void EndReplay()
     {
-        if (ReportsOverflow && _replay is { Position: >= MinFullQueue and <= MaxFullQueue, Cause.Filter: var filter })
+        if (_replay is { Position: >= MinFullQueue and <= MaxFullQueue, Cause.Filter: var filter })
         {
             report.LargeReplay(
                 $"the retained messages of {filter} seem to have filled the broker's queue of {MinFullQueue}, which then drops new ones; "
-                + $"use MQTT 5, raise that limit, or set {MqttSettings.AlwaysRenew.Key} to false");
+                + "use MQTT 5, or raise that limit");
         }
 
         _replay = null;

@@ -105,7 +105,6 @@ internal sealed class Subscription : IDisposable
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
-        _replayWatch.ReportsOverflow = isPresent; // a new session has nothing to lose
         _flagsBacklog = FlagsBacklogAsync(session, isPresent);
         _storing = StoreAsync(session, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try

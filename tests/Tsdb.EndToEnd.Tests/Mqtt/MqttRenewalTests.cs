@@ -135,14 +135,15 @@ public sealed class MqttRenewalTests
         Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero);
     }
 
-    [TestCase(900, 1000, 0)]
-    [TestCase(1500, 1000, 1)]
-    [TestCase(1500, 2000, 0)]
-    public async Task Restart_WithAnAddedPattern_ReportsAReplayThatFillsTheDefaultQueue(int topics, int queueLength, int reports)
+    [TestCase(900, 1000, true, 0)]
+    [TestCase(1500, 1000, true, 1)]
+    [TestCase(1500, 1000, false, 1)]
+    [TestCase(1500, 2000, true, 0)]
+    public async Task Start_WithANewPattern_ReportsAReplayThatFillsTheDefaultQueue(int topics, int queueLength, bool hasSession, int reports)
     {
         await using Broker broker = await Broker.StartAsync(_directory.Path, $"max_queued_messages {queueLength}");
         await broker.RetainAsync(topics);
-        await RunAsync(broker, [Narrow], "--mqtt-protocol", "3.1.1");
+        await (hasSession ? RunAsync(broker, [Narrow], "--mqtt-protocol", "3.1.1") : Task.CompletedTask);
 
         await using ServerProcess server = await StartAsync(broker, [Narrow, Retained], "--mqtt-protocol", "3.1.1");
         await Subscriber.UntilHandledAsync(server, Math.Min(topics, queueLength));
