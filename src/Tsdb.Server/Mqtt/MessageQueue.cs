@@ -27,14 +27,17 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// <summary>The messages of one connection, from their receipt until they are stored. One writer and one reader.</summary>
 /// <remarks>
 /// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
-/// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue.
+/// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue. The QoS 0 messages that arrive
+/// meanwhile are late: they are stored after the connection has ended.
 /// </remarks>
 internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 {
     private const int MaxBytes = 32 << 20;
     private const int MaxBatchBytes = 2 << 20;
+    private const int MaxBatchMessages = 1000; // which limits the repeats after a crash, on a broker without a window
 
     private readonly Channel<Delivery> _messages = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
+    private readonly Channel<Delivery> _late = Channel.CreateUnbounded<Delivery>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<Delivery> _batch = [];
     private readonly BatchPace _pace = new(time);
     private long _bytes;
@@ -57,7 +60,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         Interlocked.Increment(ref _count);
         Interlocked.Add(ref _flaggedCount, delivery.Message.Retain ? 1 : 0);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
-        if (fits && _messages.Writer.TryWrite(delivery))
+        if (fits && TryQueue(delivery))
         {
             Interlocked.Add(ref _bytes, delivery.SizeBytes);
         }
@@ -88,33 +91,54 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     }
 
     /// <summary>Releases the last batch, and waits for the next. It is empty once the queue is closed and drained.</summary>
-    public async Task<List<Delivery>> TakeAsync(CancellationToken cancellationToken)
-    {
-        Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
-        _batch.Clear();
-        await _messages.Reader.WaitToReadAsync(cancellationToken);
-        await _pace.WaitAsync(cancellationToken);
-        for (long bytes = 0; bytes < MaxBatchBytes && _messages.Reader.TryRead(out Delivery? next); bytes += next.SizeBytes)
-        {
-            _batch.Add(next);
-        }
+    public Task<List<Delivery>> TakeAsync(CancellationToken cancellationToken) => TakeAsync(_messages, cancellationToken);
 
-        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
-        return _batch;
+    /// <summary>Does the same for the late messages, and accepts no more of them.</summary>
+    public Task<List<Delivery>> TakeLateAsync(CancellationToken cancellationToken)
+    {
+        _late.Writer.TryComplete();
+        return TakeAsync(_late, cancellationToken);
     }
 
-    /// <summary>Closes the queue, and counts the messages that are lost with it.</summary>
+    /// <summary>Closes the queue, and reports the messages that are lost with it, or may be stored again.</summary>
     public void Abandon()
     {
-        Close();
-        while (_messages.Reader.TryRead(out Delivery? next))
+        if (_batch.Count(delivery => !delivery.IsUnrepeatable) is > 0 and var interrupted)
         {
-            _batch.Add(next);
+            report.Warn("Messages may be stored twice", $"the subscriber stopped during a batch of {interrupted}, which the broker will repeat");
+        }
+
+        foreach (Channel<Delivery> channel in new[] { _messages, _late })
+        {
+            channel.Writer.TryComplete();
+            while (channel.Reader.TryRead(out Delivery? next))
+            {
+                _batch.Add(next);
+            }
         }
 
         int lost = _batch.Count(delivery => delivery is { IsUnrepeatable: true, Message.Retain: false }); // a replay is no loss
         report.Dropped(lost, "they could not be stored before the subscriber stopped");
         _batch.Clear();
         Volatile.Write(ref _bytes, 0);
+    }
+
+    private bool TryQueue(Delivery delivery) => _messages.Writer.TryWrite(delivery) || (delivery.IsUnrepeatable && _late.Writer.TryWrite(delivery));
+
+    private async Task<List<Delivery>> TakeAsync(ChannelReader<Delivery> source, CancellationToken cancellationToken)
+    {
+        Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
+        _batch.Clear();
+        await source.WaitToReadAsync(cancellationToken);
+        await _pace.WaitAsync(cancellationToken);
+        long bytes = 0;
+        while (bytes < MaxBatchBytes && _batch.Count < MaxBatchMessages && source.TryRead(out Delivery? next))
+        {
+            _batch.Add(next);
+            bytes += next.SizeBytes;
+        }
+
+        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
+        return _batch;
     }
 }

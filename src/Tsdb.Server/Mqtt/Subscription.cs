@@ -184,12 +184,9 @@ internal sealed class Subscription : IDisposable
         var strays = new StrayFilters(_options, _connection, _report, _time);
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            List<Delivery> resolved = await replays.ApplyAsync(batch);
-            await _writer.StoreAsync(await strays.WithoutCopiesAsync(resolved, session.Value.Filters, _aborted.Token), _aborted.Token);
-            await _connection.AcknowledgeAsync(resolved, _aborted.Token);
+            await _connection.AcknowledgeAsync(await StoreBatchAsync(batch), _aborted.Token);
             if (HandsOver)
             {
-                // The queue stays open until the connection has ended, for the QoS 0 messages.
                 await _subscribing;
                 await _connection.CloseAsync(_aborted.Token);
             }
@@ -199,6 +196,19 @@ internal sealed class Subscription : IDisposable
         if (!WasEndedByBroker)
         {
             await _connection.CloseAsync(_aborted.Token);
+        }
+
+        while (await _queue.TakeLateAsync(_aborted.Token) is [_, ..] late)
+        {
+            await StoreBatchAsync(late);
+        }
+
+        // Returns the messages to acknowledge.
+        async Task<List<Delivery>> StoreBatchAsync(List<Delivery> batch)
+        {
+            List<Delivery> resolved = await replays.ApplyAsync(batch);
+            await _writer.StoreAsync(await strays.WithoutCopiesAsync(resolved, session.Value.Filters, _aborted.Token), _aborted.Token);
+            return resolved;
         }
     }
 

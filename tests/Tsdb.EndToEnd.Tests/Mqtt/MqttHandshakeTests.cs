@@ -148,7 +148,7 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
-    public async Task Reconnection_ForAFullQueue_DoesNotSubscribeAgain()
+    public async Task Reconnection_ForAFullQueue_StoresTheLateQos0Messages_AndDoesNotSubscribeAgain()
     {
         const int QueueBytes = 32 << 20;
         await SubscribeAndKillAsync(StandardResults);
@@ -159,8 +159,9 @@ public sealed class MqttHandshakeTests
             await Subscriber.UntilConnectedAsync(server);
             await LimitRateAsync("1");
             await Eventually.HoldsAsync(() => StallsAfterBurstAsync(first.GetStream()), Eventually.MaxWait, () => server.Output);
-            byte[] tooLarge = [0x32, 0x87, 0x80, 0x80, 0x10, 0, 3, .. "m/a"u8, 0, 1, .. new byte[QueueBytes]];
-            await first.GetStream().WriteAsync((byte[])[.. tooLarge, .. Burst]);
+            byte[] tooLarge = [0x87, 0x80, 0x80, 0x10, 0, 3, .. "m/a"u8, 0, 1, .. new byte[QueueBytes]];
+            await first.GetStream().WriteAsync((byte[])[0x32, .. tooLarge]); // with QoS 1, which closes the queue
+            await first.GetStream().WriteAsync((byte[])[0x30, 6, 0, 3, .. "m/b7"u8, 0x30, .. tooLarge]); // with QoS 0
             await Subscriber.UntilAsync(server, status => status.GetProperty("dropped").GetInt64() > 0);
             await LimitRateAsync("none");
             await AnswerClosingAsync(first.GetStream());
@@ -170,6 +171,8 @@ public sealed class MqttHandshakeTests
 
         await Subscriber.UntilConnectedAsync(server); // which a renewal without an answer would prevent
         Assert.That(second.Available, Is.Zero);
+        Assert.That(await Subscriber.NumberAsync(server, $"{SumAll} WHERE device = 'b'"), Is.EqualTo(7));
+        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("dropped").GetInt64(), Is.EqualTo(1));
 
         async Task LimitRateAsync(string rate) =>
             (await server.Client.PutAsync($"/api/v1/admin/tenants?name=default&samples_per_second={rate}", content: null)).EnsureSuccessStatusCode();

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MQTTnet;
 using MQTTnet.Packets;
@@ -9,6 +8,7 @@ using MQTTnet.Protocol;
 using Tsdb.Ingest.Messages;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Mqtt;
+using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
@@ -18,6 +18,7 @@ public sealed class MqttTimeLimitTests : IDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly FakeTimeProvider _time = new();
+    private readonly ListLogger<MqttReport> _log = new();
     private readonly MqttReport _report;
 
     public MqttTimeLimitTests()
@@ -35,7 +36,7 @@ public sealed class MqttTimeLimitTests : IDisposable
             AlwaysRenew = true,
             Token = null,
         };
-        _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, NullLogger<MqttReport>.Instance);
+        _report = new MqttReport(options, _services.GetRequiredService<IMeterFactory>(), _time, _log);
     }
 
     public void Dispose() => _services.Dispose();
@@ -69,6 +70,18 @@ public sealed class MqttTimeLimitTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(1));
         queue.Add(Message(isRetained: false));
         Assert.That(queue.TakeAsync(CancellationToken.None).IsCompleted, Is.True, "A message after a pause does not wait.");
+    }
+
+    [Test]
+    public async Task MessageQueue_AbandonedDuringABatch_WarnsOfAtMostAThousandRepeats()
+    {
+        var queue = new MessageQueue(_report, _time);
+        Enumerable.Repeat(Message(isRetained: false), 2500).ToList().ForEach(queue.Add);
+        await queue.TakeAsync(CancellationToken.None);
+
+        queue.Abandon();
+
+        Assert.That(_log.Messages.Single().Message, Does.Contain("may be stored twice: the subscriber stopped during a batch of 1000,"));
     }
 
     [TestCase(0, new[] { 1, 2, 4, 8, 16, 30, 30 })]
