@@ -46,6 +46,8 @@ internal sealed class BrokerConnection : IDisposable
     /// <summary>Null while the connection lasts.</summary>
     public string? EndReason { get; private set; }
 
+    public bool IsConnected => _client.IsConnected;
+
     /// <summary>True if the broker marks each message with the <see cref="IdentifierOf">identifier</see> of its subscription.</summary>
     public bool HasIdentifiers { get; private set; }
 

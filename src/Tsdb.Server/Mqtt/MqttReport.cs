@@ -60,8 +60,6 @@ internal sealed partial class MqttReport
     /// <summary>That of the last connection.</summary>
     public MessageQueue? Queue { private get; set; }
 
-    public bool IsConnected => Read().Connected;
-
     public MqttStatus Read()
     {
         lock (_gate)

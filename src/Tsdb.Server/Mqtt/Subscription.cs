@@ -98,7 +98,7 @@ internal sealed class Subscription : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _aborted.Token);
         await Task.Delay(Timeout.InfiniteTimeSpan, _time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _queue.Close();
-        _aborted.CancelAfter(_queue.Bytes > 0 || _report.IsConnected ? DrainTimeout : TimeSpan.Zero);
+        _aborted.CancelAfter(_queue.Bytes > 0 || _connection.IsConnected ? DrainTimeout : TimeSpan.Zero);
     }
 
     private async Task StartAsync()

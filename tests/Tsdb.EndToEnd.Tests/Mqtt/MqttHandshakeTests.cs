@@ -185,6 +185,19 @@ public sealed class MqttHandshakeTests
     }
 
     [Test]
+    public async Task Stop_DuringARenewal_ClosesTheConnectionInOrder()
+    {
+        await SubscribeAndKillAsync(StandardResults);
+        await using ServerProcess server = await StartAsync();
+        using TcpClient client = await ResumeAsync();
+        Assert.That((await ReadPacketAsync(client.GetStream()))[0], Is.EqualTo(Subscribe));
+
+        await server.TerminateAsync();
+
+        await AnswerClosingAsync(client.GetStream());
+    }
+
+    [Test]
     public async Task Restart_WithABusyBacklogBeforeTheRenewal_ReportsNoError()
     {
         await SubscribeAndKillAsync(StandardResults);
