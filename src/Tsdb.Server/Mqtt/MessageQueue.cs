@@ -52,6 +52,8 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>The number of those with the retain flag.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
+    private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
+
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public void Add(MqttApplicationMessageReceivedEventArgs received)
     {
@@ -103,7 +105,8 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>Closes the queue, and reports the messages that are lost with it, or may be stored again.</summary>
     public void Abandon()
     {
-        if (_batch.Count(delivery => !delivery.IsUnrepeatable) is > 0 and var interrupted)
+        int interrupted = RepeatableInBatch;
+        if (interrupted > 0)
         {
             report.Warn("Messages may be stored twice", $"the subscriber stopped during a batch of {interrupted}, which the broker will repeat");
         }
@@ -123,7 +126,15 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         Volatile.Write(ref _bytes, 0);
     }
 
-    private bool TryQueue(Delivery delivery) => _messages.Writer.TryWrite(delivery) || (delivery.IsUnrepeatable && _late.Writer.TryWrite(delivery));
+    private bool TryQueue(Delivery delivery)
+    {
+        if (_messages.Writer.TryWrite(delivery))
+        {
+            return true;
+        }
+
+        return delivery.IsUnrepeatable && _late.Writer.TryWrite(delivery);
+    }
 
     private async Task<List<Delivery>> TakeAsync(ChannelReader<Delivery> source, CancellationToken cancellationToken)
     {
@@ -138,7 +149,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             bytes += next.SizeBytes;
         }
 
-        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
+        _pace.Start(RepeatableInBatch);
         return _batch;
     }
 }

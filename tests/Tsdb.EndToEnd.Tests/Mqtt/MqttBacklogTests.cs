@@ -178,7 +178,8 @@ public sealed class MqttBacklogTests
 
         async Task<long> CountReplaysAsync(string name)
         {
-            await using ServerProcess server = await Subscriber.StartAsync(_directory[name], broker, [Topic], "--mqtt-protocol", "3.1.1", Subscriber.NoRenewals);
+            await using ServerProcess server =
+                await Subscriber.StartAsync(_directory[name], broker, [Topic], "--mqtt-protocol", "3.1.1", Subscriber.NoRenewals);
             await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _));
             string marker = $"{Guid.NewGuid()}";
             await broker.PublishAsync($"m/{marker}", ["{\"n\":1}"]); // which follows any replay

@@ -12,10 +12,12 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
-/// <summary>The waits of the subscriber, on a simulated clock.</summary>
+/// <summary>The waits and batches of the subscriber, on a simulated clock.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class MqttTimeLimitTests : IDisposable
 {
+    private const MqttQualityOfServiceLevel Qos1 = MqttQualityOfServiceLevel.AtLeastOnce;
+
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly FakeTimeProvider _time = new();
     private readonly ListLogger<MqttReport> _log = new();
@@ -53,9 +55,9 @@ public sealed class MqttTimeLimitTests : IDisposable
         Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromSeconds(endSeconds)));
     }
 
-    [TestCase(32, MqttQualityOfServiceLevel.AtLeastOnce, 0)]
-    [TestCase(200, MqttQualityOfServiceLevel.AtLeastOnce, 4)]
-    [TestCase(1000, MqttQualityOfServiceLevel.AtLeastOnce, 10)]
+    [TestCase(32, Qos1, 0)]
+    [TestCase(200, Qos1, 4)]
+    [TestCase(1000, Qos1, 10)]
     [TestCase(1000, MqttQualityOfServiceLevel.AtMostOnce, 0)]
     public async Task MessageQueue_DelaysTheNextBatch_OnlyAsFarAsTheBrokersWindowAllows(int firstBatch, MqttQualityOfServiceLevel level, int delayMs)
     {
@@ -96,7 +98,7 @@ public sealed class MqttTimeLimitTests : IDisposable
         Assert.That(pause.After(TimeSpan.Zero, hasFailed: false), Is.EqualTo(TimeSpan.Zero));
     }
 
-    private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained, MqttQualityOfServiceLevel level = MqttQualityOfServiceLevel.AtLeastOnce) => new(
+    private static MqttApplicationMessageReceivedEventArgs Message(bool isRetained, MqttQualityOfServiceLevel level = Qos1) => new(
         "client",
         new MqttApplicationMessage { Topic = "busy/a", Retain = isRetained, QualityOfServiceLevel = level },
         new MqttPublishPacket(),
