@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -134,17 +135,27 @@ public sealed class MqttHandshakeTests
     public async Task Start_WithARefusalOnAFullDisk_ReportsTheRefusal()
     {
         using SmallDisk disk = SmallDisk.TryMount(_directory["data"], mebibytes: 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
-        await using ServerProcess server = await StartAsync();
+        await using ServerProcess server = await StartAsync("--storage-shard-count", "1");
         using TcpClient refused = await _listener.AcceptTcpClientAsync();
         await ReadPacketAsync(refused.GetStream());
 
         disk.Fill();
+        await Eventually.HoldsAsync(IsWriteRefusedAsync, Eventually.MaxWait, () => server.Output);
         await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
 
-        await Eventually.HoldsAsync(
-            () => Task.FromResult(server.Output.Contains("the broker has refused the connection", StringComparison.Ordinal)),
-            Eventually.MaxWait,
-            () => server.Output);
+        await Eventually.HoldsAsync(() => Task.FromResult(IsLogged("No connection to")), Eventually.MaxWait, () => server.Output);
+        Assert.That(IsLogged("the broker has refused the connection"), Is.True, server.Output);
+
+        bool IsLogged(string text) => server.Output.Contains(text, StringComparison.Ordinal);
+
+        // It uses up the preallocated space of the only WAL, which also takes the state.
+        async Task<bool> IsWriteRefusedAsync()
+        {
+            IEnumerable<string> strings = Enumerable.Range(0, 50).Select(i => $"m v=\"{RandomNumberGenerator.GetHexString(60_000)}\" {i}\n");
+            using var lines = new StringContent(string.Concat(strings));
+            using HttpResponseMessage response = await server.Client.PostAsync("/write?db=home&precision=s", lines);
+            return response.StatusCode == HttpStatusCode.ServiceUnavailable;
+        }
     }
 
     [Test]
