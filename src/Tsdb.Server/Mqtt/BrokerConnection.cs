@@ -91,20 +91,22 @@ internal sealed class BrokerConnection : IDisposable
         throw new MqttCommunicationException($"the broker has refused the connection ({result.ResultCode}){advice}");
     }
 
-    /// <summary>Subscribes with QoS 1 and without retained messages, and unsubscribes. Returns what the broker has not granted; null if nothing.</summary>
+    /// <summary>Subscribes with QoS 1 and without retained messages, and unsubscribes.</summary>
     /// <remarks>
     /// Neither waits for the other, because a broker may send two copies while it has both of two overlapping filters. Each filter has a packet of its own,
     /// because Aedes stores a forbidden one with the others of its packet, and then refuses the client.
     /// </remarks>
+    /// <returns>What the broker has not granted, or null; and in MQTT 5, the removed filters that the session had.</returns>
     /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
-    public async Task<string?> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
+    public async Task<(string? Refusal, string[] Existing)> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
         MqttRetainHandling replays = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default;
         Task<MqttClientSubscribeResult[]> results =
             Task.WhenAll(added.Select(filter => SubscribeAsync(filter, times: 1, MqttQualityOfServiceLevel.AtLeastOnce, replays, cancellationToken)));
+        Task<string[]> existing = UnsubscribeAsync(removed, cancellationToken);
         try
         {
-            await Task.WhenAll([results, .. removed.Select(filter => UnsubscribeAsync(filter, cancellationToken))]);
+            await Task.WhenAll(results, existing);
         }
         catch (MqttCommunicationException error) when (added is not [])
         {
@@ -112,8 +114,9 @@ internal sealed class BrokerConnection : IDisposable
                 $"{error.GetBaseException().Message.TrimEnd('.')} while subscribing; if that repeats, check the permission for {string.Join(", ", added)}");
         }
 
-        return (await results).SelectMany(result => result.Items).Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
+        string? refusal = (await results).SelectMany(result => result.Items).Where(item => item.ResultCode != MqttClientSubscribeResultCode.GrantedQoS1)
             .Select(item => $"the broker has not granted QoS 1 for {item.TopicFilter.Topic} ({item.ResultCode})").FirstOrDefault();
+        return (refusal, await existing);
     }
 
     /// <summary>Subscribes with QoS 0, and with retained messages.</summary>
@@ -134,12 +137,13 @@ internal sealed class BrokerConnection : IDisposable
         }
     }
 
-    /// <summary>Unsubscribes. In MQTT 5, it returns true if the session had the filter.</summary>
-    public async Task<bool> UnsubscribeAsync(string filter, CancellationToken cancellationToken)
+    /// <summary>Unsubscribes, with a packet for each filter. In MQTT 5, it returns those that the session had.</summary>
+    public async Task<string[]> UnsubscribeAsync(string[] filters, CancellationToken cancellationToken)
     {
-        var options = new MqttClientUnsubscribeOptions { TopicFilters = [filter] };
-        MqttClientUnsubscribeResult result = await _client.UnsubscribeAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
-        return result.Items.Single().ResultCode == MqttClientUnsubscribeResultCode.Success;
+        IEnumerable<Task<MqttClientUnsubscribeResult>> requests =
+            filters.Select(filter => _client.UnsubscribeAsync(new MqttClientUnsubscribeOptions { TopicFilters = [filter] }, CancellationToken.None));
+        MqttClientUnsubscribeResult[] results = await Task.WhenAll(requests).WaitAsync(cancellationToken);
+        return [.. filters.Where((_, i) => results[i].Items.Single().ResultCode == MqttClientUnsubscribeResultCode.Success)];
     }
 
     /// <summary>Acknowledges messages in order. If the connection has ended, the broker repeats them.</summary>

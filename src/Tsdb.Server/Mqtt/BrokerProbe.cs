@@ -77,7 +77,7 @@ internal sealed class BrokerProbe(BrokerConnection connection, string[] taken, T
     {
         IsUnfinished = true;
         bool answer = await subscribe();
-        await connection.UnsubscribeAsync(filter, cancellationToken);
+        await connection.UnsubscribeAsync([filter], cancellationToken);
         IsUnfinished = false;
         return answer;
     }

@@ -3,19 +3,22 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>The subscriptions that the broker has answered.</summary>
+/// <summary>The subscriptions that the broker has answered, or that its markers prove.</summary>
 /// <param name="Filters">Their filters.</param>
 /// <param name="Refusal">What it has not granted; null if nothing.</param>
 internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 {
     public static AnsweredFilters None { get; } = new([], null);
+
+    /// <summary>The filters, unless one of them is refused.</summary>
+    public string[] Granted => Refusal is null ? Filters : [];
 }
 
 /// <summary>Gives the session the filters of the patterns, on one connection. Single use.</summary>
 /// <remarks>
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
 /// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or on an operator's command. Without that command, no filter is
-/// removed while one of the <see cref="SessionMarkers"/> remains.
+/// removed while a marker remains that this server knows of.
 /// </remarks>
 internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe)
 {
@@ -27,8 +30,8 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     private volatile string[] _dropped = []; // the other unwanted ones
     private StoredSession _session = null!;
     private SessionMarkers _markers = null!;
+    private FormerFilters _former = null!;
     private string[] _deferred = [];
-    private string[] _former = []; // not yet unsubscribed on this connection
     private bool _defersReplacement;
     private bool _mayReplace; // without an operator
     private bool _wasGranted; // the broker has the recorded filters, unless it has lost data
@@ -40,7 +43,9 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
 
     /// <summary>True if <see cref="RetryAsync"/> is due.</summary>
-    public bool WaitsForMarkers => _dropped is not [] || (_mayReplace && _outdated is not []);
+    public bool IsRetryDue => WaitsForMarkers || _former.AreDue(Answered.Filters);
+
+    private bool WaitsForMarkers => _dropped is not [] || (_mayReplace && _outdated is not []);
 
     private string[] Unwanted => [.. _outdated, .. _dropped];
 
@@ -57,12 +62,12 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <param name="cancellationToken">Aborts the update.</param>
     public async Task SubscribeAsync(StoredSession session, SessionMarkers markers, bool isPresent, bool isAedes, CancellationToken cancellationToken)
     {
-        (_session, _markers) = (session, markers);
-        await markers.CheckAsync(cancellationToken);
+        (_session, _markers, _former) = (session, markers, new FormerFilters(options, session, markers));
+        Answered = isPresent ? Answered : AnsweredFilters.None;
+        Answered = Answered with { Filters = [.. Answered.Filters.Union(await markers.CheckAsync(Answered.Granted, cancellationToken))] };
         (string[] wanted, string[] kept) = (options.Filters, isPresent ? Recorded : []);
         _outdated = [.. kept.Except(wanted).Where(filter => TopicFilters.OverlapsAny(filter, wanted))];
         string[] dropped = [.. Recorded.Except(wanted).Except(_outdated)];
-        _former = [.. session.FormerFilters.Except(wanted)];
         _wasGranted = session.IsGranted;
         string[] settled = _wasGranted && session.NeedsMarkers ? kept : [.. kept.Intersect(Answered.Filters)];
         string[] needed = [.. wanted.Except(Replacing).Except(settled)];
@@ -133,21 +138,22 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>Replaces or removes all unwanted filters, even if a marker remains.</summary>
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
-        await _markers.TryDeleteAllAsync(cancellationToken);
+        bool areUnmarked = await _markers.DeleteOrWarnAsync(Unwanted, cancellationToken);
         await ChangeAsync(Replacing, Unwanted, cancellationToken);
+        _former.Add(areUnmarked ? [] : Unwanted);
         (_outdated, _dropped) = ([], []);
     }
 
     private async Task AddAndDropAsync(string[] added, string[] dropped, CancellationToken cancellationToken)
     {
-        bool drops = dropped is [] || await _markers.TryDeleteAllAsync(cancellationToken);
+        bool drops = await _markers.TryReleaseAsync(dropped, cancellationToken);
         await ChangeAsync(added, drops ? dropped : [], cancellationToken);
         _dropped = drops ? [] : dropped;
     }
 
     private async Task ReplaceIfSafeAsync(CancellationToken cancellationToken)
     {
-        if (_mayReplace && _outdated is not [] && await _markers.TryDeleteAllAsync(cancellationToken))
+        if (_mayReplace && _outdated is not [] && await _markers.TryReleaseAsync(_outdated, cancellationToken))
         {
             await ChangeAsync(Replacing, _outdated, cancellationToken);
             _outdated = [];
@@ -157,22 +163,16 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     // A filter is recorded before it is subscribed and becomes a former one after it is unsubscribed, so that none remains after a crash.
     private async Task ChangeAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
+        string[] former = await _former.TakeAsync(Answered.Filters, added, cancellationToken);
         bool isRenewal = removed is [] && added.All(Recorded.Contains);
         await _session.SetFiltersAsync([.. Recorded.Union(added)], areGranted: _wasGranted && isRenewal, cancellationToken);
-        string? refusal = await connection.ChangeFiltersAsync(added, [.. removed, .. TakeNeedlessFormerFilters(added)], cancellationToken);
+        (string? refusal, string[] existing) = await connection.ChangeFiltersAsync(added, [.. removed, .. former], cancellationToken);
         Answered = new AnsweredFilters([.. Answered.Filters.Union(added)], refusal ?? Answered.Refusal);
+        await _former.CompleteAsync([.. existing.Intersect(former)], cancellationToken);
+        await _markers.CompleteAsync(Answered.Granted, cancellationToken); // before the grant, after which a filter without markers is not renewed
         string[] remaining = [.. Recorded.Except(removed)];
         bool areAllAnswered = _wasGranted || remaining.Concat(_deferred).All(Answered.Filters.Contains);
         await _session.SetFiltersAsync(remaining, areGranted: areAllAnswered && Answered.Refusal is null, cancellationToken);
-        await _markers.CompleteAsync(cancellationToken);
-    }
-
-    // If the broker has a former filter again, it lacks the replacement, so that must be subscribed first.
-    private string[] TakeNeedlessFormerFilters(string[] added)
-    {
-        string[] pending = [.. options.Filters.Except(Answered.Filters).Except(added)];
-        string[] needless = Array.FindAll(_former, filter => !TopicFilters.OverlapsAny(filter, pending));
-        _former = [.. _former.Except(needless)];
-        return needless;
+        _markers.ReportOmissions();
     }
 }

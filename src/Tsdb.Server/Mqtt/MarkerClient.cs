@@ -3,7 +3,7 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>Creates and deletes the sessions of <see cref="SessionMarkers"/>, each with a brief connection in MQTT 3.1.1.</summary>
+/// <summary>Creates and deletes the sessions of <see cref="FilterMarkers"/>, each with a brief connection in MQTT 3.1.1.</summary>
 internal sealed class MarkerClient(MqttOptions options)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);

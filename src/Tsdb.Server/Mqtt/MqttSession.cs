@@ -35,13 +35,17 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MarkersDisplace { get; init; }
 
-    /// <summary>The client IDs of the markers of <see cref="Filters"/>. Null if they are yet to be created, and empty if none can be used.</summary>
+    /// <summary>True from before a marker is created until all are deleted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public string[]? Markers { get; init; }
+    public bool HasMarkers { get; init; }
 
-    /// <summary>Those and the last ones before them, which a broker has again if it returns to an earlier state.</summary>
+    /// <summary>Those of <see cref="Filters"/> whose markers are complete. Null if the last connection has needed none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public string[]? UsedMarkers { get; init; }
+    public string[]? MarkedFilters { get; init; }
+
+    /// <summary>The index of the markers to visit next.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int NextMarker { get; init; }
 
     /// <summary>True from before a CONNECT until its response is recorded. Without that, the broker may have an empty session in place of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -53,9 +57,7 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
             : throw new InvalidDataException("The stored MQTT session has a version that this release cannot read.");
 
     /// <summary>Returns the record without what earlier connections have found, for a broker that may be another, or may have lost the session.</summary>
-    public MqttSession WithoutFindings() => this with { GrantedTo = null, IsAedes = null, Markers = null };
-
-    public MqttSession WithoutMarkers() => this with { AllowsMarkers = null, MarkersDisplace = false, Markers = null, UsedMarkers = null };
+    public MqttSession WithoutFindings() => this with { GrantedTo = null, IsAedes = null, MarkedFilters = MarkedFilters is null ? null : [] };
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, SessionJson.Default.MqttSession);
 }

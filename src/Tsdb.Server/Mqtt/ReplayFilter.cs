@@ -12,9 +12,17 @@ internal sealed class ReplayFilter(Task<bool> isAedes, Func<bool> hasSubscribed)
     /// <summary>True once a message is left to the next connection. So are all later ones that the broker can repeat, which keeps their order.</summary>
     public bool IsWithholding { get; private set; }
 
+    /// <summary>Leaves the later messages to the next connection.</summary>
+    public void Withhold() => IsWithholding = true;
+
     /// <summary>Returns the messages that this connection is to handle and acknowledge, with the replays marked.</summary>
     public async ValueTask<List<Delivery>> ApplyAsync(List<Delivery> batch)
     {
+        if (batch.TrueForAll(one => one.IsUnrepeatable))
+        {
+            return batch.ConvertAll(one => one.Message.Retain ? one with { IsReplay = true } : one);
+        }
+
         // A broker may end the connection for the probe, and would then repeat what was stored meanwhile.
         await ((Task)isAedes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         IsWithholding |= !isAedes.IsCompletedSuccessfully;

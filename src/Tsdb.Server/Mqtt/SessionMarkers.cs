@@ -1,113 +1,134 @@
-using System.Security.Cryptography;
 using MQTTnet.Exceptions;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>Finds out without a replay whether the broker still has the session's filters. Used by one connection, for one call at a time.</summary>
+/// <summary>Finds out by <see cref="FilterMarkers"/>, and so without a replay, whether the broker has the session's filters. For one connection.</summary>
 /// <remarks>
-/// A marker is an empty session that is created after the filters are granted, and deleted before one is removed. So a broker that has a marker has the
-/// filters too. The question for a marker creates it, so one whose answer is lost proves nothing afterwards, and the next takes its place.
+/// A server that needs no markers deletes them too when it removes a filter, since another state of it, such as a later snapshot, may have created them.
+/// Calls throw <see cref="MqttCommunicationException"/> if the connection has ended. Only <see cref="DeleteOfStraysAsync"/> may overlap another.
 /// </remarks>
 internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
 {
     /// <summary>Between the calls of <see cref="RefreshAsync"/>. Each marker is then visited well within an hour, after which a broker may expire it.</summary>
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
 
-    private const int Count = 3;
-    private const int MaxUsed = 3 * Count;
-
-    private bool _areFiltersVerified; // on this connection, by a marker or by subscribing to all
+    private readonly HashSet<string> _verified = []; // the filters that this connection has, by a marker or a subscription
+    private readonly HashSet<string> _intact = []; // those whose markers need no repair
 
     /// <summary>True if markers are needed, or are yet to be deleted.</summary>
-    public bool AreInUse => session.NeedsMarkers || Used is not [];
+    public bool AreInUse => session.NeedsMarkers || session.Value.HasMarkers;
+
+    private FilterMarkers Markers => new(client, session.Value.ClientId, ThrowIfEndedAsync);
 
     private bool AreAllowed => session.Value.AllowsMarkers == true;
 
-    private string[] Valid => session.Value.Markers ?? [];
+    private string[] Marked => session.Value.MarkedFilters ?? [];
 
-    private string[] Used => session.Value.UsedMarkers ?? [];
+    /// <summary>Tests whether the broker keeps a second session, if that matters. It may end the connection, so store no message until it returns.</summary>
+    public async Task TestBrokerAsync(CancellationToken cancellationToken)
+    {
+        if (session.NeedsMarkers && session.Value.MarkedFilters is null)
+        {
+            // Only a renewal shows that a filter may get markers.
+            await session.ChangeAsync(
+                now => now with { MarkedFilters = [], GrantedTo = null, AllowsMarkers = AreAllowed ? true : null, MarkersDisplace = false },
+                cancellationToken);
+        }
 
-    /// <summary>Finds out whether the broker keeps a second session. That may end the connection, so store no message until it returns.</summary>
-    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
-    public Task TestBrokerAsync(CancellationToken cancellationToken) =>
-        AreInUse && session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask;
+        bool matters = AreInUse || (session.HasUnwantedFilters && session.IsAedes != true);
+        await (matters && session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
+    }
 
-    /// <summary>Corrects <see cref="StoredSession.IsGranted"/>, before the connection subscribes.</summary>
-    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
-    public async Task CheckAsync(CancellationToken cancellationToken)
+    /// <summary>Corrects <see cref="StoredSession.IsGranted"/> before the connection subscribes, and returns the filters that need no renewal.</summary>
+    /// <param name="granted">Those that the broker has just granted.</param>
+    /// <param name="cancellationToken">Aborts the check.</param>
+    public async Task<string[]> CheckAsync(string[] granted, CancellationToken cancellationToken)
     {
         if (!session.NeedsMarkers)
         {
-            _areFiltersVerified = true;
             await ForgetAsync(cancellationToken);
-            return;
+            return granted;
         }
 
-        bool? isPresent = await AskAsync(cancellationToken);
-        if (isPresent is { } areGranted)
-        {
-            await session.SetFiltersAsync(session.Value.Filters, areGranted, cancellationToken);
-        }
-
-        _areFiltersVerified = isPresent is true || !session.IsGranted;
+        _verified.UnionWith(granted);
+        await AskAsync(cancellationToken);
+        return [.. _verified];
     }
 
-    /// <summary>Keeps the markers from expiring, and repeats what has failed. Returns false if the next connection must renew the filters.</summary>
-    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
+    /// <summary>Keeps the markers from expiring, and repeats what has failed. Returns false if the next connection must renew a filter.</summary>
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : TestAsync(cancellationToken));
-        await (session.NeedsMarkers ? Task.CompletedTask : ForgetAsync(cancellationToken));
-        bool? isPresent = await AskAsync(cancellationToken);
-        if (isPresent is false && !_areFiltersVerified)
+        bool wasGranted = session.IsGranted;
+        await (session.NeedsMarkers ? AskAsync(cancellationToken) : ForgetAsync(cancellationToken));
+        if (wasGranted && !session.IsGranted)
         {
             return false;
         }
 
-        _areFiltersVerified |= isPresent is true;
-        await CompleteAsync(cancellationToken);
+        await CompleteAsync([], cancellationToken);
+        ReportOmissions();
         return true;
     }
 
-    /// <summary>Creates the markers that granted filters lack, and reports if a missing filter would go unnoticed.</summary>
-    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
-    public async Task CompleteAsync(CancellationToken cancellationToken)
+    /// <summary>Creates the markers that filters lack.</summary>
+    /// <param name="granted">The filters that the broker has granted on this connection.</param>
+    /// <param name="cancellationToken">Aborts the creation.</param>
+    public async Task CompleteAsync(string[] granted, CancellationToken cancellationToken)
     {
-        bool omitsRenewals = session.NeedsMarkers && session.IsGranted;
-        if (omitsRenewals)
+        _verified.UnionWith(granted);
+        string[] lacking = session.NeedsMarkers && AreAllowed ? [.. session.WantedFilters.Intersect(_verified).Except(_intact)] : [];
+        foreach (string filter in lacking)
         {
-            string[] created = _areFiltersVerified && AreAllowed && Valid.Length < Count ? await CreateAsync(cancellationToken) : [];
-            await session.ChangeAsync(now => now with { Markers = [.. Valid, .. created] }, cancellationToken);
-        }
+            await session.ChangeAsync(now => now with { HasMarkers = true }, cancellationToken);
+            if (!await Markers.TryCreateAsync(filter, cancellationToken))
+            {
+                return;
+            }
 
-        bool isProtected = _areFiltersVerified && AreAllowed && Valid is not [];
-        report.OmitsRenewals(omitsRenewals && !isProtected);
+            await session.ChangeAsync(now => now with { MarkedFilters = [.. Marked.Union([filter])] }, cancellationToken);
+            _intact.Add(filter);
+        }
     }
 
-    /// <summary>Returns false if a marker remains. No filter may be removed then, since a rollback of this server would trust that marker.</summary>
-    /// <exception cref="MqttCommunicationException">The connection has ended.</exception>
-    public async Task<bool> TryDeleteAllAsync(CancellationToken cancellationToken)
+    /// <summary>Reports whether a missing filter would go unnoticed.</summary>
+    public void ReportOmissions()
     {
-        if (Used is [] || session.Value.MarkersDisplace)
+        bool isProtected = AreAllowed && session.WantedFilters.All(filter => _verified.Contains(filter) && Marked.Contains(filter));
+        report.OmitsRenewals(session.NeedsMarkers && session.IsGranted && !isProtected);
+    }
+
+    /// <summary>Deletes the markers of filters. Returns false if these must stay, because a rollback of this server would trust a remaining one.</summary>
+    public async Task<bool> TryReleaseAsync(string[] filters, CancellationToken cancellationToken)
+    {
+        if (session.Value.HasMarkers)
         {
-            return true;
+            return await TryDeleteAsync(filters, cancellationToken);
         }
 
-        bool areNeededForCheck = !_areFiltersVerified && Valid is not [];
-        if (!AreAllowed || areNeededForCheck)
-        {
-            return false;
-        }
+        await DeleteOrWarnAsync(filters, cancellationToken); // waiting could last for good, on a broker that keeps none
+        return true;
+    }
 
-        await session.ChangeAsync(now => now with { Markers = null }, cancellationToken);
-        bool areDeleted = await TryDeleteAsync(Used, cancellationToken);
-        await (areDeleted ? Task.CompletedTask : CompleteAsync(cancellationToken));
+    /// <summary>Deletes the markers of filters that are removed in any case. If one may remain, it warns and returns false.</summary>
+    public async Task<bool> DeleteOrWarnAsync(string[] filters, CancellationToken cancellationToken)
+    {
+        bool areDeleted = await TryDeleteAsync(filters, cancellationToken);
+        report.MayLeaveMarkers(areDeleted || session.IsAedes == true ? [] : filters);
         return areDeleted;
+    }
+
+    /// <summary>Does that for filters whose removal was not foreseen. It may end the connection, so store no message until it returns.</summary>
+    public async Task DeleteOfStraysAsync(string[] filters, CancellationToken cancellationToken)
+    {
+        await (session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
+        await DeleteOrWarnAsync(filters, cancellationToken);
     }
 
     private async Task TestAsync(CancellationToken cancellationToken)
     {
-        string marker = NewMarker();
+        await connection.PingAsync(cancellationToken); // whose response follows the QoS 0 backlog that a takeover would discard
+        string marker = FilterMarkers.NameOf(session.Value.ClientId, $"{Guid.NewGuid()}", 't', 0);
         bool? wasPresent = await client.VisitAsync(marker, cancellationToken);
         bool hasTakenOver = wasPresent ?? false;
         bool hasEnded = wasPresent is false && !await connection.RespondsAsync(cancellationToken);
@@ -123,81 +144,50 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         await connection.PingAsync(cancellationToken);
     }
 
-    // Returns whether the broker has a marker; null if that cannot be known.
-    private async Task<bool?> AskAsync(CancellationToken cancellationToken)
+    private async Task AskAsync(CancellationToken cancellationToken)
     {
-        if (session.Value.Markers is null)
+        string[] asked = AreAllowed ? [.. session.WantedFilters.Intersect(Marked)] : [];
+        Dictionary<string, MarkerFinding> findings = [];
+        foreach (string filter in asked.TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
         {
-            return false;
+            findings[filter] = await Markers.AskAsync(filter, session.Value.NextMarker, cancellationToken);
         }
 
-        if (!AreAllowed || Valid is not [var first, .. var spares])
+        _intact.ExceptWith(findings.Keys);
+        _intact.UnionWith(Having(MarkerFinding.Intact));
+        _verified.UnionWith(Having(MarkerFinding.Intact, MarkerFinding.Damaged));
+        string[] missing = [.. Having(MarkerFinding.Absent).Except(_verified)]; // the marker of a verified filter has only expired
+        if (missing is not [])
         {
-            return null;
+            report.SessionLost($"the broker lacks a marker of {string.Join(", ", missing)}, so it or this server may have returned to another state");
         }
 
-        await session.ChangeAsync(now => now with { Markers = spares }, cancellationToken);
-        bool? isPresent = await client.VisitAsync(first, cancellationToken);
-        if (isPresent is false && !_areFiltersVerified)
+        if (missing is not [] || !session.IsGranted) // so the filters that are not verified are renewed, and get new markers
         {
-            report.SessionLost("the broker lacks a marker of the session, so it or this server may have returned to an earlier state");
+            await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Intersect(_verified)] }, cancellationToken);
         }
 
-        if (isPresent is { } isValid)
+        if (asked is not [])
         {
-            await session.ChangeAsync(now => now with { Markers = isValid ? [.. spares, first] : null }, cancellationToken);
+            int step = findings.ContainsValue(MarkerFinding.Unanswered) ? 0 : 1; // or lasting silence would leave every marker guarded
+            await session.ChangeAsync(now => now with { NextMarker = (now.NextMarker + step) % FilterMarkers.Count }, cancellationToken);
+            await ThrowIfEndedAsync(cancellationToken);
         }
 
-        await ThrowIfEndedAsync(cancellationToken);
-        return isPresent;
-    }
-
-    private async Task<string[]> CreateAsync(CancellationToken cancellationToken)
-    {
-        if (!await TryDeleteAsync([.. Used.Except(Valid)], cancellationToken))
-        {
-            return []; // or the record would lose the IDs of those that remain
-        }
-
-        string[] markers = [.. Enumerable.Range(0, Count - Valid.Length).Select(_ => NewMarker())];
-        string[] used = [.. Used.Except(Valid).Concat(Valid).Concat(markers).TakeLast(MaxUsed)];
-        await session.ChangeAsync(now => now with { UsedMarkers = used }, cancellationToken);
-        int created = 0;
-        while (created < markers.Length && await client.VisitAsync(markers[created], cancellationToken) is false)
-        {
-            created++;
-        }
-
-        await ThrowIfEndedAsync(cancellationToken); // a broker that has restarted meanwhile may have the markers without the filters
-        return markers[..created];
+        IEnumerable<string> Having(params MarkerFinding[] kinds) => findings.Keys.Where(filter => kinds.Contains(findings[filter]));
     }
 
     private async Task ForgetAsync(CancellationToken cancellationToken)
     {
-        await session.ChangeAsync(now => now with { Markers = null }, cancellationToken);
-        if (await TryDeleteAllAsync(cancellationToken))
+        await session.ChangeAsync(now => now with { MarkedFilters = null }, cancellationToken);
+        if (session.Value.HasMarkers && await TryDeleteAsync([.. session.Value.Filters, .. session.FormerFilters], cancellationToken))
         {
-            await session.ChangeAsync(now => now.WithoutMarkers(), cancellationToken);
+            await session.ChangeAsync(now => now with { HasMarkers = false }, cancellationToken);
         }
     }
 
-    // It first verifies that they are sessions of their own, since a broker that has begun to assign client IDs would delete the subscriber's.
-    private async Task<bool> TryDeleteAsync(string[] markers, CancellationToken cancellationToken)
-    {
-        if (markers is [])
-        {
-            return true;
-        }
-
-        bool isAnswered = await client.VisitAsync(markers[^1], cancellationToken) is not null;
-        await ThrowIfEndedAsync(cancellationToken);
-        for (int i = markers.Length - 1; i >= 0 && isAnswered; i--)
-        {
-            isAnswered = await client.TryDeleteAsync(markers[i], cancellationToken);
-        }
-
-        return isAnswered;
-    }
+    private async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>
+        filters is [] || session.Value.MarkersDisplace || (AreAllowed && await Markers.TryDeleteAsync(filters, cancellationToken));
 
     // A marker's connection may have ended it, so the next connection tests the broker again.
     private async Task ThrowIfEndedAsync(CancellationToken cancellationToken)
@@ -208,6 +198,4 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             throw new MqttCommunicationException(connection.EndReason ?? "the broker does not respond");
         }
     }
-
-    private string NewMarker() => $"{session.Value.ClientId}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
 }

@@ -40,6 +40,12 @@ internal sealed class StoredSession
     /// <summary>True if it has granted them to the server that this one is a copy of, which may have changed them since.</summary>
     public bool IsRestored => Value.GrantedTo is not null && !IsGranted;
 
+    /// <summary>The recorded filters that the patterns need.</summary>
+    public string[] WantedFilters => [.. Value.Filters.Intersect(_options.Filters)];
+
+    /// <summary>True if a connection may unsubscribe a recorded or a former filter.</summary>
+    public bool HasUnwantedFilters => Value.Filters.Concat(FormerFilters).Except(_options.Filters).Any();
+
     /// <inheritdoc cref="MqttSession.FormerFilters"/>
     public string[] FormerFilters => Value.FormerFilters ?? [];
 
@@ -64,15 +70,15 @@ internal sealed class StoredSession
         }
         else
         {
-            // It may be the same broker, whose markers are yet to be deleted.
-            stored = stored.WithoutFindings().WithoutMarkers() with { Broker = options.Url, UsedMarkers = stored.UsedMarkers };
+            // It may be the same broker, so HasMarkers stays.
+            stored = stored.WithoutFindings() with { Broker = options.Url, AllowsMarkers = null, MarkersDisplace = false };
             await SaveAsync(state, stored, cancellationToken);
         }
 
         return new StoredSession(state, options, owner, stored);
     }
 
-    /// <summary>Records the filters, and those that it had until now as former ones. The markers end with the grant.</summary>
+    /// <summary>Records the filters, and those that it had until now as former ones.</summary>
     public Task SetFiltersAsync(string[] filters, bool areGranted, CancellationToken cancellationToken)
     {
         string[] former = [.. FormerFilters.Union(Value.Filters).Except(filters).TakeLast(MaxFormerFilters)];
@@ -82,7 +88,7 @@ internal sealed class StoredSession
                 Filters = filters,
                 FormerFilters = former is [] ? null : former,
                 GrantedTo = areGranted ? _owner : null,
-                Markers = areGranted ? now.Markers : null,
+                MarkedFilters = now.MarkedFilters?.Intersect(filters).ToArray(),
             },
             cancellationToken);
     }

@@ -20,7 +20,16 @@ internal sealed class StrayFilters(MqttOptions options, BrokerConnection connect
     private readonly HashSet<(uint Identifier, MqttQualityOfServiceLevel Level)> _delivering = [];
     private bool _hasFailed; // the last attempt found no filter
     private string[] _removed = [];
+    private int _taken; // of those
     private MqttApplicationMessage? _previous;
+
+    /// <summary>Returns the filters that were removed since the last call.</summary>
+    public string[] TakeRemoved()
+    {
+        string[] recent = _removed[_taken..];
+        _taken = _removed.Length;
+        return recent;
+    }
 
     /// <summary>Returns the next messages of the connection, without the copies for filters that proved to be strays.</summary>
     /// <param name="batch">The messages.</param>
@@ -85,8 +94,7 @@ internal sealed class StrayFilters(MqttOptions options, BrokerConnection connect
     {
         try
         {
-            bool[] existed = await Task.WhenAll(candidates.Select(filter => connection.UnsubscribeAsync(filter, cancellationToken)));
-            return [.. candidates.Where((_, i) => existed[i])];
+            return await connection.UnsubscribeAsync(candidates, cancellationToken);
         }
         catch (MqttCommunicationException)
         {

@@ -55,7 +55,7 @@ internal sealed class Subscription : IDisposable
 
     private bool HasWithheld => _replays?.IsWithholding == true;
 
-    // It has left messages of Aedes to the next connection.
+    // It has chosen to leave messages to the next connection.
     private bool HandsOver => HasWithheld && _flagsBacklog.IsCompletedSuccessfully;
 
     /// <summary>Returns why the connection has failed or ended; null if this server has ended it.</summary>
@@ -106,7 +106,7 @@ internal sealed class Subscription : IDisposable
         var markers = new SessionMarkers(new MarkerClient(_options), _connection, session, _report);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
         _flagsBacklog = FlagsBacklogAsync(session, markers, isPresent);
-        _storing = StoreAsync(session, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
+        _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try
         {
             await (_subscribing = Filters.SubscribeAsync(session, markers, isPresent, await _flagsBacklog, _aborted.Token));
@@ -199,7 +199,7 @@ internal sealed class Subscription : IDisposable
             {
                 _queue.Close();
             }
-            else if (Filters.WaitsForMarkers)
+            else if (Filters.IsRetryDue)
             {
                 await (_subscribing = Filters.RetryAsync(_aborted.Token));
                 report();
@@ -215,12 +215,13 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    private async Task StoreAsync(StoredSession session, ReplayFilter replays)
+    private async Task StoreAsync(StoredSession session, SessionMarkers markers, ReplayFilter replays)
     {
         var strays = new StrayFilters(_options, _connection, _report, _time);
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             await _connection.AcknowledgeAsync(await StoreBatchAsync(batch), _aborted.Token);
+            await (strays.TakeRemoved() is [_, ..] removed ? DeleteMarkersAsync(removed) : Task.CompletedTask);
             if (HandsOver)
             {
                 await _subscribing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // StartAsync reports its failure
@@ -230,6 +231,19 @@ internal sealed class Subscription : IDisposable
 
         WasEndedByBroker = _connection.EndReason is not null && !HandsOver;
         await Task.WhenAll(CloseAsync(), StoreLateAsync());
+
+        async Task DeleteMarkersAsync(string[] removed)
+        {
+            try
+            {
+                await markers.DeleteOfStraysAsync(removed, _aborted.Token);
+            }
+            catch (Exception) when (!_aborted.IsCancellationRequested) // as on a full disk, after which the QoS 0 messages are still to be stored
+            {
+                _report.MayLeaveMarkers(removed);
+                replays.Withhold();
+            }
+        }
 
         // It does not wait for the broker, which may never answer.
         async Task StoreLateAsync()

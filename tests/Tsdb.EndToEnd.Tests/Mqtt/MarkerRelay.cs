@@ -23,6 +23,9 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>True to end a marker's connection once the broker has accepted it.</summary>
     public bool LosesAnswers { get; set; }
 
+    /// <summary>The value of <see cref="MarkerConnections"/> at a single one whose answer is lost.</summary>
+    public int LostAnswer { get; set; }
+
     /// <summary>The number of markers' connections that are yet to end the subscriber's.</summary>
     public int Cuts { get; set; }
 
@@ -63,7 +66,7 @@ internal sealed class MarkerRelay : IDisposable
         }
 
         await back.WriteAsync((byte[])[.. header, .. connect]);
-        Interlocked.Add(ref _markerConnections, isMarker ? 1 : 0);
-        await (isMarker && LosesAnswers ? back.ReadExactlyAsync(header).AsTask() : Task.WhenAny(front.CopyToAsync(back), back.CopyToAsync(front)));
+        bool isLost = isMarker && (Interlocked.Increment(ref _markerConnections) == LostAnswer || LosesAnswers);
+        await (isLost ? back.ReadExactlyAsync(header).AsTask() : Task.WhenAny(front.CopyToAsync(back), back.CopyToAsync(front)));
     }
 }

@@ -274,7 +274,6 @@ public sealed class MqttHandshakeTests
     {
         await SubscribeAndKillAsync(StandardResults);
         await using ServerProcess server = await StartWithLimitAsync(queueLimit);
-
         using TcpClient client = await ResumeAsync([.. Message(1, isRetained: true), .. Message(2, isRetained: true)]);
         await (queueLimit == NoLimit ? Task.CompletedTask : RefuseMarkerAsync(client.GetStream()));
 
@@ -378,6 +377,7 @@ public sealed class MqttHandshakeTests
 
     private async Task RefuseMarkerAsync(NetworkStream session)
     {
+        await AnswerPingAsync(session);
         await LoseResponseAsync();
         await AnswerPingAsync(session);
         await AnswerPingAsync(session);

@@ -5,46 +5,16 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
 /// <summary>In MQTT 3.1.1, a limited queue gets a replay only if a filter may be missing.</summary>
-public sealed class MqttMarkerTests
+public sealed class MqttMarkerTests : MarkerFixture
 {
-    private const string Retained = "m/{device}?db=home";
-    private const string Other = "m/a/{device}?db=home";
-    private const string SumAll = "SELECT sum(n) FROM m";
-    private const string Version311 = "3.1.1";
-    private const int Topics = 30;
-
     private static readonly TimeSpan NextRefresh = TimeSpan.FromMinutes(5.5);
-
-    private TemporaryDirectory _directory = null!;
-    private Broker _broker = null!;
-    private MarkerRelay _relay = null!;
-    private string _protocol = null!;
-    private int _assigningPort; // on which the broker takes the user name for the client ID
-
-    [SetUp]
-    public async Task StartBroker()
-    {
-        (_directory, _protocol, _assigningPort) = (new TemporaryDirectory(), Version311, PeerProcess.FreePort());
-        _broker = await Broker.StartAsync(
-            _directory.Path, $"persistence true\npersistence_location {_directory.Path}/\nlistener {_assigningPort} 127.0.0.1\nuse_username_as_clientid true");
-        _relay = new MarkerRelay(_broker.Port);
-        await _broker.RetainAsync(Topics);
-    }
-
-    [TearDown]
-    public async Task StopBroker()
-    {
-        _relay?.Dispose();
-        await (_broker?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _directory.Dispose();
-    }
 
     [Test]
     public async Task Restart_OfTheServerAndTheBroker_CausesNoReplay()
     {
         await RunAsync([Retained]);
-        await _broker.SaveAsync();
-        await _broker.RestartAsync();
+        await Broker.SaveAsync();
+        await Broker.RestartAsync();
 
         await using ServerProcess server = await StartAsync([Retained]);
 
@@ -55,8 +25,8 @@ public sealed class MqttMarkerTests
     public async Task Restart_OfACopyWithAnAddedPattern_ReplaysNoKeptOne()
     {
         await RunAsync([Retained]);
-        Directory.Move(_directory["data"], _directory["original"]);
-        TemporaryDirectory.Copy(_directory["original"], _directory["data"]);
+        Directory.Move(Files["data"], Files["original"]);
+        TemporaryDirectory.Copy(Files["original"], Files["data"]);
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
@@ -77,9 +47,9 @@ public sealed class MqttMarkerTests
     public async Task Start_AfterARollback_SubscribesToTheFilterThatWasRemovedUnderAnotherUrl([Values(Version311, "5")] string protocolSince)
     {
         await RunAsync([Retained, Other]);
-        TemporaryDirectory.Copy(_directory["data"], _directory["snapshot"]);
-        await StopAsync(await Subscriber.StartAsync(_directory["data"], _broker, [Retained], "--mqtt-protocol", protocolSince));
-        Subscriber.RollBack(_directory["data"], _directory["snapshot"]);
+        TemporaryDirectory.Copy(Files["data"], Files["snapshot"]);
+        await StopAsync(await Subscriber.StartAsync(Files["data"], Broker, [Retained], "--mqtt-protocol", protocolSince));
+        Subscriber.RollBack(Files["data"], Files["snapshot"]);
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
@@ -90,9 +60,9 @@ public sealed class MqttMarkerTests
     public async Task Start_AfterARollbackAndALostAnswer_DoesNotTrustTheMarkerThatTheQuestionHasCreated()
     {
         await RemoveAPatternAndRollBackAsync(Version311);
-        _relay.LosesAnswers = true;
+        Relay.LosesAnswers = true;
         await RunAsync([Retained, Other]);
-        _relay.LosesAnswers = false;
+        Relay.LosesAnswers = false;
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
@@ -103,7 +73,7 @@ public sealed class MqttMarkerTests
     public async Task Restart_WithALostAnswer_CausesNoReplay_AndReportsTheDoubtUntilAMarkerIsFound()
     {
         await RunAsync([Retained]);
-        _relay.LosesAnswers = true;
+        Relay.LosesAnswers = true;
         await using (ServerProcess doubtful = await StartAsync([Retained]))
         {
             await AssertNoReplayAsync(doubtful, omitsRenewals: true);
@@ -111,7 +81,7 @@ public sealed class MqttMarkerTests
             Assert.That(doubtful.Output, Does.Contain("Subscriptions are not renewed"));
         }
 
-        _relay.LosesAnswers = false;
+        Relay.LosesAnswers = false;
         await using ServerProcess server = await StartAsync([Retained]);
 
         await AssertNoReplayAsync(server, omitsRenewals: false);
@@ -120,9 +90,9 @@ public sealed class MqttMarkerTests
     [Test]
     public async Task Start_AfterOneWithAnUnlimitedQueue_TestsTheBrokerAgain()
     {
-        _relay.LosesAnswers = true;
+        Relay.LosesAnswers = true;
         await RunAsync([Retained]);
-        _relay.LosesAnswers = false;
+        Relay.LosesAnswers = false;
         await using (ServerProcess doubtful = await StartAsync([Retained]))
         {
             await AssertNoReplayAsync(doubtful, omitsRenewals: true);
@@ -140,13 +110,13 @@ public sealed class MqttMarkerTests
     public async Task Restart_OnABrokerThatAssignsClientIds_StoresTheBacklogOnce(bool assignsFromTheStart, string laterProtocol)
     {
         string[] identity = ["--mqtt-username=site", "--mqtt-client-id=site"];
-        _relay.Port = assignsFromTheStart ? _assigningPort : _broker.Port;
+        Relay.Port = assignsFromTheStart ? AssigningPort : Broker.Port;
         await RunAsync([Retained, Other], identity);
-        (_relay.Port, _protocol) = (_assigningPort, laterProtocol);
-        await _broker.PublishAsync("m/queued", Enumerable.Range(0, 50).Select(i => $"{{\"ts\":{Subscriber.FirstMs + i},\"n\":1}}"));
+        (Relay.Port, Protocol) = (AssigningPort, laterProtocol);
+        await Broker.PublishAsync("m/queued", Enumerable.Range(0, 50).Select(i => $"{{\"ts\":{Subscriber.FirstMs + i},\"n\":1}}"));
 
         await using ServerProcess server = await StartAsync([Retained], identity);
-        await _broker.PublishAsync("m/last", ["{\"n\":1000}"]);
+        await Broker.PublishAsync("m/last", ["{\"n\":1000}"]);
 
         await Subscriber.UntilNumberAsync(server, SumAll, 1000);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1050));
@@ -159,13 +129,13 @@ public sealed class MqttMarkerTests
     {
         LongForm.Require();
         await (lacksAFilter ? RemoveAPatternAndRollBackAsync(Version311) : RunAsync([Retained, Other]));
-        _relay.LosesAnswers = true;
+        Relay.LosesAnswers = true;
         await using ServerProcess server = await StartAsync([Retained, Other]);
-        int connections = _relay.MarkerConnections;
-        _relay.LosesAnswers = false;
+        int connections = Relay.MarkerConnections;
+        Relay.LosesAnswers = false;
 
         await Task.Delay(TimeSpan.FromMinutes(4));
-        Assert.That(_relay.MarkerConnections, Is.EqualTo(connections));
+        Assert.That(Relay.MarkerConnections, Is.EqualTo(connections));
         await Eventually.HoldsAsync(async () => !await Subscriber.OmitsRenewalsAsync(server), TimeSpan.FromMinutes(2), () => server.Output);
         await Subscriber.UntilHandledAsync(server, lacksAFilter ? Topics : 0);
 
@@ -177,11 +147,11 @@ public sealed class MqttMarkerTests
         [Values(Version311, "5")] string protocol, [Values(Retained, "m/a/x?db=home")] string remaining)
     {
         await RunAsync([Retained, Other]);
-        TemporaryDirectory.Copy(_directory["data"], _directory["snapshot"]);
-        _protocol = protocol;
+        TemporaryDirectory.Copy(Files["data"], Files["snapshot"]);
+        Protocol = protocol;
         await StopAsync(await StartWithoutMarkersAsync([remaining]));
-        _protocol = Version311;
-        Subscriber.RollBack(_directory["data"], _directory["snapshot"]);
+        Protocol = Version311;
+        Subscriber.RollBack(Files["data"], Files["snapshot"]);
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
@@ -216,7 +186,7 @@ public sealed class MqttMarkerTests
     {
         LongForm.Require();
         await RunAsync([Retained, Other]);
-        _protocol = protocol;
+        Protocol = protocol;
         await using ServerProcess server = await StartWithoutMarkersAsync([Retained]);
         await Subscriber.UntilFailsAsync(server, "the session keeps m/a/+");
 
@@ -229,7 +199,7 @@ public sealed class MqttMarkerTests
     public async Task Filter_ThatWaitedForItsMarkersInALostSession_IsSubscribedOnceItIsWantedAgain()
     {
         await RunAsync([Retained, Other]);
-        await _broker.RestartAsync();
+        await Broker.RestartAsync();
         await StopAsync(await StartWithoutMarkersAsync([Retained]));
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
@@ -242,7 +212,7 @@ public sealed class MqttMarkerTests
     {
         LongForm.Require();
         await RunAsync([Retained]);
-        _relay.Cuts = 2;
+        Relay.Cuts = 2;
         await using ServerProcess server = await StartAsync([Retained]);
         Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.True);
 
@@ -255,80 +225,22 @@ public sealed class MqttMarkerTests
     public async Task Connection_ThatEveryMarkerEnds_IsNotEndedAgainAfterTheSecondTest()
     {
         LongForm.Require();
-        _relay.Cuts = int.MaxValue;
+        Relay.Cuts = int.MaxValue;
         await using ServerProcess server = await StartAsync([Retained]);
 
         await Task.Delay(2 * NextRefresh);
 
-        Assert.That(_relay.MarkerConnections, Is.EqualTo(2));
+        Assert.That(Relay.MarkerConnections, Is.EqualTo(2));
         Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.True);
-    }
-
-    private static async Task StopAsync(ServerProcess started)
-    {
-        await using ServerProcess server = started;
-        await server.TerminateAsync();
-        await server.WaitForExitAsync();
-    }
-
-    private async Task AssertRemovedAsync(ServerProcess server, bool omitsRenewals)
-    {
-        await _broker.PublishAsync("m/a/new", ["{\"n\":1}"]);
-        await AssertNoReplayAsync(server, omitsRenewals);
-        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero);
-    }
-
-    private async Task AssertNoReplayAsync(ServerProcess server, bool omitsRenewals)
-    {
-        long sum = await Subscriber.NumberAsync(server, SumAll);
-        await _broker.PublishAsync("m/last", ["{\"n\":1000}"]);
-        await Subscriber.UntilNumberAsync(server, SumAll, sum + 1000);
-        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
-        Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
-        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.EqualTo(omitsRenewals));
-    }
-
-    private async Task AssertReceivesBothAsync(ServerProcess server)
-    {
-        await _broker.PublishAsync("m/a/new", ["{\"n\":1}"]);
-        await _broker.PublishAsync("m/last", ["{\"n\":100}"]);
-        await Subscriber.UntilNumberAsync(server, SumAll, 100);
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(101));
-    }
-
-    private async Task AssertRepairedAsync(ServerProcess server)
-    {
-        await AssertReceivesBothAsync(server);
-        Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(1));
-        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
     }
 
     private async Task RemoveAPatternAndRollBackAsync(string protocolOfTheRemoval)
     {
         await RunAsync([Retained, Other]);
-        TemporaryDirectory.Copy(_directory["data"], _directory["snapshot"]);
-        _protocol = protocolOfTheRemoval;
+        TemporaryDirectory.Copy(Files["data"], Files["snapshot"]);
+        Protocol = protocolOfTheRemoval;
         await RunAsync([Retained]);
-        _protocol = Version311;
-        Subscriber.RollBack(_directory["data"], _directory["snapshot"]);
+        Protocol = Version311;
+        Subscriber.RollBack(Files["data"], Files["snapshot"]);
     }
-
-    // Returns once all subscriptions are made, and their replays have arrived.
-    private async Task<ServerProcess> StartAsync(string[] topics, params string[] arguments)
-    {
-        ServerProcess server = await Subscriber.StartAsync(_directory["data"], _relay.Url, topics, ["--mqtt-protocol", _protocol, .. arguments]);
-        await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _) && status.GetProperty("queuedBytes").GetInt64() == 0);
-        return server;
-    }
-
-    // The markers are reachable again on return.
-    private async Task<ServerProcess> StartWithoutMarkersAsync(string[] topics)
-    {
-        _relay.LosesAnswers = true;
-        ServerProcess server = await Subscriber.StartAsync(_directory["data"], _relay.Url, topics, "--mqtt-protocol", _protocol);
-        _relay.LosesAnswers = false;
-        return server;
-    }
-
-    private async Task RunAsync(string[] topics, params string[] arguments) => await StopAsync(await StartAsync(topics, arguments));
 }

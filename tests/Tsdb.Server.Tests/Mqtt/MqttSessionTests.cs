@@ -44,20 +44,27 @@ public sealed class MqttSessionTests
         Assert.That(MqttSession.Decode(ReadGolden("mqtt-session-1-topics.json")).Filters, Is.EqualTo((string[])["tele/#"]));
 
     [Test]
-    public void GoldenFile_WithMarkers_IsReadAndWrittenUnchanged()
+    public void GoldenFile_WithRandomMarkers_HasNoMarkedFilters() =>
+        Assert.That(MqttSession.Decode(ReadGolden("mqtt-session-1-markers.json")).MarkedFilters, Is.Null);
+
+    [Test]
+    public void GoldenFile_WithMarkedFilters_IsReadAndWrittenUnchanged()
     {
-        byte[] golden = ReadGolden("mqtt-session-1-markers.json");
+        byte[] golden = ReadGolden("mqtt-session-1-marked.json");
 
         var session = MqttSession.Decode(golden);
 
         Assert.That((session.AllowsMarkers, session.MarkersDisplace), Is.EqualTo((false, true)));
-        Assert.That((session.Markers![0], session.UsedMarkers![0]), Is.EqualTo(("site-0a1b2c3d", "site-9f8e7d6c")));
+        Assert.That((session.HasMarkers, session.MarkedFilters![0], session.NextMarker), Is.EqualTo((true, "tele/#", 2)));
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 
     // CRC-32C has the check value E3069283.
     [Test]
     public void IdentifierOf_IsStable() => Assert.That(BrokerConnection.IdentifierOf("123456789"), Is.EqualTo(0xE306929));
+
+    [Test]
+    public void NameOf_IsStable() => Assert.That(FilterMarkers.NameOf("site", "123456789", 'm', 2), Is.EqualTo("site-e3069283m2"));
 
     [Test]
     public void Decode_LaterVersion_Throws() =>

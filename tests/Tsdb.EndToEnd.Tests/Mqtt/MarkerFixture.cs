@@ -1,0 +1,108 @@
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Mqtt;
+
+/// <summary>Runs servers on one data directory, against a Mosquitto with retained messages behind a <see cref="MarkerRelay"/>.</summary>
+public abstract class MarkerFixture
+{
+    protected const string Retained = "m/{device}?db=home";
+    protected const string Other = "m/a/{device}?db=home";
+    protected const string SumAll = "SELECT sum(n) FROM m";
+    protected const string Version311 = "3.1.1";
+    protected const int Topics = 30;
+
+    private protected TemporaryDirectory Files { get; private set; } = null!;
+
+    private protected Broker Broker { get; private set; } = null!;
+
+    private protected MarkerRelay Relay { get; private set; } = null!;
+
+    protected string Protocol { get; set; } = null!;
+
+    /// <summary>The port on which the broker takes the user name for the client ID.</summary>
+    protected int AssigningPort { get; private set; }
+
+    [SetUp]
+    public async Task StartBroker()
+    {
+        (Files, Protocol, AssigningPort) = (new TemporaryDirectory(), Version311, PeerProcess.FreePort());
+        string global = $"persistence true\npersistence_location {Files.Path}/\nqueue_qos0_messages true";
+        Broker = await Broker.StartAsync(Files.Path, $"{global}\nlistener {AssigningPort} 127.0.0.1\nuse_username_as_clientid true");
+        Relay = new MarkerRelay(Broker.Port);
+        await Broker.RetainAsync(Topics);
+    }
+
+    [TearDown]
+    public async Task StopBroker()
+    {
+        Relay?.Dispose();
+        await (Broker?.DisposeAsync() ?? ValueTask.CompletedTask);
+        Files.Dispose();
+    }
+
+    private protected static async Task StopAsync(ServerProcess started)
+    {
+        await using ServerProcess server = started;
+        await ReadWholeLogAsync(server);
+    }
+
+    // It stops the server.
+    private protected static async Task<string> ReadWholeLogAsync(ServerProcess server)
+    {
+        await server.TerminateAsync();
+        await server.WaitForExitAsync();
+        return server.Output;
+    }
+
+    private protected async Task AssertRemovedAsync(ServerProcess server, bool omitsRenewals)
+    {
+        await Broker.PublishAsync("m/a/new", ["{\"n\":1}"]);
+        await AssertNoReplayAsync(server, omitsRenewals);
+        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("unmatched").GetInt64(), Is.Zero);
+    }
+
+    private protected async Task AssertNoReplayAsync(ServerProcess server, bool omitsRenewals)
+    {
+        long sum = await Subscriber.NumberAsync(server, SumAll);
+        await Broker.PublishAsync("m/last", ["{\"n\":1000}"]);
+        await Subscriber.UntilNumberAsync(server, SumAll, sum + 1000);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
+        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.EqualTo(omitsRenewals));
+    }
+
+    private protected async Task AssertReceivesBothAsync(ServerProcess server)
+    {
+        await Broker.PublishAsync("m/a/new", ["{\"n\":1}"]);
+        await Broker.PublishAsync("m/last", ["{\"n\":100}"]);
+        await Subscriber.UntilNumberAsync(server, SumAll, 100);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(101));
+    }
+
+    private protected async Task AssertRepairedAsync(ServerProcess server)
+    {
+        await AssertReceivesBothAsync(server);
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(1));
+        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
+    }
+
+    // Returns once all subscriptions are made, and their replays have arrived.
+    private protected async Task<ServerProcess> StartAsync(string[] topics, params string[] arguments)
+    {
+        ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, topics, ["--mqtt-protocol", Protocol, .. arguments]);
+        await Subscriber.UntilAsync(server, status => !status.TryGetProperty("error", out _) && status.GetProperty("queuedBytes").GetInt64() == 0);
+        return server;
+    }
+
+    // The markers are reachable again on return.
+    private protected async Task<ServerProcess> StartWithoutMarkersAsync(string[] topics)
+    {
+        Relay.LosesAnswers = true;
+        ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, topics, "--mqtt-protocol", Protocol);
+        Relay.LosesAnswers = false;
+        return server;
+    }
+
+    private protected async Task RunAsync(string[] topics, params string[] arguments) => await StopAsync(await StartAsync(topics, arguments));
+}
