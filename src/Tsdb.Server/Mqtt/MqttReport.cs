@@ -120,8 +120,8 @@ internal sealed partial class MqttReport
     {
         bool begins = isSo && !Read().OmitsRenewals;
         Change(now => now with { OmitsRenewals = isSo });
-        string reason = "the marker sessions that would show that are unavailable; if this lasts, use MQTT 5, or remove the broker's queue limit and set "
-            + $"{MqttSettings.QueueLimit.Option} unlimited";
+        string reason = "the marker sessions that would show that are unavailable; if this lasts, pause the publishers and start once with "
+            + $"{MqttSettings.QueueLimit.Option} unlimited; if it returns, use MQTT 5, or remove the broker's queue limit and keep that setting";
         Warn("Subscriptions are not renewed, so a rollback of the broker or this server can leave one missing", begins ? reason : null);
     }
 

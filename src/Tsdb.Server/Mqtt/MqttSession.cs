@@ -47,6 +47,10 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int NextMarker { get; init; }
 
+    /// <summary>The Unix time at which a connection that needs markers was last known to be open.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long ConnectedAtMs { get; init; }
+
     /// <summary>True from before a CONNECT until its response is recorded. Without that, the broker may have an empty session in place of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConnecting { get; init; }

@@ -7,7 +7,7 @@ namespace Tsdb.Server.Mqtt;
 /// A server that needs no markers deletes them too when it removes a filter, since another state of it, such as a later snapshot, may have created them.
 /// Calls throw <see cref="MqttCommunicationException"/> if the connection has ended. Only <see cref="DeleteOfStraysAsync"/> may overlap another.
 /// </remarks>
-internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
+internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report, TimeProvider time)
 {
     /// <summary>Between the calls of <see cref="RefreshAsync"/>. Each marker is then visited well within an hour, after which a broker may expire it.</summary>
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
@@ -24,17 +24,21 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
     private string[] Marked => session.Value.MarkedFilters ?? [];
 
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>Tests whether the broker keeps a second session, if that matters. It may end the connection, so store no message until it returns.</summary>
     public async Task TestBrokerAsync(CancellationToken cancellationToken)
     {
-        if (session.NeedsMarkers && session.Value.MarkedFilters is null)
+        // If another state of this server has used MQTT 5, the session may have expired and been replaced, while the markers have lasted.
+        bool mayHaveExpired = NowMs - session.Value.ConnectedAtMs >= BrokerConnection.SessionExpiry.TotalMilliseconds;
+        if (session.NeedsMarkers && (session.Value.MarkedFilters is null || mayHaveExpired))
         {
-            // Only a renewal shows that a filter may get markers.
             await session.ChangeAsync(
                 now => now with { MarkedFilters = [], GrantedTo = null, AllowsMarkers = AreAllowed ? true : null, MarkersDisplace = false },
                 cancellationToken);
         }
 
+        await RecordTimeAsync(cancellationToken);
         bool matters = AreInUse || (session.HasUnwantedFilters && session.IsAedes != true);
         await (matters && session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
     }
@@ -66,6 +70,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             return false;
         }
 
+        await RecordTimeAsync(cancellationToken);
         await CompleteAsync([], cancellationToken);
         ReportOmissions();
         return true;
@@ -83,6 +88,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             await session.ChangeAsync(now => now with { HasMarkers = true }, cancellationToken);
             if (!await Markers.TryCreateAsync(filter, cancellationToken))
             {
+                await ThrowIfEndedAsync(cancellationToken); // so that the next connection renews it, and tries again
                 return;
             }
 
@@ -114,6 +120,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task<bool> DeleteOrWarnAsync(string[] filters, CancellationToken cancellationToken)
     {
         bool areDeleted = await TryDeleteAsync(filters, cancellationToken);
+        await session.ChangeAsync(now => now with { MarkedFilters = now.MarkedFilters?.Except(filters).ToArray() }, cancellationToken);
         report.MayLeaveMarkers(areDeleted || session.IsAedes == true ? [] : filters);
         return areDeleted;
     }
@@ -124,6 +131,9 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         await (session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
         await DeleteOrWarnAsync(filters, cancellationToken);
     }
+
+    private Task RecordTimeAsync(CancellationToken cancellationToken) =>
+        session.NeedsMarkers ? session.ChangeAsync(now => now with { ConnectedAtMs = NowMs }, cancellationToken) : Task.CompletedTask;
 
     private async Task TestAsync(CancellationToken cancellationToken)
     {
@@ -141,7 +151,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         bool hasLasted = session.Value.AllowsMarkers is false;
         bool displaces = hasTakenOver || (hasEnded && hasLasted);
         await session.ChangeAsync(now => now with { AllowsMarkers = isKept && isDeleted, MarkersDisplace = displaces }, cancellationToken);
-        await connection.PingAsync(cancellationToken);
+        if (!await connection.RespondsAsync(cancellationToken))
+        {
+            throw new MqttCommunicationException("the connection has ended while the server tested whether the broker accepts a second one, for markers");
+        }
     }
 
     private async Task AskAsync(CancellationToken cancellationToken)
@@ -160,11 +173,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         if (missing is not [])
         {
             report.SessionLost($"the broker lacks a marker of {string.Join(", ", missing)}, so it or this server may have returned to another state");
-        }
-
-        if (missing is not [] || !session.IsGranted) // so the filters that are not verified are renewed, and get new markers
-        {
-            await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Intersect(_verified)] }, cancellationToken);
+            await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Except(missing)] }, cancellationToken);
         }
 
         if (asked is not [])
@@ -172,6 +181,11 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             int step = findings.ContainsValue(MarkerFinding.Unanswered) ? 0 : 1; // or lasting silence would leave every marker guarded
             await session.ChangeAsync(now => now with { NextMarker = (now.NextMarker + step) % FilterMarkers.Count }, cancellationToken);
             await ThrowIfEndedAsync(cancellationToken);
+        }
+
+        if (!session.IsGranted) // so the filters that are not verified are renewed, and get new markers
+        {
+            await session.ChangeAsync(now => now with { MarkedFilters = [.. Marked.Intersect(_verified)] }, cancellationToken);
         }
 
         IEnumerable<string> Having(params MarkerFinding[] kinds) => findings.Keys.Where(filter => kinds.Contains(findings[filter]));

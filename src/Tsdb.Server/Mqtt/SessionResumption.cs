@@ -19,7 +19,10 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
         bool mayBeEmpty = isPresent && hadFilters && wasInterrupted && !await ReceivesMessageAsync();
         if (!isPresent && (hadFilters || mayHaveLostState))
         {
-            report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
+            string advice = session.Value.HasMarkers
+                ? $"; if it has kept the markers, start a snapshot with other patterns once with {MqttSettings.QueueLimit.Option} unlimited"
+                : "";
+            report.SessionLost(hadFilters ? $"the broker has not kept the session{advice}" : "the client ID may have been lost with the file STATE");
         }
         else if (mayBeEmpty)
         {

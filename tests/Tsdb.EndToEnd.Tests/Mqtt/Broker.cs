@@ -102,6 +102,14 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         await client.SubscribeAsync(filter, MqttQualityOfServiceLevel.AtLeastOnce);
     }
 
+    /// <summary>Ends the session of an absent client, as its expiry does.</summary>
+    public async Task EndSessionAsync(string clientId)
+    {
+        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
+        await client.ConnectAsync(new MqttClientOptionsBuilder().WithTcpServer("127.0.0.1", Port).WithClientId(clientId).WithCleanStart().Build());
+        await client.DisconnectAsync();
+    }
+
     public async ValueTask DisposeAsync()
     {
         using Process? running = _process;

@@ -26,7 +26,10 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>The value of <see cref="MarkerConnections"/> at a single one whose answer is lost.</summary>
     public int LostAnswer { get; set; }
 
-    /// <summary>The number of markers' connections that are yet to end the subscriber's.</summary>
+    /// <summary>True to end the subscriber's connection with that one.</summary>
+    public bool CutsAtLostAnswer { get; set; }
+
+    /// <summary>The number of the subscriber's connections that a marker's is yet to end.</summary>
     public int Cuts { get; set; }
 
     public int MarkerConnections => Volatile.Read(ref _markerConnections);
@@ -59,14 +62,15 @@ internal sealed class MarkerRelay : IDisposable
         {
             _session = client;
         }
-        else if (Cuts > 0)
+        else if (Cuts > 0 && _session is { } session)
         {
-            Cuts--;
-            _session?.Dispose();
+            (Cuts, _session) = (Cuts - 1, null);
+            session.Dispose();
         }
 
         await back.WriteAsync((byte[])[.. header, .. connect]);
         bool isLost = isMarker && (Interlocked.Increment(ref _markerConnections) == LostAnswer || LosesAnswers);
+        (isLost && CutsAtLostAnswer ? _session : null)?.Dispose();
         await (isLost ? back.ReadExactlyAsync(header).AsTask() : Task.WhenAny(front.CopyToAsync(back), back.CopyToAsync(front)));
     }
 }

@@ -88,6 +88,31 @@ public sealed class MqttMarkerTests : MarkerFixture
     }
 
     [Test]
+    public async Task Start_WithACutWhileANewFilterGetsItsMarkers_CompletesThemAtTheNextConnection()
+    {
+        await RunAsync([Retained]);
+        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + 4, true); // the first after the check
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Start_OfACopyWithACutDuringTheCheck_CountsTheGapOfAMissingFilter_AndRenewsNoOther()
+    {
+        await RemoveAPatternAndRollBackAsync(Version311);
+        Directory.Move(Files["data"], Files["original"]);
+        TemporaryDirectory.Copy(Files["original"], Files["data"]);
+        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + 2, true);
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
+    }
+
+    [Test]
     public async Task Start_AfterOneWithAnUnlimitedQueue_TestsTheBrokerAgain()
     {
         Relay.LosesAnswers = true;
@@ -129,6 +154,7 @@ public sealed class MqttMarkerTests : MarkerFixture
     {
         LongForm.Require();
         await (lacksAFilter ? RemoveAPatternAndRollBackAsync(Version311) : RunAsync([Retained, Other]));
+        await (lacksAFilter ? Broker.PublishAsync("m/a/old", ["{\"n\":10}"], retains: true) : Task.CompletedTask); // whose replay shows the renewal
         Relay.LosesAnswers = true;
         await using ServerProcess server = await StartAsync([Retained, Other]);
         int connections = Relay.MarkerConnections;
@@ -137,7 +163,7 @@ public sealed class MqttMarkerTests : MarkerFixture
         await Task.Delay(TimeSpan.FromMinutes(4));
         Assert.That(Relay.MarkerConnections, Is.EqualTo(connections));
         await Eventually.HoldsAsync(async () => !await Subscriber.OmitsRenewalsAsync(server), TimeSpan.FromMinutes(2), () => server.Output);
-        await Subscriber.UntilHandledAsync(server, lacksAFilter ? Topics : 0);
+        await Subscriber.UntilHandledAsync(server, lacksAFilter ? 1 : 0);
 
         await (lacksAFilter ? AssertRepairedAsync(server) : AssertNoReplayAsync(server, omitsRenewals: false));
     }

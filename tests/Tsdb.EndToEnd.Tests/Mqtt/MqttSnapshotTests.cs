@@ -1,4 +1,5 @@
 using System.Net;
+using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;
@@ -68,6 +69,45 @@ public sealed class MqttSnapshotTests : MarkerFixture
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
         await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task LaterSnapshot_SubscribesToItsFilter_AfterTheSessionHasExpiredUnderAnEarlierOne()
+    {
+        await RunInAsync("5", [Retained], "--mqtt-client-id=site");
+        Save("early");
+        await RunInThePastAsync("-8d", [Retained, Other]);
+        Save("late");
+        Return("early");
+        await Broker.EndSessionAsync("site");
+        await RunInAsync("5", [Retained]);
+        Return("late");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertReceivesBothAsync(server);
+    }
+
+    [Test]
+    public async Task Start_AfterTheSessionWasDeletedWithoutItsMarkers_Subscribes_AndAdvisesARenewalForSnapshots()
+    {
+        await RunAsync([Retained, Other], "--mqtt-client-id=site");
+        await Broker.EndSessionAsync("site");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("if it has kept the markers"));
+    }
+
+    [Test]
+    public async Task Restart_AfterSixDays_CausesNoReplay()
+    {
+        await RunInThePastAsync("-6d", [Retained]);
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
     }
 
     [Test]
@@ -189,6 +229,19 @@ public sealed class MqttSnapshotTests : MarkerFixture
         Protocol = protocol;
         await RunAsync(topics, arguments);
         Protocol = Version311;
+    }
+
+    // It preloads the library itself, since the program faketime would not pass on signals.
+    private async Task RunInThePastAsync(string offset, string[] topics)
+    {
+        ClientProgram.Require("faketime");
+        (_, string library) = await ClientProgram.RunAsync(Files.Path, ClientProgram.PathOf("faketime"), "-m", "-f", offset, "printenv", "LD_PRELOAD");
+        string[] clock = ["env", $"LD_PRELOAD={library.Trim()}", $"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"];
+        string[] arguments = ["--mqtt-broker", Relay.Url, "--mqtt-protocol", Version311, .. topics.Select(topic => $"--mqtt-topics={topic}")];
+        await using ServerProcess server = await ServerProcess.StartAsync(new ServerEnvironment(clock, Files["socket"]), Files["data"], arguments);
+        await Subscriber.UntilConnectedAsync(server);
+        await Subscriber.UntilHandledAsync(server, Topics);
+        await ReadWholeLogAsync(server);
     }
 
     private void Save(string snapshot) => TemporaryDirectory.Copy(Files["data"], Files[snapshot]);

@@ -56,6 +56,7 @@ public sealed class MqttSessionTests
 
         Assert.That((session.AllowsMarkers, session.MarkersDisplace), Is.EqualTo((false, true)));
         Assert.That((session.HasMarkers, session.MarkedFilters![0], session.NextMarker), Is.EqualTo((true, "tele/#", 2)));
+        Assert.That(session.ConnectedAtMs, Is.EqualTo(1_700_000_000_000));
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 

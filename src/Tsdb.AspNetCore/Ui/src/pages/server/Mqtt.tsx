@@ -78,8 +78,8 @@ export function Mqtt({ status }: { status: MqttStatus }) {
       )}
       {status.omitsRenewals && (
         <Notice kind="warning" title="A lost subscription would go unnoticed, because marker sessions are unavailable">
-          After a rollback of the broker or this server, one may be missing. Use MQTT 5, or remove the broker's queue limit and set <code>Mqtt:QueueLimit</code>{" "}
-          to <code>unlimited</code>.
+          After a rollback of the broker or this server, one may be missing. If this lasts, pause the publishers and start once with{" "}
+          <code>Mqtt:QueueLimit</code> set to <code>unlimited</code>. If it returns, use MQTT 5, or remove the broker's queue limit and keep that setting.
         </Notice>
       )}
       <div class="tiles">
