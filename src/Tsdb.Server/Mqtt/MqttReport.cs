@@ -128,7 +128,7 @@ internal sealed partial class MqttReport
     /// <summary>Warns of filters that are removed although their markers may remain, unless there are none.</summary>
     public void MayLeaveMarkers(string[] filters)
     {
-        string reason = "the broker has refused or not answered a second connection; that matters only in MQTT 3.1.1, if you want such a filter again "
+        string reason = "the broker has not accepted a second session; that matters only in MQTT 3.1.1, if you want such a filter again "
             + $"after a restore or a rollback of this server or the broker: start once with {MqttSettings.QueueLimit.Option} unlimited then";
         Warn($"Any markers of the removed {string.Join(", ", filters)} remain", filters is [] ? null : reason);
     }

@@ -14,6 +14,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
     private readonly HashSet<string> _verified = []; // the filters that this connection has, by a marker or a subscription
     private readonly HashSet<string> _intact = []; // those whose markers need no repair
+    private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
     /// <summary>True if markers are needed, or are yet to be deleted.</summary>
     public bool AreInUse => session.NeedsMarkers || session.Value.HasMarkers;
@@ -63,9 +64,8 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : TestAsync(cancellationToken));
-        bool wasGranted = session.IsGranted;
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : ForgetAsync(cancellationToken));
-        if (wasGranted && !session.IsGranted)
+        if (!_missing.IsSubsetOf(_verified))
         {
             return false;
         }
@@ -107,7 +107,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     /// <summary>Deletes the markers of filters. Returns false if these must stay, because a rollback of this server would trust a remaining one.</summary>
     public async Task<bool> TryReleaseAsync(string[] filters, CancellationToken cancellationToken)
     {
-        if (session.Value.HasMarkers)
+        if (session.Value is { HasMarkers: true, MarkersDisplace: false })
         {
             return await TryDeleteAsync(filters, cancellationToken);
         }
@@ -172,6 +172,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         string[] missing = [.. Having(MarkerFinding.Absent).Except(_verified)]; // the marker of a verified filter has only expired
         if (missing is not [])
         {
+            _missing.UnionWith(missing);
             report.SessionLost($"the broker lacks a marker of {string.Join(", ", missing)}, so it or this server may have returned to another state");
             await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Except(missing)] }, cancellationToken);
         }
@@ -201,7 +202,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     }
 
     private async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>
-        filters is [] || session.Value.MarkersDisplace || (AreAllowed && await Markers.TryDeleteAsync(filters, cancellationToken));
+        filters is [] || (AreAllowed && await Markers.TryDeleteAsync(filters, cancellationToken));
 
     // A marker's connection may have ended it, so the next connection tests the broker again.
     private async Task ThrowIfEndedAsync(CancellationToken cancellationToken)

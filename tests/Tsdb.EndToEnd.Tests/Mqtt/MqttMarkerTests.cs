@@ -147,6 +147,7 @@ public sealed class MqttMarkerTests : MarkerFixture
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1050));
         Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
         Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.EqualTo(laterProtocol == Version311));
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("Any markers of the removed m/a/+ remain"));
     }
 
     [Test]
