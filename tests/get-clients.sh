@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Downloads missing third-party programs that the tests run, and unpacks the current Debian releases under the home directory, where tests look
 # for them. Installs nothing and does not need root. Requires apt, and micromamba for SeaweedFS, DuckDB, pyarrow, Mosquitto, nginx,
-# libfaketime, actionlint and Helm; without them, the affected checks are skipped.
+# actionlint and Helm; without them, the affected checks are skipped.
 set -euo pipefail
 target=$HOME/.cache/tsdb-peers
 
 entries=(weed:seaweedfs duckdb:duckdb-cli actionlint:actionlint helm:kubernetes-helm nginx:nginx mosquitto:mosquitto mosquitto_pub:mosquitto
-    mosquitto_passwd:mosquitto faketime:libfaketime)
+    mosquitto_passwd:mosquitto)
 [ "${TSDB_LONG:-}" != 1 ] || entries+=(etcd:etcd kube-apiserver:kubernetes-server)
 status=0
 for entry in "${entries[@]}"; do

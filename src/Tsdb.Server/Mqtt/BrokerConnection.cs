@@ -11,11 +11,9 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>One connection to the broker. It has its own client, since MQTTnet would acknowledge an earlier connection's message on the current one.</summary>
 internal sealed class BrokerConnection : IDisposable
 {
-    /// <summary>The time for which a broker is asked to keep the session, in MQTT 5.</summary>
-    public static readonly TimeSpan SessionExpiry = TimeSpan.FromDays(7);
-
     private const ushort ReceiveMaximum = 1000;
 
+    private static readonly TimeSpan SessionExpiry = TimeSpan.FromDays(7);
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 

@@ -21,22 +21,23 @@ internal enum MarkerFinding
     Intact,
 }
 
-/// <summary>Reads, creates and deletes the markers of filters. It relies on no stored state, which a rollback could outdate.</summary>
+/// <summary>Reads, creates and deletes the markers of filters, in one of the <see cref="MarkerGenerations"/>.</summary>
 /// <remarks>
 /// A marker is an empty session that is created after its filter is granted, and deleted before that is removed. The question for a session creates it, so
 /// a second one, its guard, is created before the question, and deleted if the marker was present. A marker without a guard thus proves the filter.
 /// </remarks>
 /// <param name="client">Connects to the broker.</param>
 /// <param name="clientId">That of the subscriber.</param>
+/// <param name="generation">The number of the generation.</param>
 /// <param name="throwIfEnded">Fails if the subscriber's connection has ended, as it does if the broker has restarted, or assigns client IDs.</param>
-internal sealed class FilterMarkers(MarkerClient client, string clientId, Func<CancellationToken, Task> throwIfEnded)
+internal sealed class FilterMarkers(MarkerClient client, string clientId, int generation, Func<CancellationToken, Task> throwIfEnded)
 {
     /// <summary>The number for each filter. An interrupted question leaves one guarded.</summary>
     public const int Count = 3;
 
-    /// <summary>Returns the client ID of a marker (<c>m</c>), a guard (<c>g</c>) or a test (<c>t</c>): docs/formats/state-records.md#mqtt-session.</summary>
-    public static string NameOf(string clientId, string filter, char kind, int index) =>
-        $"{clientId}-{Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(filter)):x8}{kind}{index}";
+    /// <summary>Returns the client ID of a marker (m), a guard (g), a reservation (r) or a test (t): docs/formats/state-records.md#mqtt-session.</summary>
+    public static string NameOf(string clientId, int generation, string filter, char kind, int index) =>
+        $"{clientId}-{generation}-{Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(filter)):x8}{kind}{index}";
 
     /// <summary>Asks for the marker with an index, or for the next that has no guard.</summary>
     public async Task<MarkerFinding> AskAsync(string filter, int first, CancellationToken cancellationToken)
@@ -74,19 +75,16 @@ internal sealed class FilterMarkers(MarkerClient client, string clientId, Func<C
         }
 
         await throwIfEnded(cancellationToken);
-        return await TryDeleteSessionsAsync(Enumerable.Range(0, Count).Select(index => Guard(filter, index)), cancellationToken);
+        return await TryDeleteGuardsAsync(filter, cancellationToken);
     }
 
     /// <summary>Returns false if a marker may remain.</summary>
-    public async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken)
-    {
-        // A broker that has begun to assign client IDs would delete the subscriber's session.
-        string test = NameOf(clientId, "", 't', 0);
-        bool isAnswered = await client.VisitAsync(test, cancellationToken) is not null;
-        await throwIfEnded(cancellationToken);
-        IEnumerable<string> markers = filters.SelectMany(filter => Enumerable.Range(0, Count).Select(index => Marker(filter, index)));
-        return isAnswered && await TryDeleteSessionsAsync(markers.Prepend(test), cancellationToken);
-    }
+    public Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>
+        TryDeleteSessionsAsync(filters.SelectMany(filter => Enumerable.Range(0, Count).Select(index => Marker(filter, index))), cancellationToken);
+
+    /// <summary>Returns false if a guard may remain. The markers must be true, or deleted.</summary>
+    public Task<bool> TryDeleteGuardsAsync(string filter, CancellationToken cancellationToken) =>
+        TryDeleteSessionsAsync(Enumerable.Range(0, Count).Select(index => Guard(filter, index)), cancellationToken);
 
     private async Task<bool> TryDeleteSessionsAsync(IEnumerable<string> names, CancellationToken cancellationToken)
     {
@@ -101,7 +99,7 @@ internal sealed class FilterMarkers(MarkerClient client, string clientId, Func<C
         return true;
     }
 
-    private string Marker(string filter, int index) => NameOf(clientId, filter, 'm', index);
+    private string Marker(string filter, int index) => NameOf(clientId, generation, filter, 'm', index);
 
-    private string Guard(string filter, int index) => NameOf(clientId, filter, 'g', index);
+    private string Guard(string filter, int index) => NameOf(clientId, generation, filter, 'g', index);
 }

@@ -35,9 +35,13 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MarkersDisplace { get; init; }
 
-    /// <summary>True from before a marker is created until all are deleted.</summary>
+    /// <summary>Which of the <see cref="MarkerGenerations"/> has the markers; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Generation { get; init; }
+
+    /// <summary>True while all generations are yet to be ended, as after the session was created again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HasMarkers { get; init; }
+    public bool HasStaleMarkers { get; init; }
 
     /// <summary>Those of <see cref="Filters"/> whose markers are complete. Null if the last connection has needed none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -46,10 +50,6 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     /// <summary>The index of the markers to visit next.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int NextMarker { get; init; }
-
-    /// <summary>The Unix time at which a connection that needs markers was last known to be open.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public long ConnectedAtMs { get; init; }
 
     /// <summary>True from before a CONNECT until its response is recorded. Without that, the broker may have an empty session in place of this one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -4,10 +4,11 @@ namespace Tsdb.Server.Mqtt;
 
 /// <summary>Finds out by <see cref="FilterMarkers"/>, and so without a replay, whether the broker has the session's filters. For one connection.</summary>
 /// <remarks>
-/// A server that needs no markers deletes them too when it removes a filter, since another state of it, such as a later snapshot, may have created them.
-/// Calls throw <see cref="MqttCommunicationException"/> if the connection has ended. Only <see cref="DeleteOfStraysAsync"/> may overlap another.
+/// A server that needs no markers deletes them too when it removes a filter or creates the session, since another state of it, such as a later snapshot, may
+/// have created them. Calls throw <see cref="MqttCommunicationException"/> if the connection has ended.
+/// Only <see cref="DeleteOfStraysAsync"/> may overlap another.
 /// </remarks>
-internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report, TimeProvider time)
+internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
 {
     /// <summary>Between the calls of <see cref="RefreshAsync"/>. Each marker is then visited well within an hour, after which a broker may expire it.</summary>
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
@@ -17,30 +18,32 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
     /// <summary>True if markers are needed, or are yet to be deleted.</summary>
-    public bool AreInUse => session.NeedsMarkers || session.Value.HasMarkers;
+    public bool AreInUse => session.NeedsMarkers || session.Value.Generation is not null || (session.Value.HasStaleMarkers && AreAllowed);
 
-    private FilterMarkers Markers => new(client, session.Value.ClientId, ThrowIfEndedAsync);
+    private MarkerGenerations Generations => field ??= new(client, session.Value.ClientId, ThrowIfEndedAsync);
 
     private bool AreAllowed => session.Value.AllowsMarkers == true;
 
     private string[] Marked => session.Value.MarkedFilters ?? [];
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
-
     /// <summary>Tests whether the broker keeps a second session, if that matters. It may end the connection, so store no message until it returns.</summary>
     public async Task TestBrokerAsync(CancellationToken cancellationToken)
     {
-        // If another state of this server has used MQTT 5, the session may have expired and been replaced, while the markers have lasted.
-        bool mayHaveExpired = NowMs - session.Value.ConnectedAtMs >= BrokerConnection.SessionExpiry.TotalMilliseconds;
-        if (session.NeedsMarkers && (session.Value.MarkedFilters is null || mayHaveExpired))
+        if (session.NeedsMarkers && session.Value is { MarkedFilters: null } or { MarkedFilters: [_, ..], Generation: null })
         {
             await session.ChangeAsync(
-                now => now with { MarkedFilters = [], GrantedTo = null, AllowsMarkers = AreAllowed ? true : null, MarkersDisplace = false },
+                now => now with
+                {
+                    MarkedFilters = [],
+                    GrantedTo = null,
+                    AllowsMarkers = AreAllowed ? true : null,
+                    MarkersDisplace = false,
+                    HasStaleMarkers = now.HasStaleMarkers || now.Generation is not null,
+                },
                 cancellationToken);
         }
 
-        await RecordTimeAsync(cancellationToken);
-        bool matters = AreInUse || (session.HasUnwantedFilters && session.IsAedes != true);
+        bool matters = AreInUse || ((session.HasUnwantedFilters || session.Value.HasStaleMarkers) && session.IsAedes != true);
         await (matters && session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
     }
 
@@ -49,14 +52,13 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     /// <param name="cancellationToken">Aborts the check.</param>
     public async Task<string[]> CheckAsync(string[] granted, CancellationToken cancellationToken)
     {
-        if (!session.NeedsMarkers)
+        _verified.UnionWith(granted);
+        await (session.NeedsMarkers ? AskAsync(cancellationToken) : session.ChangeAsync(now => now with { MarkedFilters = null }, cancellationToken));
+        if (!await TryEndStaleAsync(cancellationToken) && session.IsAedes != true)
         {
-            await ForgetAsync(cancellationToken);
-            return granted;
+            report.MayLeaveGenerations();
         }
 
-        _verified.UnionWith(granted);
-        await AskAsync(cancellationToken);
         return [.. _verified];
     }
 
@@ -64,13 +66,13 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : TestAsync(cancellationToken));
-        await (session.NeedsMarkers ? AskAsync(cancellationToken) : ForgetAsync(cancellationToken));
+        await (session.NeedsMarkers ? AskAsync(cancellationToken) : Task.CompletedTask);
+        await TryEndStaleAsync(cancellationToken);
         if (!_missing.IsSubsetOf(_verified))
         {
             return false;
         }
 
-        await RecordTimeAsync(cancellationToken);
         await CompleteAsync([], cancellationToken);
         ReportOmissions();
         return true;
@@ -83,10 +85,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     {
         _verified.UnionWith(granted);
         string[] lacking = session.NeedsMarkers && AreAllowed ? [.. session.WantedFilters.Intersect(_verified).Except(_intact)] : [];
+        FilterMarkers? markers = lacking is [] ? null : await TryOpenGenerationAsync(cancellationToken);
         foreach (string filter in lacking)
         {
-            await session.ChangeAsync(now => now with { HasMarkers = true }, cancellationToken);
-            if (!await Markers.TryCreateAsync(filter, cancellationToken))
+            if (markers is null || !await markers.TryCreateAsync(filter, cancellationToken))
             {
                 await ThrowIfEndedAsync(cancellationToken); // so that the next connection renews it, and tries again
                 return;
@@ -107,12 +109,12 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     /// <summary>Deletes the markers of filters. Returns false if these must stay, because a rollback of this server would trust a remaining one.</summary>
     public async Task<bool> TryReleaseAsync(string[] filters, CancellationToken cancellationToken)
     {
-        if (session.Value is { HasMarkers: true, MarkersDisplace: false })
+        if (session.Value is { Generation: not null, MarkersDisplace: false })
         {
             return await TryDeleteAsync(filters, cancellationToken);
         }
 
-        await DeleteOrWarnAsync(filters, cancellationToken); // waiting could last for good, on a broker that keeps none
+        await DeleteOrWarnAsync(filters, cancellationToken); // waiting could last indefinitely, on a broker that keeps none
         return true;
     }
 
@@ -132,13 +134,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         await DeleteOrWarnAsync(filters, cancellationToken);
     }
 
-    private Task RecordTimeAsync(CancellationToken cancellationToken) =>
-        session.NeedsMarkers ? session.ChangeAsync(now => now with { ConnectedAtMs = NowMs }, cancellationToken) : Task.CompletedTask;
-
     private async Task TestAsync(CancellationToken cancellationToken)
     {
         await connection.PingAsync(cancellationToken); // whose response follows the QoS 0 backlog that a takeover would discard
-        string marker = FilterMarkers.NameOf(session.Value.ClientId, $"{Guid.NewGuid()}", 't', 0);
+        string marker = FilterMarkers.NameOf(session.Value.ClientId, 0, $"{Guid.NewGuid()}", 't', 0);
         bool? wasPresent = await client.VisitAsync(marker, cancellationToken);
         bool hasTakenOver = wasPresent ?? false;
         bool hasEnded = wasPresent is false && !await connection.RespondsAsync(cancellationToken);
@@ -159,27 +158,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
     private async Task AskAsync(CancellationToken cancellationToken)
     {
-        string[] asked = AreAllowed ? [.. session.WantedFilters.Intersect(Marked)] : [];
-        Dictionary<string, MarkerFinding> findings = [];
-        foreach (string filter in asked.TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
+        if (AreAllowed && session.Value is { Generation: int generation, HasStaleMarkers: false })
         {
-            findings[filter] = await Markers.AskAsync(filter, session.Value.NextMarker, cancellationToken);
-        }
-
-        _intact.ExceptWith(findings.Keys);
-        _intact.UnionWith(Having(MarkerFinding.Intact));
-        _verified.UnionWith(Having(MarkerFinding.Intact, MarkerFinding.Damaged));
-        string[] missing = [.. Having(MarkerFinding.Absent).Except(_verified)]; // the marker of a verified filter has only expired
-        if (missing is not [])
-        {
-            _missing.UnionWith(missing);
-            report.SessionLost($"the broker lacks a marker of {string.Join(", ", missing)}, so it or this server may have returned to another state");
-            await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Except(missing)] }, cancellationToken);
-        }
-
-        if (asked is not [])
-        {
-            int step = findings.ContainsValue(MarkerFinding.Unanswered) ? 0 : 1; // or lasting silence would leave every marker guarded
+            bool isAnswered = await AskAsync(generation, cancellationToken);
+            int step = isAnswered ? 1 : 0; // or lasting silence would leave every marker guarded
             await session.ChangeAsync(now => now with { NextMarker = (now.NextMarker + step) % FilterMarkers.Count }, cancellationToken);
             await ThrowIfEndedAsync(cancellationToken);
         }
@@ -188,21 +170,73 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         {
             await session.ChangeAsync(now => now with { MarkedFilters = [.. Marked.Intersect(_verified)] }, cancellationToken);
         }
+    }
+
+    // Returns false if the broker has not answered.
+    private async Task<bool> AskAsync(int generation, CancellationToken cancellationToken)
+    {
+        MarkerFinding ofGeneration = await Generations.AskAsync(generation, session.Value.NextMarker, cancellationToken);
+        if (ofGeneration is not MarkerFinding.Intact)
+        {
+            await NoteMissingAsync(ofGeneration is MarkerFinding.Absent ? session.WantedFilters : [], cancellationToken);
+            bool needsAnother = ofGeneration is MarkerFinding.Absent || (ofGeneration is MarkerFinding.Inconclusive && !session.IsGranted);
+            await session.ChangeAsync(now => needsAnother ? now with { HasStaleMarkers = true, MarkedFilters = [] } : now, cancellationToken);
+            return ofGeneration is not MarkerFinding.Unanswered;
+        }
+
+        Dictionary<string, MarkerFinding> findings = [];
+        foreach (string filter in session.WantedFilters.Intersect(Marked).TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
+        {
+            findings[filter] = await Generations.MarkersOf(generation).AskAsync(filter, session.Value.NextMarker, cancellationToken);
+        }
+
+        _intact.ExceptWith(findings.Keys);
+        _intact.UnionWith(Having(MarkerFinding.Intact));
+        _verified.UnionWith(Having(MarkerFinding.Intact, MarkerFinding.Damaged));
+        await NoteMissingAsync(Having(MarkerFinding.Absent), cancellationToken);
+        return !findings.ContainsValue(MarkerFinding.Unanswered);
 
         IEnumerable<string> Having(params MarkerFinding[] kinds) => findings.Keys.Where(filter => kinds.Contains(findings[filter]));
     }
 
-    private async Task ForgetAsync(CancellationToken cancellationToken)
+    private async Task NoteMissingAsync(IEnumerable<string> unmarked, CancellationToken cancellationToken)
     {
-        await session.ChangeAsync(now => now with { MarkedFilters = null }, cancellationToken);
-        if (session.Value.HasMarkers && await TryDeleteAsync([.. session.Value.Filters, .. session.FormerFilters], cancellationToken))
+        string[] missing = [.. unmarked.Except(_verified)]; // the marker of a verified filter has only expired
+        if (missing is not [])
         {
-            await session.ChangeAsync(now => now with { HasMarkers = false }, cancellationToken);
+            _missing.UnionWith(missing);
+            report.SessionLost($"the broker lacks a marker of {string.Join(", ", missing)}, so it or this server may have returned to another state");
+            await session.ChangeAsync(now => now with { GrantedTo = null, MarkedFilters = [.. Marked.Except(missing)] }, cancellationToken);
         }
     }
 
+    // It also ends a generation that is no longer needed. Returns false if stale markers may remain.
+    private async Task<bool> TryEndStaleAsync(CancellationToken cancellationToken)
+    {
+        (bool areStale, int? own) = (session.Value.HasStaleMarkers, session.Value.Generation);
+        if (!areStale && (session.NeedsMarkers || own is null))
+        {
+            return true;
+        }
+
+        bool hasEnded = AreAllowed && await Generations.TryEndAsync(own, session.Value.Filters, cancellationToken);
+        bool givesUp = !AreAllowed && own is null; // the broker may never keep any
+        await session.ChangeAsync(now => hasEnded || givesUp ? now with { Generation = null, HasStaleMarkers = false } : now, cancellationToken);
+        return hasEnded || !areStale;
+    }
+
+    private async Task<FilterMarkers?> TryOpenGenerationAsync(CancellationToken cancellationToken)
+    {
+        if (session.Value.Generation is null && await Generations.TryStartAsync(cancellationToken) is int started)
+        {
+            await session.ChangeAsync(now => now with { Generation = started, HasStaleMarkers = false }, cancellationToken);
+        }
+
+        return session.Value is { Generation: int generation, HasStaleMarkers: false } ? await Generations.TryOpenAsync(generation, cancellationToken) : null;
+    }
+
     private async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>
-        filters is [] || (AreAllowed && await Markers.TryDeleteAsync(filters, cancellationToken));
+        filters is [] || (AreAllowed && await Generations.TryDeleteAsync(filters, cancellationToken));
 
     // A marker's connection may have ended it, so the next connection tests the broker again.
     private async Task ThrowIfEndedAsync(CancellationToken cancellationToken)

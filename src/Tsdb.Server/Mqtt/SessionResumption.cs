@@ -19,10 +19,7 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
         bool mayBeEmpty = isPresent && hadFilters && wasInterrupted && !await ReceivesMessageAsync();
         if (!isPresent && (hadFilters || mayHaveLostState))
         {
-            string advice = session.Value.HasMarkers
-                ? $"; if it has kept the markers, start a snapshot with other patterns once with {MqttSettings.QueueLimit.Option} unlimited"
-                : "";
-            report.SessionLost(hadFilters ? $"the broker has not kept the session{advice}" : "the client ID may have been lost with the file STATE");
+            report.SessionLost(hadFilters ? "the broker has not kept the session" : "the client ID may have been lost with the file STATE");
         }
         else if (mayBeEmpty)
         {
@@ -36,7 +33,8 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
         }
 
         bool isKnown = isPresent && hadFilters && !mayBeEmpty;
-        await session.ChangeAsync(now => (isKnown ? now : now.WithoutFindings()) with { IsConnecting = false }, cancellationToken);
+        await session.ChangeAsync(
+            now => (isKnown ? now : now.WithoutFindings() with { HasStaleMarkers = !session.IsFirst }) with { IsConnecting = false }, cancellationToken);
         return isPresent;
     }
 

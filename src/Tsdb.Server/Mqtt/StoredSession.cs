@@ -25,6 +25,9 @@ internal sealed class StoredSession
 
     public MqttSession Value => _value;
 
+    /// <summary>True if the client ID was generated for this connection, so that no other state of the server has used it.</summary>
+    public bool IsFirst { get; private init; }
+
     /// <summary>Whether the broker is Aedes; null if it is yet to be asked.</summary>
     public bool? IsAedes => _options.IsAedes ?? Value.IsAedes;
 
@@ -58,6 +61,7 @@ internal sealed class StoredSession
     public static async Task<StoredSession> OpenAsync(IHomeState state, MqttOptions options, string owner, CancellationToken cancellationToken)
     {
         MqttSession? stored = await state.ReadAsync(StateKind.MqttSession, cancellationToken) is [var record, ..] ? MqttSession.Decode(record.Value) : null;
+        bool isFirst = stored is null && options.ClientId is null;
         if (stored is null || (options.ClientId ?? stored.ClientId) != stored.ClientId)
         {
             // Every broker must accept 23 letters and digits.
@@ -70,12 +74,12 @@ internal sealed class StoredSession
         }
         else
         {
-            // It may be the same broker, so HasMarkers stays.
+            // It may be the same broker, so the generation stays.
             stored = stored.WithoutFindings() with { Broker = options.Url, AllowsMarkers = null, MarkersDisplace = false };
             await SaveAsync(state, stored, cancellationToken);
         }
 
-        return new StoredSession(state, options, owner, stored);
+        return new StoredSession(state, options, owner, stored) { IsFirst = isFirst };
     }
 
     /// <summary>Records the filters, and those that it had until now as former ones.</summary>

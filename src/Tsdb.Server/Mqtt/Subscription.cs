@@ -103,7 +103,7 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        var markers = new SessionMarkers(new MarkerClient(_options), _connection, session, _report, _time);
+        var markers = new SessionMarkers(new MarkerClient(_options), _connection, session, _report);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
         _flagsBacklog = FlagsBacklogAsync(session, markers, isPresent);
         _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));

@@ -8,9 +8,16 @@ public abstract class MarkerFixture
 {
     protected const string Retained = "m/{device}?db=home";
     protected const string Other = "m/a/{device}?db=home";
+    protected const string Third = "m/b/{device}?db=home";
+    protected const string Limited = "--mqtt-queue-limit=auto";
+    protected const string Unlimited = "--mqtt-queue-limit=unlimited";
+    protected const string Site = "--mqtt-client-id=site";
     protected const string SumAll = "SELECT sum(n) FROM m";
     protected const string Version311 = "3.1.1";
     protected const int Topics = 30;
+
+    /// <summary>The protocols and queue limits, of which the first needs markers.</summary>
+    protected static readonly string[][] Modes = [[Version311, Limited], [Version311, Unlimited], ["5", Limited]];
 
     private protected TemporaryDirectory Files { get; private set; } = null!;
 
@@ -96,13 +103,24 @@ public abstract class MarkerFixture
     }
 
     // The markers are reachable again on return.
-    private protected async Task<ServerProcess> StartWithoutMarkersAsync(string[] topics)
+    private protected async Task<ServerProcess> StartWithoutMarkersAsync(string[] topics, params string[] arguments)
     {
         Relay.LosesAnswers = true;
-        ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, topics, "--mqtt-protocol", Protocol);
+        ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, topics, ["--mqtt-protocol", Protocol, .. arguments]);
         Relay.LosesAnswers = false;
         return server;
     }
 
     private protected async Task RunAsync(string[] topics, params string[] arguments) => await StopAsync(await StartAsync(topics, arguments));
+
+    private protected async Task RunInAsync(string protocol, string[] topics, params string[] arguments)
+    {
+        Protocol = protocol;
+        await RunAsync(topics, arguments);
+        Protocol = Version311;
+    }
+
+    private protected void Save(string snapshot) => TemporaryDirectory.Copy(Files["data"], Files[snapshot]);
+
+    private protected void Return(string snapshot) => Subscriber.RollBack(Files["data"], Files[snapshot]);
 }

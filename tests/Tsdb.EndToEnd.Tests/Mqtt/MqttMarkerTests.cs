@@ -91,7 +91,7 @@ public sealed class MqttMarkerTests : MarkerFixture
     public async Task Start_WithACutWhileANewFilterGetsItsMarkers_CompletesThemAtTheNextConnection()
     {
         await RunAsync([Retained]);
-        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + 4, true); // the first after the check
+        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + 8, true); // the first after the check
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 
@@ -99,12 +99,12 @@ public sealed class MqttMarkerTests : MarkerFixture
     }
 
     [Test]
-    public async Task Start_OfACopyWithACutDuringTheCheck_CountsTheGapOfAMissingFilter_AndRenewsNoOther()
+    public async Task Start_OfACopyWithACutDuringTheCheck_CountsTheGapOfAMissingFilter_AndRenewsNoOther([Values(3, 6)] int lostAnswer)
     {
         await RemoveAPatternAndRollBackAsync(Version311);
         Directory.Move(Files["data"], Files["original"]);
         TemporaryDirectory.Copy(Files["original"], Files["data"]);
-        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + 2, true);
+        (Relay.LostAnswer, Relay.CutsAtLostAnswer) = (Relay.MarkerConnections + lostAnswer, true); // for the marker of the generation, or of the first filter
 
         await using ServerProcess server = await StartAsync([Retained, Other]);
 

@@ -1,6 +1,4 @@
 using System.Net;
-using Tsdb.EndToEnd.Tests.Clients;
-using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;
 
@@ -9,12 +7,6 @@ namespace Tsdb.EndToEnd.Tests.Mqtt;
 /// <summary>Markers show a missing filter whichever snapshots of the server have run, in whichever order and protocol.</summary>
 public sealed class MqttSnapshotTests : MarkerFixture
 {
-    private const string Third = "m/b/{device}?db=home";
-    private const string Limited = "--mqtt-queue-limit=auto";
-    private const string Unlimited = "--mqtt-queue-limit=unlimited";
-
-    private static readonly string[][] Modes = [[Version311, Limited], [Version311, Unlimited], ["5", Limited]];
-
     [TestCaseSource(nameof(Modes))]
     public async Task LaterSnapshot_SubscribesToTheFilterThatAnEarlierOneHasRemoved_AndToNoOther(string protocol, string limit)
     {
@@ -72,52 +64,13 @@ public sealed class MqttSnapshotTests : MarkerFixture
     }
 
     [Test]
-    public async Task LaterSnapshot_SubscribesToItsFilter_AfterTheSessionHasExpiredUnderAnEarlierOne()
-    {
-        await RunInAsync("5", [Retained], "--mqtt-client-id=site");
-        Save("early");
-        await RunInThePastAsync("-8d", [Retained, Other]);
-        Save("late");
-        Return("early");
-        await Broker.EndSessionAsync("site");
-        await RunInAsync("5", [Retained]);
-        Return("late");
-
-        await using ServerProcess server = await StartAsync([Retained, Other]);
-
-        await AssertReceivesBothAsync(server);
-    }
-
-    [Test]
-    public async Task Start_AfterTheSessionWasDeletedWithoutItsMarkers_Subscribes_AndAdvisesARenewalForSnapshots()
-    {
-        await RunAsync([Retained, Other], "--mqtt-client-id=site");
-        await Broker.EndSessionAsync("site");
-
-        await using ServerProcess server = await StartAsync([Retained, Other]);
-
-        await AssertRepairedAsync(server);
-        Assert.That(await ReadWholeLogAsync(server), Does.Contain("if it has kept the markers"));
-    }
-
-    [Test]
-    public async Task Restart_AfterSixDays_CausesNoReplay()
-    {
-        await RunInThePastAsync("-6d", [Retained]);
-
-        await using ServerProcess server = await StartAsync([Retained]);
-
-        await AssertNoReplayAsync(server, omitsRenewals: false);
-    }
-
-    [Test]
-    public async Task Snapshot_ThatRunsTwice_DoesNotTrustTheMarkerThatItsFirstQuestionHasCreated([Values(1, 2)] int lostAnswer)
+    public async Task Snapshot_ThatRunsTwice_DoesNotTrustTheMarkerThatItsFirstQuestionHasCreated([Values(1, 5, 6)] int lostAnswer)
     {
         await RunAsync([Other, Retained]);
         Save("early");
         await RunAsync([Retained]);
         Return("early");
-        Relay.LostAnswer = Relay.MarkerConnections + lostAnswer;
+        Relay.LostAnswer = Relay.MarkerConnections + lostAnswer; // for the reservation, or for the guard or the marker of the first filter
         await RunAsync([Other, Retained]);
         Return("early");
 
@@ -179,7 +132,8 @@ public sealed class MqttSnapshotTests : MarkerFixture
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(100_000 + backlog));
     }
 
-    // Each run may follow a return to any snapshot and a crash of the broker, and has random patterns, a random mode, and perhaps a lost answer.
+    // Each run may follow a return to any snapshot, a crash of the broker and the deletion of the session.
+    // It has random patterns, a random mode, and perhaps a lost answer.
     [Test]
     public async Task RandomHistory_HidesNoMissingFilter()
     {
@@ -193,16 +147,17 @@ public sealed class MqttSnapshotTests : MarkerFixture
             }
 
             await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 when mayCrash => Broker.RestartAsync(), _ => Task.CompletedTask });
+            await (random.Next(5) == 0 ? Broker.EndSessionAsync("site") : Task.CompletedTask);
             string[] rooms = [.. "abc".Where(_ => random.Next(3) > 0).DefaultIfEmpty('a').Select(room => $"m/{room}/")];
             string[] mode = Modes[random.Next(3) > 0 ? 0 : random.Next(1, Modes.Length)];
-            Relay.LostAnswer = random.Next(3) == 0 ? Relay.MarkerConnections + random.Next(1, 16) : 0;
+            Relay.LostAnswer = random.Next(3) == 0 ? Relay.MarkerConnections + random.Next(1, 24) : 0;
             TestContext.Out.WriteLine($"{run}: {string.Join(' ', [.. rooms, .. mode])}");
 
             string log = await RunAndProbeAsync(rooms, mode, run);
             doubts += log.Contains("Subscriptions are not renewed", StringComparison.Ordinal) ? 1 : 0;
 
             // After that warning, the guide asks for a renewal if the server or the broker returns to another state.
-            bool leavesMarkers = log.Contains("Any markers of the removed", StringComparison.Ordinal);
+            bool leavesMarkers = log.Contains("Any markers of", StringComparison.Ordinal);
             (snapshots, mayCrash) = (leavesMarkers ? [$"{run}"] : [.. snapshots.TakeLast(4), $"{run}"], mayCrash && !leavesMarkers);
             Save($"{run}");
         }
@@ -214,7 +169,7 @@ public sealed class MqttSnapshotTests : MarkerFixture
     private async Task<string> RunAndProbeAsync(string[] rooms, string[] mode, int run)
     {
         string[] patterns = Array.ConvertAll(rooms, room => room + "{device}?db=home");
-        await using ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, patterns, "--mqtt-protocol", mode[0], mode[1]);
+        await using ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, patterns, "--mqtt-protocol", mode[0], mode[1], Site);
         if (!await Subscriber.OmitsRenewalsAsync(server))
         {
             await Task.WhenAll(rooms.Select(room => Broker.PublishAsync($"{room}r{run}", ["{\"n\":1}"])));
@@ -223,28 +178,4 @@ public sealed class MqttSnapshotTests : MarkerFixture
 
         return await ReadWholeLogAsync(server);
     }
-
-    private async Task RunInAsync(string protocol, string[] topics, params string[] arguments)
-    {
-        Protocol = protocol;
-        await RunAsync(topics, arguments);
-        Protocol = Version311;
-    }
-
-    // It preloads the library itself, since the program faketime would not pass on signals.
-    private async Task RunInThePastAsync(string offset, string[] topics)
-    {
-        ClientProgram.Require("faketime");
-        (_, string library) = await ClientProgram.RunAsync(Files.Path, ClientProgram.PathOf("faketime"), "-m", "-f", offset, "printenv", "LD_PRELOAD");
-        string[] clock = ["env", $"LD_PRELOAD={library.Trim()}", $"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"];
-        string[] arguments = ["--mqtt-broker", Relay.Url, "--mqtt-protocol", Version311, .. topics.Select(topic => $"--mqtt-topics={topic}")];
-        await using ServerProcess server = await ServerProcess.StartAsync(new ServerEnvironment(clock, Files["socket"]), Files["data"], arguments);
-        await Subscriber.UntilConnectedAsync(server);
-        await Subscriber.UntilHandledAsync(server, Topics);
-        await ReadWholeLogAsync(server);
-    }
-
-    private void Save(string snapshot) => TemporaryDirectory.Copy(Files["data"], Files[snapshot]);
-
-    private void Return(string snapshot) => Subscriber.RollBack(Files["data"], Files[snapshot]);
 }

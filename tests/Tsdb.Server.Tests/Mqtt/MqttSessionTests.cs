@@ -48,15 +48,19 @@ public sealed class MqttSessionTests
         Assert.That(MqttSession.Decode(ReadGolden("mqtt-session-1-markers.json")).MarkedFilters, Is.Null);
 
     [Test]
-    public void GoldenFile_WithMarkedFilters_IsReadAndWrittenUnchanged()
+    public void GoldenFile_WithMarkedFiltersAlone_HasNoGeneration() =>
+        Assert.That(MqttSession.Decode(ReadGolden("mqtt-session-1-marked.json")).Generation, Is.Null);
+
+    [Test]
+    public void GoldenFile_WithAGeneration_IsReadAndWrittenUnchanged()
     {
-        byte[] golden = ReadGolden("mqtt-session-1-marked.json");
+        byte[] golden = ReadGolden("mqtt-session-1-generation.json");
 
         var session = MqttSession.Decode(golden);
 
         Assert.That((session.AllowsMarkers, session.MarkersDisplace), Is.EqualTo((false, true)));
-        Assert.That((session.HasMarkers, session.MarkedFilters![0], session.NextMarker), Is.EqualTo((true, "tele/#", 2)));
-        Assert.That(session.ConnectedAtMs, Is.EqualTo(1_700_000_000_000));
+        Assert.That((session.HasStaleMarkers, session.MarkedFilters![0], session.NextMarker), Is.EqualTo((true, "tele/#", 2)));
+        Assert.That(session.Generation, Is.Zero);
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 
@@ -65,7 +69,7 @@ public sealed class MqttSessionTests
     public void IdentifierOf_IsStable() => Assert.That(BrokerConnection.IdentifierOf("123456789"), Is.EqualTo(0xE306929));
 
     [Test]
-    public void NameOf_IsStable() => Assert.That(FilterMarkers.NameOf("site", "123456789", 'm', 2), Is.EqualTo("site-e3069283m2"));
+    public void NameOf_IsStable() => Assert.That(FilterMarkers.NameOf("site", 7, "123456789", 'm', 2), Is.EqualTo("site-7-e3069283m2"));
 
     [Test]
     public void Decode_LaterVersion_Throws() =>

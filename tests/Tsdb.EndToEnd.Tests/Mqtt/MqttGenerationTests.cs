@@ -1,0 +1,131 @@
+using Tsdb.Testing.Processes;
+
+namespace Tsdb.EndToEnd.Tests.Mqtt;
+
+/// <summary>No snapshot of the server trusts markers that have outlasted their session.</summary>
+public sealed class MqttGenerationTests : MarkerFixture
+{
+    [TestCaseSource(nameof(Modes))]
+    public async Task LaterSnapshot_SubscribesToItsFilter_AfterAnEarlierOneHasCreatedTheSessionAgain(string protocol, string limit)
+    {
+        await RunInAsync(protocol, [Retained], limit, Site);
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Save("late");
+        Return("early");
+        await Broker.EndSessionAsync("site");
+        await RunInAsync(protocol, [Retained], limit);
+        Return("late");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Snapshot_SubscribesToItsFilter_AfterAnEmptyDirectoryHasCreatedTheSessionAgain([Values(Version311, "5")] string protocol)
+    {
+        await RunAsync([Retained, Other], Site);
+        Save("full");
+        Directory.Delete(Files["data"], recursive: true);
+        await Broker.EndSessionAsync("site");
+        await RunInAsync(protocol, [Retained], Site);
+        Return("full");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Snapshot_SubscribesToItsFilter_AfterOneOfAnOlderSessionHasCreatedAThird()
+    {
+        await RunAsync([Retained], Site);
+        Save("first");
+        await Broker.EndSessionAsync("site");
+        await RunAsync([Retained, Other]);
+        Save("second");
+        Return("first");
+        await Broker.EndSessionAsync("site");
+        await RunAsync([Retained]);
+        Return("second");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Start_AfterACrashOfTheBrokerUndidANewFilter_DoesNotTrustItsMarkersOfAnEarlierSession()
+    {
+        await RunAsync([Retained], Site);
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Return("early");
+        await Broker.EndSessionAsync("site");
+        await RunAsync([Retained]);
+        await Broker.SaveAsync();
+        await RunAsync([Retained, Other]);
+        await Broker.RestartAsync();
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
+    }
+
+    [Test]
+    public async Task Start_WhileTheMarkersOfALostSessionAreUnreachable_Warns_AndTheNextEndsThem([Values(Version311, "5")] string protocol)
+    {
+        await RunAsync([Retained], Site);
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Save("late");
+        Return("early");
+        await Broker.EndSessionAsync("site");
+        Protocol = protocol;
+        await using (ServerProcess cutOff = await StartWithoutMarkersAsync([Retained]))
+        {
+            Assert.That(await ReadWholeLogAsync(cutOff), Does.Contain("Any markers of an earlier session remain"));
+        }
+
+        await RunInAsync(protocol, [Retained]);
+        Return("late");
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Restart_InASessionThatWasCreatedAgain_CausesNoReplay()
+    {
+        await RunAsync([Retained, Other], Site);
+        await Broker.EndSessionAsync("site");
+        await using (ServerProcess first = await StartAsync([Retained, Other]))
+        {
+            await AssertRepairedAsync(first);
+            await ReadWholeLogAsync(first);
+        }
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Mqtt5_OnABrokerThatRefusesMarkers_WarnsOnceForANewSession_AndStoresItsMessages()
+    {
+        (Protocol, Relay.LosesAnswers) = ("5", true);
+        await using (ServerProcess first = await StartAsync([Retained], Site))
+        {
+            await AssertNoReplayAsync(first, omitsRenewals: false);
+            Assert.That(await ReadWholeLogAsync(first), Does.Contain("Any markers of an earlier session remain"));
+        }
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+        Assert.That(Relay.MarkerConnections, Is.EqualTo(1));
+        Assert.That(await ReadWholeLogAsync(server), Does.Not.Contain("Any markers"));
+    }
+}
