@@ -4,13 +4,16 @@ namespace Tsdb.Server.Mqtt;
 /// <remarks>
 /// Markers belong to a numbered generation, which is valid while it has the markers of the empty filter. Whichever state of the server creates the session
 /// again ends all generations, and with them the markers of filters that it does not know. It finds them by their reservations: empty sessions that are
-/// numbered from 0, and stay, so that no number is used twice.
+/// numbered from 0, and stay, so that a number is not used again.
 /// </remarks>
 /// <param name="client">Connects to the broker.</param>
 /// <param name="clientId">That of the subscriber.</param>
 /// <param name="throwIfEnded">Fails if the subscriber's connection has ended.</param>
 internal sealed class MarkerGenerations(MarkerClient client, string clientId, Func<CancellationToken, Task> throwIfEnded)
 {
+    /// <summary>The only number that is used again. It limits the reservations, as while another client keeps cleaning the session.</summary>
+    public const int Last = 49;
+
     private const string Empty = "";
 
     private int? _valid; // the generation that this connection has found or started; no other is valid then
@@ -40,29 +43,45 @@ internal sealed class MarkerGenerations(MarkerClient client, string clientId, Fu
     public async Task<FilterMarkers?> TryOpenAsync(int generation, CancellationToken cancellationToken) =>
         _valid == generation || await TryReserveAsync(generation, cancellationToken) ? MarkersOf(generation) : null;
 
-    /// <summary>Ends all generations, and returns the number of a new one; null if the broker does not answer.</summary>
-    public async Task<int?> TryStartAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the valid generation, or else starts one; null if the broker does not answer.</summary>
+    /// <remarks>If each started its own, two servers with one client ID would keep ending each other's.</remarks>
+    public async Task<int?> TryJoinAsync(int firstMarker, CancellationToken cancellationToken)
     {
-        int? next = _next ?? await EndAllAsync(cancellationToken);
+        int? next = _next ?? await DeleteInAllAsync([], cancellationToken);
+        if (_next is null && next is int count and > 0)
+        {
+            MarkerFinding finding = await AskAsync(Math.Min(count - 1, Last), firstMarker, cancellationToken);
+            if (finding is MarkerFinding.Intact or MarkerFinding.Unanswered)
+            {
+                return _valid;
+            }
+
+            next = await DeleteInAllAsync([Empty], cancellationToken);
+        }
+
         _next = null;
-        bool hasStarted = next is int generation && await VisitReservationAsync(generation, cancellationToken) is not null
-            && await MarkersOf(generation).TryCreateAsync(Empty, cancellationToken);
-        return _valid = hasStarted ? next : null;
+        return next is int unused ? await TryStartAsync(Math.Min(unused, Last), cancellationToken) : null;
     }
 
     /// <summary>Ends all generations. Returns false if one may still be valid.</summary>
-    /// <param name="own">That of this server, whose sessions are deleted if possible.</param>
+    /// <param name="own">That of this server, to <see cref="DiscardAsync"/> if the broker has it.</param>
     /// <param name="filters">The filters that may have markers in it.</param>
     /// <param name="cancellationToken">Aborts the deletion.</param>
-    public async Task<bool> TryEndAsync(int? own, string[] filters, CancellationToken cancellationToken)
+    public async Task<bool> TryEndAllAsync(int? own, string[] filters, CancellationToken cancellationToken)
     {
-        (_valid, _next) = (null, await EndAllAsync(cancellationToken));
-        if (own < _next && await MarkersOf(own.Value).TryDeleteGuardsAsync(Empty, cancellationToken))
-        {
-            await MarkersOf(own.Value).TryDeleteAsync(filters, cancellationToken);
-        }
-
+        (_valid, _next) = (null, await DeleteInAllAsync([Empty], cancellationToken));
+        await (own < _next ? DiscardAsync(own.Value, filters, cancellationToken) : Task.CompletedTask);
         return _next is not null;
+    }
+
+    /// <summary>Deletes the sessions of a generation that has just been asked for or ended, except its reservation, while the broker answers.</summary>
+    public async Task DiscardAsync(int generation, string[] filters, CancellationToken cancellationToken)
+    {
+        FilterMarkers markers = MarkersOf(generation);
+        if (await markers.TryDeleteAsync([Empty, .. filters], cancellationToken))
+        {
+            await markers.TryDeleteGuardsAsync(Empty, cancellationToken);
+        }
     }
 
     /// <summary>Deletes the markers of filters in each generation that may be valid. Returns false if one may remain.</summary>
@@ -76,7 +95,11 @@ internal sealed class MarkerGenerations(MarkerClient client, string clientId, Fu
         return _next is not null || await DeleteInAllAsync(filters, cancellationToken) is not null;
     }
 
-    private Task<int?> EndAllAsync(CancellationToken cancellationToken) => DeleteInAllAsync([Empty], cancellationToken);
+    private async Task<int?> TryStartAsync(int generation, CancellationToken cancellationToken)
+    {
+        bool isReserved = await VisitReservationAsync(generation, cancellationToken) is not null;
+        return _valid = isReserved && await MarkersOf(generation).TryCreateAsync(Empty, cancellationToken) ? generation : null;
+    }
 
     // Returns the first unused number; null if a marker may remain.
     private async Task<int?> DeleteInAllAsync(string[] filters, CancellationToken cancellationToken)

@@ -133,11 +133,13 @@ internal sealed partial class MqttReport
         Warn($"Any markers of the removed {string.Join(", ", filters)} remain", filters is [] ? null : reason);
     }
 
-    /// <summary>Warns that markers may have outlasted their session.</summary>
-    public void MayLeaveGenerations() => Warn(
-        "Any markers of an earlier session remain",
-        "the broker has not accepted a second session; that matters only in MQTT 3.1.1, if you return to a snapshot of this server "
-        + $"that has other patterns: start it once with {MqttSettings.QueueLimit.Option} unlimited then");
+    /// <summary>Warns that markers may have outlasted their session, unless the cause is null.</summary>
+    public void MayLeaveGenerations(string? cause)
+    {
+        string reason = $"{cause}; that matters only in MQTT 3.1.1, if a snapshot of this server has other patterns: "
+            + $"after a restore or a rollback of this server or the broker, start once with {MqttSettings.QueueLimit.Option} unlimited";
+        Warn("Any markers of an earlier session remain", cause is null ? null : reason);
+    }
 
     public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });
 

@@ -32,14 +32,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         if (session.NeedsMarkers && session.Value is { MarkedFilters: null } or { MarkedFilters: [_, ..], Generation: null })
         {
             await session.ChangeAsync(
-                now => now with
-                {
-                    MarkedFilters = [],
-                    GrantedTo = null,
-                    AllowsMarkers = AreAllowed ? true : null,
-                    MarkersDisplace = false,
-                    HasStaleMarkers = now.HasStaleMarkers || now.Generation is not null,
-                },
+                now => now with { MarkedFilters = [], GrantedTo = null, AllowsMarkers = AreAllowed ? true : null, MarkersDisplace = false },
                 cancellationToken);
         }
 
@@ -54,11 +47,8 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     {
         _verified.UnionWith(granted);
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : session.ChangeAsync(now => now with { MarkedFilters = null }, cancellationToken));
-        if (!await TryEndStaleAsync(cancellationToken) && session.IsAedes != true)
-        {
-            report.MayLeaveGenerations();
-        }
-
+        bool mayBeStale = !await TryEndStaleAsync(cancellationToken) && session.IsAedes != true;
+        report.MayLeaveGenerations(mayBeStale ? "the broker has not accepted a second session" : null);
         return [.. _verified];
     }
 
@@ -176,11 +166,16 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     private async Task<bool> AskAsync(int generation, CancellationToken cancellationToken)
     {
         MarkerFinding ofGeneration = await Generations.AskAsync(generation, session.Value.NextMarker, cancellationToken);
-        if (ofGeneration is not MarkerFinding.Intact)
+        if (ofGeneration is MarkerFinding.Absent || (ofGeneration is MarkerFinding.Inconclusive && !session.IsGranted))
         {
             await NoteMissingAsync(ofGeneration is MarkerFinding.Absent ? session.WantedFilters : [], cancellationToken);
-            bool needsAnother = ofGeneration is MarkerFinding.Absent || (ofGeneration is MarkerFinding.Inconclusive && !session.IsGranted);
-            await session.ChangeAsync(now => needsAnother ? now with { HasStaleMarkers = true, MarkedFilters = [] } : now, cancellationToken);
+            await session.ChangeAsync(now => now with { Generation = null, MarkedFilters = [] }, cancellationToken);
+            _intact.Clear();
+            await Generations.DiscardAsync(generation, session.Value.Filters, cancellationToken);
+        }
+
+        if (ofGeneration is not MarkerFinding.Intact)
+        {
             return ofGeneration is not MarkerFinding.Unanswered;
         }
 
@@ -219,20 +214,26 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             return true;
         }
 
-        bool hasEnded = AreAllowed && await Generations.TryEndAsync(own, session.Value.Filters, cancellationToken);
-        bool givesUp = !AreAllowed && own is null; // the broker may never keep any
+        bool hasEnded = AreAllowed && await Generations.TryEndAllAsync(own, session.Value.Filters, cancellationToken);
+        bool givesUp = !AreAllowed && !AreInUse; // the broker may never keep any
         await session.ChangeAsync(now => hasEnded || givesUp ? now with { Generation = null, HasStaleMarkers = false } : now, cancellationToken);
         return hasEnded || !areStale;
     }
 
     private async Task<FilterMarkers?> TryOpenGenerationAsync(CancellationToken cancellationToken)
     {
-        if (session.Value.Generation is null && await Generations.TryStartAsync(cancellationToken) is int started)
+        if (!await TryEndStaleAsync(cancellationToken))
         {
-            await session.ChangeAsync(now => now with { Generation = started, HasStaleMarkers = false }, cancellationToken);
+            return null;
         }
 
-        return session.Value is { Generation: int generation, HasStaleMarkers: false } ? await Generations.TryOpenAsync(generation, cancellationToken) : null;
+        if (session.Value.Generation is null && await Generations.TryJoinAsync(session.Value.NextMarker, cancellationToken) is int joined)
+        {
+            report.MayLeaveGenerations(joined == MarkerGenerations.Last ? "this client ID has lost too many sessions to tell them apart" : null);
+            await session.ChangeAsync(now => now with { Generation = joined }, cancellationToken);
+        }
+
+        return session.Value.Generation is int generation ? await Generations.TryOpenAsync(generation, cancellationToken) : null;
     }
 
     private async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>

@@ -33,8 +33,10 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
         }
 
         bool isKnown = isPresent && hadFilters && !mayBeEmpty;
+        bool mayBeRecreated = !isKnown && (!isPresent || wasInterrupted) && !session.IsFirst;
         await session.ChangeAsync(
-            now => (isKnown ? now : now.WithoutFindings() with { HasStaleMarkers = !session.IsFirst }) with { IsConnecting = false }, cancellationToken);
+            now => (isKnown ? now : now.WithoutFindings()) with { IsConnecting = false, HasStaleMarkers = now.HasStaleMarkers || mayBeRecreated },
+            cancellationToken);
         return isPresent;
     }
 

@@ -113,6 +113,59 @@ public sealed class MqttGenerationTests : MarkerFixture
     }
 
     [Test]
+    public async Task Servers_ThatTakeTurnsWithOneClientId_ShareAGeneration()
+    {
+        await RunAsync([Retained], Site);
+        Save("one");
+        await Broker.EndSessionAsync("site");
+        await RunAsync([Retained]);
+        Save("another");
+        Return("one");
+        await RunAsync([Retained]);
+        Return("another");
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Start_AfterTooManyLostSessions_Warns_AndAddsNoReservation()
+    {
+        for (int generation = 0; generation < 50; generation++)
+        {
+            await Broker.AddFilterAsync($"site-{generation}-00000000r0", "unused");
+        }
+
+        await using (ServerProcess first = await StartAsync([Retained], Site))
+        {
+            Assert.That(await ReadWholeLogAsync(first), Does.Contain("has lost too many sessions"));
+        }
+
+        int connections = Relay.MarkerConnections;
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+        Assert.That(Relay.MarkerConnections - connections, Is.EqualTo(4 + 3 + 49));
+    }
+
+    [Test]
+    public async Task Snapshot_OfALostSession_IsRepairedEachTimeItRuns()
+    {
+        await RunAsync([Other], Site);
+        Save("early");
+        await Broker.EndSessionAsync("site");
+        await RunInAsync("5", [Other]);
+
+        for (int run = 0; run < 4; run++) // one more than there are markers to guard
+        {
+            Return("early");
+            await using ServerProcess server = await StartAsync([Other]);
+            Assert.That((await Subscriber.SessionsLostAsync(server), await Subscriber.OmitsRenewalsAsync(server)), Is.EqualTo((1, false)));
+        }
+    }
+
+    [Test]
     public async Task Mqtt5_OnABrokerThatRefusesMarkers_WarnsOnceForANewSession_AndStoresItsMessages()
     {
         (Protocol, Relay.LosesAnswers) = ("5", true);
