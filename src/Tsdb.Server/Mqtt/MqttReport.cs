@@ -136,7 +136,7 @@ internal sealed partial class MqttReport
     /// <summary>Warns that markers may have outlasted their session, unless the cause is null.</summary>
     public void MayLeaveGenerations(string? cause)
     {
-        string reason = $"{cause}; that matters only in MQTT 3.1.1, if a snapshot of this server has other patterns: "
+        string reason = $"{cause}; that matters only if a snapshot of this server has used MQTT 3.1.1 with other patterns: "
             + $"after a restore or a rollback of this server or the broker, start once with {MqttSettings.QueueLimit.Option} unlimited";
         Warn("Any markers of an earlier session remain", cause is null ? null : reason);
     }

@@ -17,28 +17,13 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     private readonly HashSet<string> _intact = []; // those whose markers need no repair
     private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
-    /// <summary>True if markers are needed, or are yet to be deleted.</summary>
-    public bool AreInUse => session.NeedsMarkers || session.Value.Generation is not null || (session.Value.HasStaleMarkers && AreAllowed);
+    public MarkerTest Test { get; } = new(client, connection, session);
 
     private MarkerGenerations Generations => field ??= new(client, session.Value.ClientId, ThrowIfEndedAsync);
 
     private bool AreAllowed => session.Value.AllowsMarkers == true;
 
     private string[] Marked => session.Value.MarkedFilters ?? [];
-
-    /// <summary>Tests whether the broker keeps a second session, if that matters. It may end the connection, so store no message until it returns.</summary>
-    public async Task TestBrokerAsync(CancellationToken cancellationToken)
-    {
-        if (session.NeedsMarkers && session.Value is { MarkedFilters: null } or { MarkedFilters: [_, ..], Generation: null })
-        {
-            await session.ChangeAsync(
-                now => now with { MarkedFilters = [], GrantedTo = null, AllowsMarkers = AreAllowed ? true : null, MarkersDisplace = false },
-                cancellationToken);
-        }
-
-        bool matters = AreInUse || ((session.HasUnwantedFilters || session.Value.HasStaleMarkers) && session.IsAedes != true);
-        await (matters && session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
-    }
 
     /// <summary>Corrects <see cref="StoredSession.IsGranted"/> before the connection subscribes, and returns the filters that need no renewal.</summary>
     /// <param name="granted">Those that the broker has just granted.</param>
@@ -47,15 +32,13 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     {
         _verified.UnionWith(granted);
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : session.ChangeAsync(now => now with { MarkedFilters = null }, cancellationToken));
-        bool mayBeStale = !await TryEndStaleAsync(cancellationToken) && session.IsAedes != true;
-        report.MayLeaveGenerations(mayBeStale ? "the broker has not accepted a second session" : null);
         return [.. _verified];
     }
 
     /// <summary>Keeps the markers from expiring, and repeats what has failed. Returns false if the next connection must renew a filter.</summary>
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
-        await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : TestAsync(cancellationToken));
+        await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : Test.RunAsync(cancellationToken));
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : Task.CompletedTask);
         await TryEndStaleAsync(cancellationToken);
         if (!_missing.IsSubsetOf(_verified))
@@ -89,6 +72,19 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         }
     }
 
+    /// <summary>Ends the markers that may have outlasted their session, or are no longer needed. If stale ones may remain, it warns.</summary>
+    public async Task EndStaleAsync(CancellationToken cancellationToken)
+    {
+        await TryEndStaleAsync(cancellationToken);
+        ReportStale();
+        bool givesUp = !session.UsesMarkers; // on a broker that may never keep any
+        await session.ChangeAsync(now => givesUp ? now with { HasStaleMarkers = false } : now, cancellationToken);
+    }
+
+    /// <summary>Warns if stale markers are yet to be ended.</summary>
+    public void ReportStale() =>
+        report.MayLeaveGenerations(session.Value.HasStaleMarkers && session.IsAedes != true ? "a connection to delete them has failed" : null);
+
     /// <summary>Reports whether a missing filter would go unnoticed.</summary>
     public void ReportOmissions()
     {
@@ -120,30 +116,8 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     /// <summary>Does that for filters whose removal was not foreseen. It may end the connection, so store no message until it returns.</summary>
     public async Task DeleteOfStraysAsync(string[] filters, CancellationToken cancellationToken)
     {
-        await (session.Value.AllowsMarkers is null ? TestAsync(cancellationToken) : Task.CompletedTask);
+        await Test.RunIfDueAsync(cancellationToken);
         await DeleteOrWarnAsync(filters, cancellationToken);
-    }
-
-    private async Task TestAsync(CancellationToken cancellationToken)
-    {
-        await connection.PingAsync(cancellationToken); // whose response follows the QoS 0 backlog that a takeover would discard
-        string marker = FilterMarkers.NameOf(session.Value.ClientId, 0, $"{Guid.NewGuid()}", 't', 0);
-        bool? wasPresent = await client.VisitAsync(marker, cancellationToken);
-        bool hasTakenOver = wasPresent ?? false;
-        bool hasEnded = wasPresent is false && !await connection.RespondsAsync(cancellationToken);
-        bool isIndependent = wasPresent is false && !hasEnded;
-        bool isKept = isIndependent && await client.VisitAsync(marker, cancellationToken) is true;
-        bool isDeleted = isIndependent && await client.TryDeleteAsync(marker, cancellationToken);
-        await (hasTakenOver || hasEnded ? Task.CompletedTask : connection.PingAsync(cancellationToken)); // a broken link says nothing about the broker
-
-        // The link may have cut a new connection, so only the end of one that has lasted until a refresh is final.
-        bool hasLasted = session.Value.AllowsMarkers is false;
-        bool displaces = hasTakenOver || (hasEnded && hasLasted);
-        await session.ChangeAsync(now => now with { AllowsMarkers = isKept && isDeleted, MarkersDisplace = displaces }, cancellationToken);
-        if (!await connection.RespondsAsync(cancellationToken))
-        {
-            throw new MqttCommunicationException("the connection has ended while the server tested whether the broker accepts a second one, for markers");
-        }
     }
 
     private async Task AskAsync(CancellationToken cancellationToken)
@@ -208,16 +182,14 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     // It also ends a generation that is no longer needed. Returns false if stale markers may remain.
     private async Task<bool> TryEndStaleAsync(CancellationToken cancellationToken)
     {
-        (bool areStale, int? own) = (session.Value.HasStaleMarkers, session.Value.Generation);
-        if (!areStale && (session.NeedsMarkers || own is null))
+        int? own = session.Value.Generation;
+        bool isDue = session.Value.HasStaleMarkers || (!session.NeedsMarkers && own is not null);
+        if (isDue && AreAllowed && await Generations.TryEndAllAsync(own, session.Value.Filters, cancellationToken))
         {
-            return true;
+            await session.ChangeAsync(now => now with { Generation = null, HasStaleMarkers = false }, cancellationToken);
         }
 
-        bool hasEnded = AreAllowed && await Generations.TryEndAllAsync(own, session.Value.Filters, cancellationToken);
-        bool givesUp = !AreAllowed && !AreInUse; // the broker may never keep any
-        await session.ChangeAsync(now => hasEnded || givesUp ? now with { Generation = null, HasStaleMarkers = false } : now, cancellationToken);
-        return hasEnded || !areStale;
+        return !session.Value.HasStaleMarkers;
     }
 
     private async Task<FilterMarkers?> TryOpenGenerationAsync(CancellationToken cancellationToken)
@@ -236,8 +208,9 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         return session.Value.Generation is int generation ? await Generations.TryOpenAsync(generation, cancellationToken) : null;
     }
 
+    // Stale ones are all about to be ended.
     private async Task<bool> TryDeleteAsync(string[] filters, CancellationToken cancellationToken) =>
-        filters is [] || (AreAllowed && await Generations.TryDeleteAsync(filters, cancellationToken));
+        filters is [] || (AreAllowed && (session.Value.HasStaleMarkers || await Generations.TryDeleteAsync(filters, cancellationToken)));
 
     // A marker's connection may have ended it, so the next connection tests the broker again.
     private async Task ThrowIfEndedAsync(CancellationToken cancellationToken)

@@ -37,6 +37,9 @@ internal sealed class StoredSession
     /// <summary>True if a renewal would cause a replay that could displace messages from that queue.</summary>
     public bool NeedsMarkers => !_options.IsVersion5 && QueueLimit != MqttOptions.NoQueueLimit;
 
+    /// <summary>True if markers are needed, or are yet to be deleted.</summary>
+    public bool UsesMarkers => NeedsMarkers || Value is { Generation: not null } or { HasStaleMarkers: true, AllowsMarkers: true };
+
     /// <summary>True if the broker has granted all its filters to this server.</summary>
     public bool IsGranted => Value.GrantedTo == _owner;
 
@@ -46,8 +49,11 @@ internal sealed class StoredSession
     /// <summary>The recorded filters that the patterns need.</summary>
     public string[] WantedFilters => [.. Value.Filters.Intersect(_options.Filters)];
 
+    /// <summary>True if the patterns no longer need a recorded filter.</summary>
+    public bool HasFiltersToRemove => Value.Filters.Except(_options.Filters).Any();
+
     /// <summary>True if a connection may unsubscribe a recorded or a former filter.</summary>
-    public bool HasUnwantedFilters => Value.Filters.Concat(FormerFilters).Except(_options.Filters).Any();
+    public bool HasUnwantedFilters => HasFiltersToRemove || FormerFilters.Except(_options.Filters).Any();
 
     /// <inheritdoc cref="MqttSession.FormerFilters"/>
     public string[] FormerFilters => Value.FormerFilters ?? [];

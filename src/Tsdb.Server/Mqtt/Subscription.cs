@@ -105,14 +105,17 @@ internal sealed class Subscription : IDisposable
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         var markers = new SessionMarkers(new MarkerClient(_options), _connection, session, _report);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
-        _flagsBacklog = FlagsBacklogAsync(session, markers, isPresent);
+        Task<bool> flagsBacklog = FlagsBacklogAsync(session, markers, isPresent);
+        Task subscribing = _subscribing = SubscribeAsync();
+        _flagsBacklog = FinishTestsAsync();
         _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try
         {
-            await (_subscribing = Filters.SubscribeAsync(session, markers, isPresent, await _flagsBacklog, _aborted.Token));
+            await Task.WhenAll(subscribing, _flagsBacklog);
+            await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
             Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
-            await RefreshAsync(markers, Report, until: isCommanded);
+            await RefreshAsync(session, markers, Report, until: isCommanded);
             if (await isCommanded)
             {
                 await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
@@ -128,9 +131,20 @@ internal sealed class Subscription : IDisposable
         finally
         {
             Filters.Finish();
+            markers.ReportStale(); // since this may be the last connection
         }
 
-        await RefreshAsync(markers, Report, until: _storing);
+        await RefreshAsync(session, markers, Report, until: _storing);
+
+        async Task SubscribeAsync() => await Filters.SubscribeAsync(session, markers, isPresent, await flagsBacklog, _aborted.Token);
+
+        // No message that the broker could repeat is stored before this ends.
+        async Task<bool> FinishTestsAsync()
+        {
+            bool isFlagged = await flagsBacklog;
+            await markers.Test.RunAfterSubscribingAsync(subscribing, _aborted.Token);
+            return isFlagged;
+        }
 
         void Report()
         {
@@ -146,7 +160,7 @@ internal sealed class Subscription : IDisposable
     {
         if (_options.IsVersion5) // which Aedes lacks
         {
-            await markers.TestBrokerAsync(_aborted.Token);
+            await markers.Test.RunBeforeSubscribingAsync(_aborted.Token);
             return false;
         }
 
@@ -158,7 +172,7 @@ internal sealed class Subscription : IDisposable
         }
 
         _replayWatch.QueueLimit = session.QueueLimit;
-        await markers.TestBrokerAsync(_aborted.Token);
+        await markers.Test.RunBeforeSubscribingAsync(_aborted.Token);
         return isPresent && isAedes;
     }
 
@@ -179,9 +193,9 @@ internal sealed class Subscription : IDisposable
     }
 
     // A failure, as on a full disk, does not end the connection. The next round tries again.
-    private async Task RefreshAsync(SessionMarkers markers, Action report, Task until)
+    private async Task RefreshAsync(StoredSession session, SessionMarkers markers, Action report, Task until)
     {
-        while (markers.AreInUse && await IsDueAsync())
+        while (session.UsesMarkers && await IsDueAsync())
         {
             await RefreshOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -32,6 +32,9 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>The number of the subscriber's connections that a marker's is yet to end.</summary>
     public int Cuts { get; set; }
 
+    /// <summary>Is awaited before a marker's connection is relayed.</summary>
+    public Func<Task> BeforeMarker { get; set; } = () => Task.CompletedTask;
+
     public int MarkerConnections => Volatile.Read(ref _markerConnections);
 
     public string Url => $"mqtt://{_listener.LocalEndpoint}";
@@ -68,6 +71,7 @@ internal sealed class MarkerRelay : IDisposable
             session.Dispose();
         }
 
+        await (isMarker ? BeforeMarker() : Task.CompletedTask);
         await back.WriteAsync((byte[])[.. header, .. connect]);
         bool isLost = isMarker && (Interlocked.Increment(ref _markerConnections) == LostAnswer || LosesAnswers);
         (isLost && CutsAtLostAnswer ? _session : null)?.Dispose();

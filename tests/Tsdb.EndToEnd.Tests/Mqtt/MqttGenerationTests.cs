@@ -97,6 +97,69 @@ public sealed class MqttGenerationTests : MarkerFixture
     }
 
     [Test]
+    public async Task Start_WithACutBeforeTheMarkersOfALostSessionAreEnded_Warns()
+    {
+        await RunAsync([Other], Site);
+        await Broker.EndSessionAsync("site");
+        Relay.Cuts = 1;
+
+        await using ServerProcess server = await StartAsync([Other]);
+
+        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("Any markers of an earlier session remain"));
+    }
+
+    [Test]
+    public async Task Mqtt5_TriesARefusedMarkerAgain_WhenItCreatesTheSessionOrRemovesAFilter([Values] bool losesSession)
+    {
+        (string[] early, Relay.LosesAnswers) = (losesSession ? [Retained] : [Retained, Other], true);
+        await RunInAsync("5", early, Site);
+        Relay.LosesAnswers = false;
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Save("late");
+        Return("early");
+        await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
+        await RunInAsync("5", [Retained]);
+        Return("late");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [TestCase(Version311, false)]
+    [TestCase("5", false)]
+    [TestCase("5", true)] // so that it tests the broker
+    public async Task Start_WithALostSession_SubscribesBeforeItVisitsAMarker(string protocol, bool wasRefused)
+    {
+        (Protocol, Relay.LosesAnswers) = (protocol, wasRefused);
+        await RunAsync([Retained, Other], Site);
+        await Broker.EndSessionAsync("site");
+        var publication = new Lazy<Task>(() => Broker.PublishAsync("m/early", ["{\"n\":1}"]));
+        (Relay.LosesAnswers, Relay.BeforeMarker) = (false, () => publication.Value);
+
+        await using ServerProcess server = await StartAsync(wasRefused ? [Retained, Other] : [Retained]);
+        await Broker.PublishAsync("m/last", ["{\"n\":100}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 100);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(101));
+    }
+
+    [Test]
+    public async Task Mqtt5_CreatingASessionOnABrokerThatAssignsClientIds_StoresEachMessageOnce()
+    {
+        var publication = new Lazy<Task>(() => Broker.PublishAsync("m/early", Enumerable.Repeat("{\"n\":1}", 5000)));
+        (Protocol, Relay.Port, Relay.BeforeMarker) = ("5", AssigningPort, () => publication.Value);
+
+        await using ServerProcess server = await StartAsync([Retained], Site, "--mqtt-username=site");
+        await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(105_000));
+    }
+
+    [Test]
     public async Task Restart_InASessionThatWasCreatedAgain_CausesNoReplay()
     {
         await RunAsync([Retained, Other], Site);
