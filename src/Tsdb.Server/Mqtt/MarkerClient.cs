@@ -4,9 +4,15 @@ using Tsdb.Server.Configuration;
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>Creates and deletes the sessions of <see cref="FilterMarkers"/>, each with a brief connection in MQTT 3.1.1.</summary>
-internal sealed class MarkerClient(MqttOptions options)
+internal sealed class MarkerClient(MqttOptions options, TimeProvider time)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UsualResponseTime = TimeSpan.FromSeconds(2);
+
+    private readonly TaskCompletionSource _overdue = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes once an answer is late. Storing must not wait for it any longer then, or the broker's queue may overflow.</summary>
+    public Task Overdue => _overdue.Task;
 
     /// <summary>Creates a session unless it is present. Returns whether it was; null if the broker has refused, or has not answered.</summary>
     public Task<bool?> VisitAsync(string clientId, CancellationToken cancellationToken) => TryConnectAsync(clientId, cleans: false, cancellationToken);
@@ -25,6 +31,7 @@ internal sealed class MarkerClient(MqttOptions options)
         };
         MqttClientOptions request = new BrokerDialer(options).CreateRequest(clientId);
         (request.CleanSession, request.Timeout) = (cleans, ResponseTimeout);
+        using ITimer watch = time.CreateTimer(_ => _overdue.TrySetResult(), state: null, UsualResponseTime, Timeout.InfiniteTimeSpan);
 
         // MQTTnet applies its timeout only to calls without a token.
         Task<MqttClientConnectResult> connecting = client.ConnectAsync(request, CancellationToken.None).WaitAsync(cancellationToken);

@@ -11,13 +11,16 @@ namespace Tsdb.Server.Mqtt;
 /// <param name="throwIfEnded">Fails if the subscriber's connection has ended.</param>
 internal sealed class MarkerGenerations(MarkerClient client, string clientId, Func<CancellationToken, Task> throwIfEnded)
 {
-    /// <summary>The only number that is used again. It limits the reservations, as while another client keeps cleaning the session.</summary>
-    public const int Last = 49;
+    /// <summary>Limits the reservations, which each question visits, as while another client keeps cleaning the session.</summary>
+    public const int MaxCount = 50;
 
     private const string Empty = "";
 
     private int? _valid; // the generation that this connection has found or started; no other is valid then
     private int? _next; // the first unused number, while this connection knows that none is valid
+
+    /// <summary>True if none can be started, because all numbers are used.</summary>
+    public bool AreExhausted => _next >= MaxCount;
 
     /// <summary>Returns the markers of a generation.</summary>
     public FilterMarkers MarkersOf(int generation) => new(client, clientId, generation, throwIfEnded);
@@ -43,24 +46,22 @@ internal sealed class MarkerGenerations(MarkerClient client, string clientId, Fu
     public async Task<FilterMarkers?> TryOpenAsync(int generation, CancellationToken cancellationToken) =>
         _valid == generation || await TryReserveAsync(generation, cancellationToken) ? MarkersOf(generation) : null;
 
-    /// <summary>Returns the valid generation, or else starts one; null if the broker does not answer.</summary>
+    /// <summary>Returns the valid generation, or else starts one; null if the broker does not answer, or they <see cref="AreExhausted"/>.</summary>
     /// <remarks>If each started its own, two servers with one client ID would keep ending each other's.</remarks>
     public async Task<int?> TryJoinAsync(int firstMarker, CancellationToken cancellationToken)
     {
-        int? next = _next ?? await DeleteInAllAsync([], cancellationToken);
-        if (_next is null && next is int count and > 0)
+        if (_next is null && await DeleteInAllAsync([], cancellationToken) is int count)
         {
-            MarkerFinding finding = await AskAsync(Math.Min(count - 1, Last), firstMarker, cancellationToken);
-            if (finding is MarkerFinding.Intact or MarkerFinding.Unanswered)
+            MarkerFinding ofLast = count == 0 ? MarkerFinding.Absent : await AskAsync(Math.Min(count, MaxCount) - 1, firstMarker, cancellationToken);
+            if (ofLast is MarkerFinding.Intact or MarkerFinding.Unanswered)
             {
                 return _valid;
             }
 
-            next = await DeleteInAllAsync([Empty], cancellationToken);
+            _next = count == 0 ? 0 : await DeleteInAllAsync([Empty], cancellationToken);
         }
 
-        _next = null;
-        return next is int unused ? await TryStartAsync(Math.Min(unused, Last), cancellationToken) : null;
+        return _next is int next and < MaxCount ? await TryStartAsync(next, cancellationToken) : null;
     }
 
     /// <summary>Ends all generations. Returns false if one may still be valid.</summary>
@@ -97,6 +98,7 @@ internal sealed class MarkerGenerations(MarkerClient client, string clientId, Fu
 
     private async Task<int?> TryStartAsync(int generation, CancellationToken cancellationToken)
     {
+        _next = null;
         bool isReserved = await VisitReservationAsync(generation, cancellationToken) is not null;
         return _valid = isReserved && await MarkersOf(generation).TryCreateAsync(Empty, cancellationToken) ? generation : null;
     }

@@ -3,7 +3,7 @@ using MQTTnet.Exceptions;
 namespace Tsdb.Server.Mqtt;
 
 /// <summary>Tests whether the broker keeps a second session, as <see cref="SessionMarkers"/> need. For one connection.</summary>
-/// <remarks>The test may end that connection, so store no message that the broker could repeat until a call returns.</remarks>
+/// <remarks>The test may end that connection, so store no repeatable message until a call returns, or an answer is overdue.</remarks>
 internal sealed class MarkerTest(MarkerClient client, BrokerConnection connection, StoredSession session)
 {
     private bool _hasRun;
@@ -16,7 +16,7 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         true => false,
     };
 
-    /// <summary>Runs it if the subscriptions depend on it. If the last connection has needed no markers, and this one does, it starts afresh.</summary>
+    /// <summary>Runs it if the subscriptions depend on it, or can wait. A connection that is the first to need markers starts afresh.</summary>
     public async Task RunBeforeSubscribingAsync(CancellationToken cancellationToken)
     {
         if (session.NeedsMarkers && session.Value is { MarkedFilters: null } or { MarkedFilters: [_, ..], Generation: null })
@@ -27,10 +27,11 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         }
 
         bool matters = session.Value.AllowsMarkers is null ? session.UsesMarkers || session.HasUnwantedFilters : session.HasFiltersToRemove;
-        await (matters ? RunIfDueAsync(cancellationToken) : Task.CompletedTask);
+        bool isFirstSubscription = session.Value is { HasStaleMarkers: true, Filters: [] }; // whose delay widens no gap
+        await (matters || isFirstSubscription ? RunIfDueAsync(cancellationToken) : Task.CompletedTask);
     }
 
-    /// <summary>Runs it if only the end of stale markers depends on it, which must not delay the subscriptions of a new session.</summary>
+    /// <summary>Runs it if only the end of stale markers depends on it, which must not delay the subscriptions of a lost session.</summary>
     /// <param name="subscribing">Completes when they are made.</param>
     /// <param name="cancellationToken">Aborts the test.</param>
     public async Task RunAfterSubscribingAsync(Task subscribing, CancellationToken cancellationToken)

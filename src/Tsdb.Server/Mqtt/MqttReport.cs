@@ -133,12 +133,20 @@ internal sealed partial class MqttReport
         Warn($"Any markers of the removed {string.Join(", ", filters)} remain", filters is [] ? null : reason);
     }
 
-    /// <summary>Warns that markers may have outlasted their session, unless the cause is null.</summary>
-    public void MayLeaveGenerations(string? cause)
+    /// <summary>Warns, if so, that markers may have outlasted their session.</summary>
+    public void MayLeaveGenerations(bool isSo)
     {
-        string reason = $"{cause}; that matters only if a snapshot of this server has used MQTT 3.1.1 with other patterns: "
+        string reason = "a connection to delete them has failed; that matters only if a snapshot of this server has used MQTT 3.1.1 with other patterns: "
             + $"after a restore or a rollback of this server or the broker, start once with {MqttSettings.QueueLimit.Option} unlimited";
-        Warn("Any markers of an earlier session remain", cause is null ? null : reason);
+        Warn("Any markers of an earlier session remain", isSo ? reason : null);
+    }
+
+    /// <summary>Warns, if so, that the <see cref="MarkerGenerations"/> are exhausted.</summary>
+    public void LacksGeneration(bool isSo)
+    {
+        string reason = $"the broker keeps those of {MarkerGenerations.MaxCount} lost sessions; once the backlog has arrived, restart with another "
+            + MqttSettings.ClientId.Option;
+        Warn("No more markers are created", isSo ? reason : null);
     }
 
     public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });

@@ -82,8 +82,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     }
 
     /// <summary>Warns if stale markers are yet to be ended.</summary>
-    public void ReportStale() =>
-        report.MayLeaveGenerations(session.Value.HasStaleMarkers && session.IsAedes != true ? "a connection to delete them has failed" : null);
+    public void ReportStale() => report.MayLeaveGenerations(session.Value.HasStaleMarkers && session.IsAedes != true);
 
     /// <summary>Reports whether a missing filter would go unnoticed.</summary>
     public void ReportOmissions()
@@ -113,7 +112,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         return areDeleted;
     }
 
-    /// <summary>Does that for filters whose removal was not foreseen. It may end the connection, so store no message until it returns.</summary>
+    /// <summary>Does that for filters whose removal was not foreseen. It may run the <see cref="Test"/>.</summary>
     public async Task DeleteOfStraysAsync(string[] filters, CancellationToken cancellationToken)
     {
         await Test.RunIfDueAsync(cancellationToken);
@@ -201,10 +200,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
         if (session.Value.Generation is null && await Generations.TryJoinAsync(session.Value.NextMarker, cancellationToken) is int joined)
         {
-            report.MayLeaveGenerations(joined == MarkerGenerations.Last ? "this client ID has lost too many sessions to tell them apart" : null);
             await session.ChangeAsync(now => now with { Generation = joined }, cancellationToken);
         }
 
+        report.LacksGeneration(Generations.AreExhausted);
         return session.Value.Generation is int generation ? await Generations.TryOpenAsync(generation, cancellationToken) : null;
     }
 

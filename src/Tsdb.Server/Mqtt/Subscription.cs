@@ -20,6 +20,7 @@ internal sealed class Subscription : IDisposable
     private readonly MessageQueue _queue;
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
+    private readonly MarkerClient _markerClient;
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -33,6 +34,7 @@ internal sealed class Subscription : IDisposable
         report.Queue = _queue = new MessageQueue(report, time);
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
+        _markerClient = new MarkerClient(options, time);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
     }
@@ -103,15 +105,13 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        var markers = new SessionMarkers(new MarkerClient(_options), _connection, session, _report);
+        var markers = new SessionMarkers(_markerClient, _connection, session, _report);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
-        Task<bool> flagsBacklog = FlagsBacklogAsync(session, markers, isPresent);
-        Task subscribing = _subscribing = SubscribeAsync();
-        _flagsBacklog = FinishTestsAsync();
+        Task subscribing = TestAndSubscribeAsync(session, markers, isPresent);
         _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try
         {
-            await Task.WhenAll(subscribing, _flagsBacklog);
+            await subscribing;
             await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
             Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
@@ -136,16 +136,6 @@ internal sealed class Subscription : IDisposable
 
         await RefreshAsync(session, markers, Report, until: _storing);
 
-        async Task SubscribeAsync() => await Filters.SubscribeAsync(session, markers, isPresent, await flagsBacklog, _aborted.Token);
-
-        // No message that the broker could repeat is stored before this ends.
-        async Task<bool> FinishTestsAsync()
-        {
-            bool isFlagged = await flagsBacklog;
-            await markers.Test.RunAfterSubscribingAsync(subscribing, _aborted.Token);
-            return isFlagged;
-        }
-
         void Report()
         {
             if (!HasWithheld && !_storing.IsCompleted)
@@ -155,12 +145,47 @@ internal sealed class Subscription : IDisposable
         }
     }
 
+    // It sets _flagsBacklog before it returns.
+    private Task TestAndSubscribeAsync(StoredSession session, SessionMarkers markers, bool isPresent)
+    {
+        Task<bool> probing = FlagsBacklogAsync(session, isPresent);
+        Task testing = TestAsync();
+        Task subscribing = _subscribing = SubscribeAsync();
+        Task testingLater = TestLaterAsync();
+        _flagsBacklog = AfterTestsAsync();
+        return Task.WhenAll(subscribing, testingLater);
+
+        async Task TestAsync()
+        {
+            await probing;
+            await markers.Test.RunBeforeSubscribingAsync(_aborted.Token);
+        }
+
+        async Task SubscribeAsync()
+        {
+            await testing;
+            await Filters.SubscribeAsync(session, markers, isPresent, await probing, _aborted.Token);
+        }
+
+        async Task TestLaterAsync()
+        {
+            await testing;
+            await markers.Test.RunAfterSubscribingAsync(subscribing, _aborted.Token);
+        }
+
+        // No message that the broker could repeat is stored before this ends.
+        async Task<bool> AfterTestsAsync()
+        {
+            await await Task.WhenAny(testingLater, _markerClient.Overdue);
+            return await probing;
+        }
+    }
+
     // The broker is identified once for a session, and so mostly before there is a backlog that the probe could interrupt.
-    private async Task<bool> FlagsBacklogAsync(StoredSession session, SessionMarkers markers, bool isPresent)
+    private async Task<bool> FlagsBacklogAsync(StoredSession session, bool isPresent)
     {
         if (_options.IsVersion5) // which Aedes lacks
         {
-            await markers.Test.RunBeforeSubscribingAsync(_aborted.Token);
             return false;
         }
 
@@ -172,7 +197,6 @@ internal sealed class Subscription : IDisposable
         }
 
         _replayWatch.QueueLimit = session.QueueLimit;
-        await markers.Test.RunBeforeSubscribingAsync(_aborted.Token);
         return isPresent && isAedes;
     }
 
@@ -232,10 +256,15 @@ internal sealed class Subscription : IDisposable
     private async Task StoreAsync(StoredSession session, SessionMarkers markers, ReplayFilter replays)
     {
         var strays = new StrayFilters(_options, _connection, _report, _time);
+        Task deleting = Task.CompletedTask;
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             await _connection.AcknowledgeAsync(await StoreBatchAsync(batch), _aborted.Token);
-            await (strays.TakeRemoved() is [_, ..] removed ? DeleteMarkersAsync(removed) : Task.CompletedTask);
+            if (strays.TakeRemoved() is [_, ..] removed)
+            {
+                await Task.WhenAny(deleting = DeleteMarkersAsync(removed, after: deleting), _markerClient.Overdue);
+            }
+
             if (HandsOver)
             {
                 await _subscribing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // StartAsync reports its failure
@@ -244,15 +273,16 @@ internal sealed class Subscription : IDisposable
         }
 
         WasEndedByBroker = _connection.EndReason is not null && !HandsOver;
-        await Task.WhenAll(CloseAsync(), StoreLateAsync());
+        await Task.WhenAll(CloseAsync(), StoreLateAsync(), deleting);
 
-        async Task DeleteMarkersAsync(string[] removed)
+        async Task DeleteMarkersAsync(string[] removed, Task after)
         {
             try
             {
+                await after;
                 await markers.DeleteOfStraysAsync(removed, _aborted.Token);
             }
-            catch (Exception) when (!_aborted.IsCancellationRequested) // as on a full disk, after which the QoS 0 messages are still to be stored
+            catch (Exception) // as on a full disk, after which the QoS 0 messages are still to be stored
             {
                 _report.MayLeaveMarkers(removed);
                 replays.Withhold();

@@ -147,16 +147,44 @@ public sealed class MqttGenerationTests : MarkerFixture
     }
 
     [Test]
-    public async Task Mqtt5_CreatingASessionOnABrokerThatAssignsClientIds_StoresEachMessageOnce()
+    public async Task Mqtt5_WithALostSessionOnABrokerThatAssignsClientIds_StoresEachMessageOnce()
     {
-        var publication = new Lazy<Task>(() => Broker.PublishAsync("m/early", Enumerable.Repeat("{\"n\":1}", 5000)));
-        (Protocol, Relay.Port, Relay.BeforeMarker) = ("5", AssigningPort, () => publication.Value);
+        (Protocol, Relay.Port) = ("5", AssigningPort);
+        await RunAsync([Retained], "--mqtt-username=site");
+        await Broker.EndSessionAsync("site");
+        var publication = new Lazy<Task>(() => Broker.PublishAsync("m/early", Enumerable.Repeat("{\"n\":1}", 1000)));
+        Relay.BeforeMarker = () => publication.Value;
 
-        await using ServerProcess server = await StartAsync([Retained], Site, "--mqtt-username=site");
+        await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site");
         await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
 
         await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(105_000));
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(101_000));
+    }
+
+    [Test]
+    public async Task FirstStart_OnABrokerThatAssignsClientIds_DoesNotInterruptItsReplay()
+    {
+        Relay.Port = AssigningPort;
+
+        await using ServerProcess server = await StartAsync([Retained], Site, "--mqtt-username=site", Unlimited);
+
+        await Subscriber.UntilHandledAsync(server, Topics);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.EqualTo(Topics));
+    }
+
+    [Test]
+    public async Task Mqtt5_WhileTheTestOfTheBrokerIsUnanswered_StoresMessages([Values] bool losesSession)
+    {
+        (Protocol, Relay.LosesAnswers) = ("5", true);
+        await RunAsync(losesSession ? [Retained] : [Retained, Other], Site);
+        await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
+        Relay.BeforeMarker = () => Task.WhenAll(Broker.PublishAsync("m/early", ["{\"n\":1}"]), Task.Delay(Eventually.MaxWait));
+
+        await using ServerProcess server = await ServerProcess.StartAsync(Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 1);
+        Assert.That((await Subscriber.StatusAsync(server)).GetProperty("connected").GetBoolean(), Is.False, "The test lasts 10 s.");
     }
 
     [Test]
@@ -193,23 +221,31 @@ public sealed class MqttGenerationTests : MarkerFixture
     }
 
     [Test]
-    public async Task Start_AfterTooManyLostSessions_Warns_AndAddsNoReservation()
+    public async Task Start_AfterFiftyLostSessions_ReportsThatItHasNoMarkers_UntilItGetsAnotherClientId()
     {
-        for (int generation = 0; generation < 50; generation++)
+        for (int generation = 0; generation < 49; generation++)
         {
             await Broker.AddFilterAsync($"site-{generation}-00000000r0", "unused");
         }
 
-        await using (ServerProcess first = await StartAsync([Retained], Site))
+        await RunAsync([Other], Site);
+        int connections = Relay.MarkerConnections;
+        await RunAsync([Other]);
+        Assert.That(Relay.MarkerConnections - connections, Is.EqualTo(4 + 3 + 49), "the check of the last generation");
+        await Broker.EndSessionAsync("site");
+        await using (ServerProcess exhausted = await StartAsync([Other]))
         {
-            Assert.That(await ReadWholeLogAsync(first), Does.Contain("has lost too many sessions"));
+            Assert.That(await ReadWholeLogAsync(exhausted), Does.Contain("No more markers are created"));
         }
 
-        int connections = Relay.MarkerConnections;
-        await using ServerProcess server = await StartAsync([Retained]);
+        await using (ServerProcess restarted = await StartAsync([Other]))
+        {
+            Assert.That(await Subscriber.OmitsRenewalsAsync(restarted), Is.True);
+        }
 
-        await AssertNoReplayAsync(server, omitsRenewals: false);
-        Assert.That(Relay.MarkerConnections - connections, Is.EqualTo(4 + 3 + 49));
+        await using ServerProcess server = await StartAsync([Other], "--mqtt-client-id=other");
+
+        Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
     }
 
     [Test]
