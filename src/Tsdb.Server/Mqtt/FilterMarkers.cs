@@ -28,14 +28,14 @@ internal enum MarkerFinding
 /// </remarks>
 /// <param name="client">Connects to the broker.</param>
 /// <param name="clientId">That of the subscriber.</param>
-/// <param name="generation">The number of the generation.</param>
+/// <param name="generation">Is part of each name, so that the markers of an ended one prove nothing.</param>
 /// <param name="throwIfEnded">Fails if the subscriber's connection has ended, as it does if the broker has restarted, or assigns client IDs.</param>
 internal sealed class FilterMarkers(MarkerClient client, string clientId, int generation, Func<CancellationToken, Task> throwIfEnded)
 {
     /// <summary>The number for each filter. An interrupted question leaves one guarded.</summary>
     public const int Count = 3;
 
-    /// <summary>Returns the client ID of a marker (m), a guard (g), a reservation (r) or a test (t): docs/formats/state-records.md#mqtt-session.</summary>
+    /// <summary>Returns the client ID of a marker (m), guard (g), reservation (r), test (t) or watch (w): docs/formats/state-records.md#mqtt-session.</summary>
     public static string NameOf(string clientId, int generation, string filter, char kind, int index) =>
         $"{clientId}-{generation}-{Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(filter)):x8}{kind}{index}";
 

@@ -21,10 +21,13 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
 
     /// <summary>The approximate memory that it takes.</summary>
-    public long SizeBytes => Message.Payload.Length + (3L * Message.Topic.Length) + OverheadBytes;
+    public long SizeBytes => SizeOf(Message);
+
+    /// <summary>Returns the approximate memory that a message takes.</summary>
+    public static long SizeOf(MqttApplicationMessage message) => message.Payload.Length + (3L * message.Topic.Length) + OverheadBytes;
 }
 
-/// <summary>The messages of one connection, from their receipt until they are stored. One writer and one reader.</summary>
+/// <summary>The messages of one connection, from their receipt until they are stored. One reader.</summary>
 /// <remarks>
 /// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
 /// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue. The QoS 0 messages that arrive
@@ -43,6 +46,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private long _bytes;
     private long _count;
     private long _flaggedCount;
+    private long _storedBatches;
 
     public long Bytes => Volatile.Read(ref _bytes);
 
@@ -51,6 +55,9 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 
     /// <summary>The number of those with the retain flag.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
+
+    /// <summary>Grows with each batch that the reader has finished.</summary>
+    public long StoredBatches => Volatile.Read(ref _storedBatches);
 
     private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
 
@@ -138,6 +145,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private async Task<List<Delivery>> TakeAsync(ChannelReader<Delivery> source, CancellationToken cancellationToken)
     {
         Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
+        Interlocked.Increment(ref _storedBatches);
         _batch.Clear();
         await source.WaitToReadAsync(cancellationToken);
         await _pace.WaitAsync(cancellationToken);

@@ -20,6 +20,9 @@ internal sealed class ReplayWatch(MqttReport report)
     /// <summary>True from before the first QoS 1 subscription is sent.</summary>
     public bool HasSubscribed => _requests is not [];
 
+    /// <summary>The filters of those that were sent.</summary>
+    public IEnumerable<string> Subscribed => _requests.Select(request => request.Filter);
+
     /// <summary>Notes a QoS 1 subscription, before it is sent.</summary>
     public void Subscribing(string filter) => _requests = [.. _requests, new Request(filter, Volatile.Read(ref _acknowledged))];
 

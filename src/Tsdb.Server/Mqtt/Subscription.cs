@@ -21,6 +21,7 @@ internal sealed class Subscription : IDisposable
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly MarkerClient _markerClient;
+    private readonly FilterWatch _watch;
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -35,6 +36,7 @@ internal sealed class Subscription : IDisposable
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
         _markerClient = new MarkerClient(options, time);
+        _watch = new FilterWatch(options, _connection, _queue, report, time);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
     }
@@ -83,7 +85,7 @@ internal sealed class Subscription : IDisposable
         finally
         {
             await _aborted.CancelAsync();
-            await Task.WhenAll(roleWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(roleWatch, draining, _storing, _watch.StopAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
         }
     }
@@ -114,6 +116,8 @@ internal sealed class Subscription : IDisposable
             await subscribing;
             await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
+            await _watch.StartAsync(session, Unproven(markers), _aborted.Token);
+            Report();
             Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
             await RefreshAsync(session, markers, Report, until: isCommanded);
             if (await isCommanded)
@@ -200,9 +204,9 @@ internal sealed class Subscription : IDisposable
         return isPresent && isAedes;
     }
 
-    private async Task CompleteFiltersAsync(Action report)
+    private async Task CompleteFiltersAsync(Action onBusy)
     {
-        if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
+        if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy, _time))
         {
             await (_subscribing = Filters.CompleteAsync(_aborted.Token));
         }
@@ -212,23 +216,38 @@ internal sealed class Subscription : IDisposable
         {
             await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time));
         }
-
-        report();
     }
+
+    private string[] Unproven(SessionMarkers markers) => [.. markers.Found.Except(_replayWatch.Subscribed)];
 
     // A failure, as on a full disk, does not end the connection. The next round tries again.
     private async Task RefreshAsync(StoredSession session, SessionMarkers markers, Action report, Task until)
     {
         while (session.UsesMarkers && await IsDueAsync())
         {
-            await RefreshOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (_watch.RenewalDue.IsCompleted ? RenewAsync() : RefreshOnceAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task<bool> IsDueAsync()
         {
             Task due = Task.Delay(SessionMarkers.RefreshInterval, _time, _aborted.Token);
-            await Task.WhenAny(until, due);
-            return due.IsCompletedSuccessfully;
+            await Task.WhenAny(until, due, _watch.RenewalDue);
+            return due.IsCompletedSuccessfully || (_watch.RenewalDue.IsCompleted && !until.IsCompleted);
+        }
+
+        async Task RenewAsync()
+        {
+            try
+            {
+                await (_subscribing = Filters.RenewAsync(Unproven(markers), _aborted.Token));
+                report();
+            }
+            catch (Exception)
+            {
+                _queue.Close(); // so that the next connection watches again
+            }
+
+            await _watch.StopAsync();
         }
 
         async Task RefreshOnceAsync()
@@ -236,8 +255,11 @@ internal sealed class Subscription : IDisposable
             if (!await markers.RefreshAsync(_aborted.Token))
             {
                 _queue.Close();
+                return;
             }
-            else if (Filters.IsRetryDue)
+
+            await _watch.StartAsync(session, Unproven(markers), _aborted.Token);
+            if (Filters.IsRetryDue)
             {
                 await (_subscribing = Filters.RetryAsync(_aborted.Token));
                 report();
@@ -249,6 +271,7 @@ internal sealed class Subscription : IDisposable
     {
         if (!Probe.TryTake(received.ApplicationMessage))
         {
+            _watch.NoteDelivered(received.ApplicationMessage);
             _queue.Add(received);
         }
     }

@@ -120,6 +120,17 @@ public abstract class MarkerFixture
         Protocol = Version311;
     }
 
+    // The broker accepts its CONNECT, and so creates a session that it lacks.
+    private protected async Task KillAtTheAnswerAsync(string protocol)
+    {
+        Relay.LosesSessionAnswers = true;
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained, "--mqtt-protocol", protocol, Site]);
+        await Subscriber.UntilAsync(server, status => status.TryGetProperty("error", out _));
+        await server.KillAsync();
+        Relay.LosesSessionAnswers = false;
+    }
+
     private protected void Save(string snapshot) => TemporaryDirectory.Copy(Files["data"], Files[snapshot]);
 
     private protected void Return(string snapshot) => Subscriber.RollBack(Files["data"], Files[snapshot]);

@@ -3,11 +3,12 @@ using System.Net.Sockets;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>Relays MQTT 3.1.1 to a port on loopback, and can lose the answers for markers, whose client IDs alone have a hyphen.</summary>
+/// <summary>Relays MQTT 3.1.1 to a port on loopback, and can lose the answers for markers, whose client IDs have a hyphen, as has the watch's.</summary>
 internal sealed class MarkerRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private int _markerConnections;
+    private int _watches;
     private volatile TcpClient? _session;
 
     public MarkerRelay(int port)
@@ -35,6 +36,18 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>Is awaited before a marker's connection is relayed.</summary>
     public Func<Task> BeforeMarker { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>True to end the subscriber's connection once the broker has accepted it.</summary>
+    public bool LosesSessionAnswers { get; set; }
+
+    /// <summary>True to end that of a watch then.</summary>
+    public bool LosesWatchAnswers { get; set; }
+
+    /// <summary>Is awaited before the broker's packets are relayed to the subscriber.</summary>
+    public Func<Task> BeforeDelivery { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>The number of watches that are connected.</summary>
+    public int Watches => Volatile.Read(ref _watches);
+
     public int MarkerConnections => Volatile.Read(ref _markerConnections);
 
     public string Url => $"mqtt://{_listener.LocalEndpoint}";
@@ -60,6 +73,15 @@ internal sealed class MarkerRelay : IDisposable
         await front.ReadExactlyAsync(header);
         byte[] connect = new byte[header[1]];
         await front.ReadExactlyAsync(connect);
+        if (connect.AsSpan().IndexOf("-00000000w0"u8) >= 0)
+        {
+            await back.WriteAsync((byte[])[.. header, .. connect]);
+            Interlocked.Increment(ref _watches);
+            await Task.WhenAny(LosesWatchAnswers ? [back.ReadExactlyAsync(header).AsTask()] : [front.CopyToAsync(back), back.CopyToAsync(front)]);
+            Interlocked.Decrement(ref _watches);
+            return;
+        }
+
         bool isMarker = connect.Contains((byte)'-');
         if (!isMarker)
         {
@@ -75,6 +97,18 @@ internal sealed class MarkerRelay : IDisposable
         await back.WriteAsync((byte[])[.. header, .. connect]);
         bool isLost = isMarker && (Interlocked.Increment(ref _markerConnections) == LostAnswer || LosesAnswers);
         (isLost && CutsAtLostAnswer ? _session : null)?.Dispose();
-        await (isLost ? back.ReadExactlyAsync(header).AsTask() : Task.WhenAny(front.CopyToAsync(back), back.CopyToAsync(front)));
+        await (isLost || (!isMarker && LosesSessionAnswers)
+            ? back.ReadExactlyAsync(header).AsTask()
+            : Task.WhenAny(front.CopyToAsync(back), isMarker ? back.CopyToAsync(front) : DeliverAsync(back, front)));
+    }
+
+    private async Task DeliverAsync(NetworkStream back, NetworkStream front)
+    {
+        byte[] buffer = new byte[1 << 16];
+        while (await back.ReadAsync(buffer) is > 0 and int length)
+        {
+            await BeforeDelivery();
+            await front.WriteAsync(buffer.AsMemory(0, length));
+        }
     }
 }

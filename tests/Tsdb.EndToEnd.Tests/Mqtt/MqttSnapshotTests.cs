@@ -132,22 +132,24 @@ public sealed class MqttSnapshotTests : MarkerFixture
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(100_000 + backlog));
     }
 
-    // Each run may follow a return to any snapshot, a crash of the broker and the deletion of the session.
+    // Each run may follow the deletion of the session, a run that is killed as it creates another, a return to any snapshot, and a crash of the broker.
     // It has random patterns, a random mode, and perhaps a lost answer.
     [Test]
     public async Task RandomHistory_HidesNoMissingFilter()
     {
         (var random, int runs) = (new Random(TestSize.Seed), TestSize.Of(quick: 8, full: 80));
-        (List<string> snapshots, int doubts, bool mayCrash) = ([], 0, true);
+        (List<string> snapshots, int doubts) = ([], 0);
         for (int run = 0; run < runs; run++)
         {
+            bool losesSession = random.Next(4) == 0;
+            await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
+            await (losesSession && random.Next(2) == 0 ? KillAtTheAnswerAsync(Modes[random.Next(Modes.Length)][0]) : Task.CompletedTask);
             if (snapshots is not [] && random.Next(2) == 0)
             {
                 Return(snapshots[random.Next(snapshots.Count)]);
             }
 
-            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 when mayCrash => Broker.RestartAsync(), _ => Task.CompletedTask });
-            await (random.Next(5) == 0 ? Broker.EndSessionAsync("site") : Task.CompletedTask);
+            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 => Broker.RestartAsync(), _ => Task.CompletedTask });
             string[] rooms = [.. "abc".Where(_ => random.Next(3) > 0).DefaultIfEmpty('a').Select(room => $"m/{room}/")];
             string[] mode = Modes[random.Next(3) > 0 ? 0 : random.Next(1, Modes.Length)];
             Relay.LostAnswer = random.Next(3) == 0 ? Relay.MarkerConnections + random.Next(1, 24) : 0;
@@ -155,10 +157,7 @@ public sealed class MqttSnapshotTests : MarkerFixture
 
             string log = await RunAndProbeAsync(rooms, mode, run);
             doubts += log.Contains("Subscriptions are not renewed", StringComparison.Ordinal) ? 1 : 0;
-
-            // After that warning, the guide asks for a renewal if the server or the broker returns to another state.
-            bool leavesMarkers = log.Contains("Any markers of", StringComparison.Ordinal);
-            (snapshots, mayCrash) = (leavesMarkers ? [$"{run}"] : [.. snapshots.TakeLast(4), $"{run}"], mayCrash && !leavesMarkers);
+            snapshots = [.. snapshots.TakeLast(4), $"{run}"];
             Save($"{run}");
         }
 
