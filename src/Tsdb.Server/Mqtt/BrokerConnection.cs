@@ -59,7 +59,7 @@ internal sealed class BrokerConnection : IDisposable
     /// <exception cref="MqttCommunicationException">The broker is unreachable, or has refused.</exception>
     public async Task<bool> ConnectAsync(StoredSession session, CancellationToken cancellationToken)
     {
-        MqttSession before = session.Value;
+        bool wasConnecting = session.Value.IsConnecting;
         _dialer.OnOpen = () => session.ChangeAsync(now => now with { IsConnecting = true }, cancellationToken);
 
         // A maximum packet size is not stated, because the broker would discard larger messages silently.
@@ -79,7 +79,7 @@ internal sealed class BrokerConnection : IDisposable
         }
 
         // A refusal creates no session. If that cannot be recorded, it only causes a doubt, and must not hide the refusal.
-        await session.ChangeAsync(_ => before, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await session.ChangeAsync(now => now with { IsConnecting = wasConnecting }, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         string advice = result.ResultCode switch
         {
             MqttClientConnectResultCode.BadUserNameOrPassword or MqttClientConnectResultCode.NotAuthorized =>

@@ -4,80 +4,84 @@ using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>Notices a filter that the session lacks in spite of its markers, by subscribing on a second connection too. For one connection.</summary>
+/// <summary>Notices that a session is empty in spite of its markers, by subscribing on a second connection while it is silent. For one connection.</summary>
 /// <remarks>
-/// Markers miss whatever changes the session without changing them: the broker, another program, or a CONNECT whose run is killed and then rolled back.
-/// The watch has a clean session, so its replay does not pass through the subscriber's queue.
+/// The watch has a clean session, so its replay does not pass through the subscriber's queue. It ends at the subscriber's first message, because its copies
+/// would take half of the link, and a session that delivers may only be behind.
 /// </remarks>
 internal sealed class FilterWatch(MqttOptions options, BrokerConnection connection, MessageQueue queue, MqttReport report, TimeProvider time)
 {
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile TaskCompletionSource _missed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile DeliveryComparison? _comparison;
-    private Task _running = Task.CompletedTask;
+    private readonly TaskCompletionSource _needless = NewSignal();
+    private readonly TaskCompletionSource<string> _firstTopic = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _gate = new(); // guards the held messages
+    private List<MqttApplicationMessageReceivedEventArgs>? _held = []; // null once the session has missed them
+    private long _heldBytes;
+    private volatile TaskCompletionSource _missed = NewSignal();
+    private volatile Task _running = Task.CompletedTask;
 
-    /// <summary>Is complete from when the session has missed a message until the watch is stopped, which stores those that it misses meanwhile.</summary>
+    /// <summary>Is complete from when the session has missed a message until <see cref="StopAsync"/>. Meanwhile the watch queues its own.</summary>
     public Task RenewalDue => _missed.Task;
 
+    /// <summary>Completes once the watch has no message whose fate is open.</summary>
+    public Task Settled => _firstTopic.Task.IsCompleted ? _running : Task.CompletedTask;
+
     /// <summary>Notes a message of the session.</summary>
-    public void NoteDelivered(MqttApplicationMessage message) => _comparison?.AddDelivered(message);
+    public void NoteDelivery() => _needless.TrySetResult();
 
     /// <summary>Starts watching, unless it already does, or there is no need. Returns once it has subscribed, or has failed to.</summary>
-    /// <param name="session">The stored session.</param>
-    /// <param name="unproven">The filters that only markers vouch for. These also show that the broker assigns no client IDs.</param>
+    /// <param name="clientId">That of the subscriber.</param>
+    /// <param name="unproven">The filters that only markers vouch for. Those have also shown that the broker assigns no client IDs.</param>
     /// <param name="cancellationToken">Ends the watch.</param>
-    public Task StartAsync(StoredSession session, string[] unproven, CancellationToken cancellationToken)
+    public Task StartAsync(string clientId, string[] unproven, CancellationToken cancellationToken)
     {
-        if (unproven is [] || !_running.IsCompleted || _stopped.Task.IsCompleted)
+        if (unproven is [] || !_running.IsCompleted || _needless.Task.IsCompleted)
         {
             return Task.CompletedTask;
         }
 
-        var subscribed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _running = RunAsync(session, unproven, subscribed, cancellationToken);
+        TaskCompletionSource subscribed = NewSignal();
+        _running = RunAsync(clientId, unproven, subscribed, cancellationToken);
         return Task.WhenAny(subscribed.Task, _running);
     }
 
     /// <summary>Ends the watch for the rest of the connection.</summary>
     public Task StopAsync()
     {
-        _stopped.TrySetResult();
-        _missed = new TaskCompletionSource();
+        _needless.TrySetResult();
+        _missed = NewSignal();
         return _running;
     }
 
-    private async Task RunAsync(StoredSession session, string[] unproven, TaskCompletionSource subscribed, CancellationToken cancellationToken)
-    {
-        string[] watched = session.WantedFilters; // so that all of the session's messages can be compared
-        var comparison = new DeliveryComparison(watched, unproven, queue.Add);
-        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
-        client.ApplicationMessageReceivedAsync += received =>
-        {
-            received.AutoAcknowledge = false; // or a stored one would be acknowledged twice
-            if (!received.ApplicationMessage.Retain)
-            {
-                comparison.AddReceived(received);
-            }
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-            return Task.CompletedTask;
-        };
+    private async Task RunAsync(string clientId, string[] filters, TaskCompletionSource subscribed, CancellationToken cancellationToken)
+    {
+        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
+        TaskCompletionSource ended = NewSignal();
+        client.DisconnectedAsync += _ => Task.FromResult(ended.TrySetResult());
+        client.ApplicationMessageReceivedAsync += ReceiveAsync;
         try
         {
-            _comparison = comparison;
-            await SubscribeAsync(client, session.Value.ClientId, watched).WaitAsync(cancellationToken);
+            await await Task.WhenAny(_needless.Task, SubscribeAsync(client, clientId, filters));
             subscribed.SetResult();
-            await CompareAsync(client, comparison, cancellationToken);
+            if (await Task.WhenAny(_needless.Task, _firstTopic.Task, ended.Task) == ended.Task)
+            {
+                await connection.PingAsync(cancellationToken); // which fails if the broker or the link has ended both
+                throw new MqttCommunicationException("its connection has ended");
+            }
+
+            await AwaitDeliveryAsync(cancellationToken);
         }
         catch (Exception error)
         {
             string reason = $"{error.GetBaseException().Message.TrimEnd('.')}; until the next attempt in 5 min, only markers show a missing subscription";
-            report.Warn("No second connection watches the topics", connection.IsConnected && !cancellationToken.IsCancellationRequested ? reason : null);
+            bool isOwnFailure = !cancellationToken.IsCancellationRequested && connection.IsConnected;
+            report.Warn("No second connection watches the silent session", isOwnFailure ? reason : null);
         }
 
-        _comparison = null;
         await client.DisconnectAsync(new MqttClientDisconnectOptions(), cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -99,25 +103,48 @@ internal sealed class FilterWatch(MqttOptions options, BrokerConnection connecti
         }
     }
 
-    private async Task CompareAsync(IMqttClient client, DeliveryComparison comparison, CancellationToken cancellationToken)
+    private Task ReceiveAsync(MqttApplicationMessageReceivedEventArgs received)
     {
-        while (comparison is { MissedTopic: null, IsFutile: false })
+        received.AutoAcknowledge = false; // the subscriber does that if it stores the message
+        if (received.ApplicationMessage.Retain || _needless.Task.IsCompleted)
         {
-            (bool wasEmpty, long batches) = (queue.Bytes == 0, queue.StoredBatches);
-            await connection.PingAsync(cancellationToken);
-            await Task.Delay(Round, time, cancellationToken);
-            comparison.EndRound(wasStoring: wasEmpty || queue.StoredBatches != batches);
-            if (!client.IsConnected && comparison.MissedTopic is null)
+            return Task.CompletedTask;
+        }
+
+        lock (_gate)
+        {
+            if (_held is null)
             {
-                throw new MqttCommunicationException("its connection has ended");
+                queue.Add(received);
+            }
+            else if ((_heldBytes += Delivery.SizeOf(received.ApplicationMessage)) <= MessageQueue.MaxBytes) // any others are part of the counted gap
+            {
+                _held.Add(received);
             }
         }
 
-        if (comparison.MissedTopic is { } topic)
+        _firstTopic.TrySetResult(received.ApplicationMessage.Topic);
+        return Task.CompletedTask;
+    }
+
+    // A stalled link would look like an empty session, so the time counts from the answer to a ping.
+    private async Task AwaitDeliveryAsync(CancellationToken cancellationToken)
+    {
+        await (_needless.Task.IsCompleted ? Task.CompletedTask : connection.PingAsync(cancellationToken));
+        await await Task.WhenAny(_needless.Task, Task.Delay(DeliveryTimeout, time, cancellationToken));
+        lock (_gate)
         {
-            report.SessionLost($"the session has not delivered {topic}, unlike a second connection, so it may have lacked a subscription");
-            _missed.SetResult();
-            await _stopped.Task.WaitAsync(cancellationToken);
+            (List<MqttApplicationMessageReceivedEventArgs> held, _held) = (_held!, null);
+            if (_needless.Task.IsCompleted)
+            {
+                return;
+            }
+
+            held.ForEach(queue.Add);
         }
+
+        report.SessionLost($"the session is silent although {await _firstTopic.Task} was published, so it may have lost its subscriptions");
+        _missed.TrySetResult();
+        await _needless.Task;
     }
 }

@@ -15,13 +15,19 @@ internal sealed class MarkerClient(MqttOptions options, TimeProvider time)
     public Task Overdue => _overdue.Task;
 
     /// <summary>Creates a session unless it is present. Returns whether it was; null if the broker has refused, or has not answered.</summary>
-    public Task<bool?> VisitAsync(string clientId, CancellationToken cancellationToken) => TryConnectAsync(clientId, cleans: false, cancellationToken);
+    public Task<bool?> VisitAsync(string clientId, CancellationToken cancellationToken) => VisitAsync(clientId, NothingAsync, cancellationToken);
+
+    /// <summary>Does that, and awaits an action once the connection is open, before the broker can create the session.</summary>
+    public Task<bool?> VisitAsync(string clientId, Func<Task> onOpen, CancellationToken cancellationToken) =>
+        TryConnectAsync(clientId, cleans: false, onOpen, cancellationToken);
 
     /// <summary>Returns false if the broker has refused, or has not answered.</summary>
     public async Task<bool> TryDeleteAsync(string clientId, CancellationToken cancellationToken) =>
-        await TryConnectAsync(clientId, cleans: true, cancellationToken) is not null;
+        await TryConnectAsync(clientId, cleans: true, NothingAsync, cancellationToken) is not null;
 
-    private async Task<bool?> TryConnectAsync(string clientId, bool cleans, CancellationToken cancellationToken)
+    private static Task NothingAsync() => Task.CompletedTask;
+
+    private async Task<bool?> TryConnectAsync(string clientId, bool cleans, Func<Task> onOpen, CancellationToken cancellationToken)
     {
         using IMqttClient client = new MqttClientFactory().CreateMqttClient();
         client.ApplicationMessageReceivedAsync += received =>
@@ -29,7 +35,7 @@ internal sealed class MarkerClient(MqttOptions options, TimeProvider time)
             received.AutoAcknowledge = false; // a broker that assigns client IDs sends the subscriber's messages here
             return Task.CompletedTask;
         };
-        MqttClientOptions request = new BrokerDialer(options).CreateRequest(clientId);
+        MqttClientOptions request = new BrokerDialer(options) { OnOpen = onOpen }.CreateRequest(clientId);
         (request.CleanSession, request.Timeout) = (cleans, ResponseTimeout);
         using ITimer watch = time.CreateTimer(_ => _overdue.TrySetResult(), state: null, UsualResponseTime, Timeout.InfiniteTimeSpan);
 

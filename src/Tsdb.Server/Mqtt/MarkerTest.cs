@@ -4,7 +4,7 @@ namespace Tsdb.Server.Mqtt;
 
 /// <summary>Tests whether the broker keeps a second session, as <see cref="SessionMarkers"/> need. For one connection.</summary>
 /// <remarks>The test may end that connection, so store no repeatable message until a call returns, or an answer is overdue.</remarks>
-internal sealed class MarkerTest(MarkerClient client, BrokerConnection connection, StoredSession session)
+internal sealed class MarkerTest(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
 {
     private bool _hasRun;
 
@@ -15,6 +15,9 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         false => !session.UsesMarkers && session.IsAedes != true && !session.Value.MarkersDisplace && !_hasRun,
         true => false,
     };
+
+    /// <summary>Returns a client ID that has no session.</summary>
+    public static string NewName(string clientId) => FilterMarkers.NameOf(clientId, 0, $"{Guid.NewGuid()}", 't', 0);
 
     /// <summary>Runs it if the subscriptions depend on it, or can wait. A connection that is the first to need markers starts afresh.</summary>
     public async Task RunBeforeSubscribingAsync(CancellationToken cancellationToken)
@@ -52,7 +55,7 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
     {
         _hasRun = true;
         await connection.PingAsync(cancellationToken); // whose response follows the QoS 0 backlog that a takeover would discard
-        string marker = FilterMarkers.NameOf(session.Value.ClientId, 0, $"{Guid.NewGuid()}", 't', 0);
+        string marker = NewName(session.Value.ClientId);
         bool? wasPresent = await client.VisitAsync(marker, cancellationToken);
         bool hasTakenOver = wasPresent ?? false;
         bool hasEnded = wasPresent is false && !await connection.RespondsAsync(cancellationToken);
@@ -60,6 +63,12 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         bool isKept = isIndependent && await client.VisitAsync(marker, cancellationToken) is true;
         bool isDeleted = isIndependent && await client.TryDeleteAsync(marker, cancellationToken);
         await (hasTakenOver || hasEnded ? Task.CompletedTask : connection.PingAsync(cancellationToken)); // a broken link says nothing about the broker
+
+        if (hasTakenOver && session.Value.IsGuarded) // so the guard's connection may have created the subscriber's session
+        {
+            report.SessionLost("the broker has begun to assign client IDs, which starts a new session");
+            await session.ChangeAsync(now => now.WithoutFindings() with { IsGuarded = false }, cancellationToken);
+        }
 
         // The link may have cut a new connection, so only its end in a repeated test is final.
         bool isRepeated = session.Value.AllowsMarkers is false;

@@ -35,7 +35,8 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// </remarks>
 internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 {
-    private const int MaxBytes = 32 << 20;
+    public const int MaxBytes = 32 << 20;
+
     private const int MaxBatchBytes = 2 << 20;
     private const int MaxBatchMessages = 1000; // which limits the repeats after a crash, on a broker without a window
 
@@ -46,7 +47,6 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private long _bytes;
     private long _count;
     private long _flaggedCount;
-    private long _storedBatches;
 
     public long Bytes => Volatile.Read(ref _bytes);
 
@@ -55,9 +55,6 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 
     /// <summary>The number of those with the retain flag.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
-
-    /// <summary>Grows with each batch that the reader has finished.</summary>
-    public long StoredBatches => Volatile.Read(ref _storedBatches);
 
     private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
 
@@ -145,7 +142,6 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private async Task<List<Delivery>> TakeAsync(ChannelReader<Delivery> source, CancellationToken cancellationToken)
     {
         Interlocked.Add(ref _bytes, -_batch.Sum(delivery => delivery.SizeBytes));
-        Interlocked.Increment(ref _storedBatches);
         _batch.Clear();
         await source.WaitToReadAsync(cancellationToken);
         await _pace.WaitAsync(cancellationToken);

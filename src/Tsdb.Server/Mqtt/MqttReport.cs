@@ -136,8 +136,7 @@ internal sealed partial class MqttReport
     /// <summary>Warns, if so, that markers may have outlasted their session.</summary>
     public void MayLeaveGenerations(bool isSo)
     {
-        string reason = "a connection to delete them has failed; that matters only if a snapshot of this server has used MQTT 3.1.1, "
-            + "which may then notice a missing filter only by a missed message: "
+        string reason = "a connection to delete them has failed; that matters only if a snapshot of this server has used MQTT 3.1.1: "
             + $"after a restore or a rollback of this server or the broker, start once with {MqttSettings.QueueLimit.Option} unlimited";
         Warn("Any markers of an earlier session remain", isSo ? reason : null);
     }

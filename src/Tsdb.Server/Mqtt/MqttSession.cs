@@ -55,6 +55,10 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsConnecting { get; init; }
 
+    /// <summary>True from before this server creates the <see cref="SessionGuard"/> until it has deleted it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsGuarded { get; init; }
+
     public static MqttSession Decode(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize(json, SessionJson.Default.MqttSession) is { Version: CurrentVersion } read
             ? read

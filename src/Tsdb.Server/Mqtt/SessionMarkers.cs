@@ -18,7 +18,9 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     private readonly HashSet<string> _intact = []; // those whose markers need no repair
     private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
-    public MarkerTest Test { get; } = new(client, connection, session);
+    public MarkerTest Test { get; } = new(client, connection, session, report);
+
+    public SessionGuard Guard { get; } = new(client, session, report);
 
     /// <summary>The filters whose markers this connection has found.</summary>
     public IReadOnlySet<string> Found => _found;
@@ -45,6 +47,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : Test.RunAsync(cancellationToken));
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : Task.CompletedTask);
         await TryEndStaleAsync(cancellationToken);
+        await Guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
         if (!_missing.IsSubsetOf(_verified))
         {
             return false;
@@ -80,6 +83,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task EndStaleAsync(CancellationToken cancellationToken)
     {
         await TryEndStaleAsync(cancellationToken);
+        await Guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
         ReportStale();
         bool givesUp = !session.UsesMarkers; // on a broker that may never keep any
         await session.ChangeAsync(now => givesUp ? now with { HasStaleMarkers = false } : now, cancellationToken);
@@ -125,6 +129,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
     private async Task AskAsync(CancellationToken cancellationToken)
     {
+        await (session.Value.HasStaleMarkers ? Task.CompletedTask : Guard.Checked); // a lost session is subscribed at once
         if (AreAllowed && session.Value is { Generation: int generation, HasStaleMarkers: false })
         {
             bool isAnswered = await AskAsync(generation, cancellationToken);

@@ -100,6 +100,7 @@ internal sealed class Subscription : IDisposable
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _aborted.Token);
         await Task.Delay(Timeout.InfiniteTimeSpan, _time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _watch.Settled.WaitAsync(DrainTimeout, _time, _aborted.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _queue.Close();
         _aborted.CancelAfter(_queue.Bytes > 0 || _connection.IsConnected ? DrainTimeout : TimeSpan.Zero);
     }
@@ -108,6 +109,7 @@ internal sealed class Subscription : IDisposable
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
         var markers = new SessionMarkers(_markerClient, _connection, session, _report);
+        await markers.Guard.CreateAsync(_aborted.Token);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
         Task subscribing = TestAndSubscribeAsync(session, markers, isPresent);
         _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
@@ -116,7 +118,7 @@ internal sealed class Subscription : IDisposable
             await subscribing;
             await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
-            await _watch.StartAsync(session, Unproven(markers), _aborted.Token);
+            await _watch.StartAsync(session.Value.ClientId, Unproven(markers), _aborted.Token);
             Report();
             Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
             await RefreshAsync(session, markers, Report, until: isCommanded);
@@ -258,7 +260,7 @@ internal sealed class Subscription : IDisposable
                 return;
             }
 
-            await _watch.StartAsync(session, Unproven(markers), _aborted.Token);
+            await _watch.StartAsync(session.Value.ClientId, Unproven(markers), _aborted.Token);
             if (Filters.IsRetryDue)
             {
                 await (_subscribing = Filters.RetryAsync(_aborted.Token));
@@ -271,7 +273,7 @@ internal sealed class Subscription : IDisposable
     {
         if (!Probe.TryTake(received.ApplicationMessage))
         {
-            _watch.NoteDelivered(received.ApplicationMessage);
+            _watch.NoteDelivery();
             _queue.Add(received);
         }
     }

@@ -120,12 +120,15 @@ public abstract class MarkerFixture
         Protocol = Version311;
     }
 
+    // It does not wait for the connection.
+    private protected Task<ServerProcess> LaunchAsync(string protocol) =>
+        ServerProcess.StartAsync(Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained, "--mqtt-protocol", protocol, Site]);
+
     // The broker accepts its CONNECT, and so creates a session that it lacks.
     private protected async Task KillAtTheAnswerAsync(string protocol)
     {
         Relay.LosesSessionAnswers = true;
-        await using ServerProcess server = await ServerProcess.StartAsync(
-            Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained, "--mqtt-protocol", protocol, Site]);
+        await using ServerProcess server = await LaunchAsync(protocol);
         await Subscriber.UntilAsync(server, status => status.TryGetProperty("error", out _));
         await server.KillAsync();
         Relay.LosesSessionAnswers = false;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>Relays MQTT 3.1.1 to a port on loopback, and can lose the answers for markers, whose client IDs have a hyphen, as has the watch's.</summary>
+/// <summary>Relays MQTT 3.1.1 to a port on loopback, and can lose the answers for markers. All client IDs but the subscriber's have a hyphen.</summary>
 internal sealed class MarkerRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -35,6 +35,9 @@ internal sealed class MarkerRelay : IDisposable
 
     /// <summary>Is awaited before a marker's connection is relayed.</summary>
     public Func<Task> BeforeMarker { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>Is awaited before one of the session's guard is. Those are not counted, and only <see cref="LosesAnswers"/> applies to them.</summary>
+    public Func<Task> BeforeGuard { get; set; } = () => Task.CompletedTask;
 
     /// <summary>True to end the subscriber's connection once the broker has accepted it.</summary>
     public bool LosesSessionAnswers { get; set; }
@@ -75,10 +78,16 @@ internal sealed class MarkerRelay : IDisposable
         await front.ReadExactlyAsync(connect);
         if (connect.AsSpan().IndexOf("-00000000w0"u8) >= 0)
         {
-            await back.WriteAsync((byte[])[.. header, .. connect]);
             Interlocked.Increment(ref _watches);
-            await Task.WhenAny(LosesWatchAnswers ? [back.ReadExactlyAsync(header).AsTask()] : [front.CopyToAsync(back), back.CopyToAsync(front)]);
+            await Task.WhenAny(PassAsync(LosesWatchAnswers));
             Interlocked.Decrement(ref _watches);
+            return;
+        }
+
+        if (connect.AsSpan().IndexOf("-00000000c0"u8) >= 0)
+        {
+            await BeforeGuard();
+            await PassAsync(LosesAnswers);
             return;
         }
 
@@ -94,12 +103,17 @@ internal sealed class MarkerRelay : IDisposable
         }
 
         await (isMarker ? BeforeMarker() : Task.CompletedTask);
-        await back.WriteAsync((byte[])[.. header, .. connect]);
         bool isLost = isMarker && (Interlocked.Increment(ref _markerConnections) == LostAnswer || LosesAnswers);
-        (isLost && CutsAtLostAnswer ? _session : null)?.Dispose();
-        await (isLost || (!isMarker && LosesSessionAnswers)
-            ? back.ReadExactlyAsync(header).AsTask()
-            : Task.WhenAny(front.CopyToAsync(back), isMarker ? back.CopyToAsync(front) : DeliverAsync(back, front)));
+        await PassAsync(isLost || (!isMarker && LosesSessionAnswers), cut: isLost && CutsAtLostAnswer ? _session : null);
+
+        async Task PassAsync(bool losesAnswer, TcpClient? cut = null)
+        {
+            await back.WriteAsync((byte[])[.. header, .. connect]);
+            cut?.Dispose();
+            await (losesAnswer
+                ? back.ReadExactlyAsync(header).AsTask()
+                : Task.WhenAny(front.CopyToAsync(back), client == _session ? DeliverAsync(back, front) : back.CopyToAsync(front)));
+        }
     }
 
     private async Task DeliverAsync(NetworkStream back, NetworkStream front)

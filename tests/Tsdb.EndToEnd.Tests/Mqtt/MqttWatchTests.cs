@@ -2,79 +2,59 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>A second connection notices a filter that is missing in spite of its markers, and stores what the session has missed.</summary>
+/// <summary>A second connection notices a session that is empty in spite of its markers, and stores what that has missed.</summary>
 public sealed class MqttWatchTests : MarkerFixture
 {
-    private static readonly TimeSpan LongerThanAConclusion = TimeSpan.FromSeconds(7);
-
     [Test]
-    public async Task Snapshot_AfterARunThatWasKilledAsItCreatedTheSession_StoresEveryMessage_AndCountsTheGap([Values(Version311, "5")] string protocol)
+    public async Task Session_ThatASnapshotWithoutMarkersHasLeftEmpty_IsRenewed_AndMissesNoMessage()
     {
-        await RunAsync([Retained, Other], Site);
+        await RunInAsync("5", [Retained], Site);
         Save("early");
-        await Broker.EndSessionAsync("site");
-        await KillAtTheAnswerAsync(protocol);
+        await RunAsync([Retained]);
+        Save("late");
         Return("early");
-        await using (ServerProcess repaired = await StartAsync([Retained, Other]))
-        {
-            await Broker.PublishAsync("m/a/new", Enumerable.Repeat("{\"n\":1}", 10));
-
-            await UntilRenewedAsync(repaired, sum: 10);
-            Assert.That(await ReadWholeLogAsync(repaired), Does.Contain("the session has not delivered m/a/new"));
-        }
-
-        await Broker.PublishAsync("m/queued", ["{\"n\":100}"]);
-        await using ServerProcess server = await StartAsync([Retained, Other]);
-
-        await Subscriber.UntilNumberAsync(server, SumAll, 110);
-        await AssertNoReplayAsync(server, omitsRenewals: false);
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1110));
-    }
-
-    [Test]
-    public async Task Session_WithANarrowerFilterThatKeepsItBusy_IsRenewed()
-    {
-        await RunAsync([Retained], Site);
         await Broker.EndSessionAsync("site");
-        await Broker.AddFilterAsync("site", "m/busy");
+        await KillAtTheAnswerAsync("5");
+        Return("late");
         await using ServerProcess server = await StartAsync([Retained]);
 
-        await Broker.PublishAsync("m/rare", ["{\"n\":1000000}"]);
-        int count = await PublishUntilAsync("m/busy", async () => await Subscriber.SessionsLostAsync(server) > 0);
+        await Broker.PublishAsync("m/new", Enumerable.Repeat("{\"n\":1}", 1000));
 
-        await UntilRenewedAsync(server, sum: 1_000_000 + count);
+        await UntilRenewedAsync(server, sum: 1000);
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("the session is silent although m/new was published"));
     }
 
     [Test]
-    public async Task Session_ThatIsIntact_IsNotRenewed_AndStoresEachMessageOnce([Values(0, 1)] int qos)
+    public async Task Stop_JustAfterAMissedMessage_StoresIt_AndRenewsTheSession()
+    {
+        await LeaveTheSessionEmptyAsync();
+        await using (ServerProcess stopped = await StartAsync([Retained]))
+        {
+            await Broker.PublishAsync("m/new", ["{\"n\":1}"]);
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            Assert.That(await ReadWholeLogAsync(stopped), Does.Contain("Messages may be missing"));
+        }
+
+        await Broker.PublishAsync("m/queued", ["{\"n\":10}"]);
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 10);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(11));
+    }
+
+    [Test]
+    public async Task Watch_OfAnIntactSession_EndsAtItsFirstMessage_AndStoresNoCopy([Values(0, 1)] int qos)
     {
         await RunAsync([Retained, Other]);
         await using ServerProcess server = await StartAsync([Retained, Other]);
-
-        await Broker.PublishAsync("m/a/new", Enumerable.Repeat("{\"n\":1}", 1000), qos);
-        await Task.Delay(LongerThanAConclusion);
-
-        Assert.That((await Subscriber.NumberAsync(server, SumAll), Relay.Watches), Is.EqualTo((1000, 1)));
-        await AssertNoReplayAsync(server, omitsRenewals: false);
-    }
-
-    [Test]
-    public async Task Session_ThatIsBehind_IsNotRenewed_AndGetsTheLinkForItself()
-    {
-        await RunAsync([Retained]);
-        await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", 5000));
-        Relay.BeforeDelivery = () => Task.Delay(200); // which leaves about 100 messages a second
-        await using ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, [Retained], "--mqtt-protocol", Protocol);
         Assert.That(Relay.Watches, Is.EqualTo(1));
 
-        await Broker.PublishAsync("m/rare", ["{\"n\":100000}"]);
-        await UntilUnwatchedAsync(server);
+        await Broker.PublishAsync("m/a/new", Enumerable.Repeat("{\"n\":1}", 100), qos);
 
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.LessThan(5000));
-        Relay.BeforeDelivery = () => Task.CompletedTask;
-        await Subscriber.UntilNumberAsync(server, SumAll, 105_000);
+        await UntilUnwatchedAsync(server);
+        await Subscriber.UntilNumberAsync(server, SumAll, 100);
         await AssertNoReplayAsync(server, omitsRenewals: false);
-        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(106_000));
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1100));
     }
 
     [Test]
@@ -82,11 +62,12 @@ public sealed class MqttWatchTests : MarkerFixture
     {
         await RunAsync([Retained]);
         await using ServerProcess server = await StartAsync([Retained]);
-        var stall = Task.Delay(LongerThanAConclusion);
+        var stall = Task.Delay(TimeSpan.FromSeconds(4));
         Relay.BeforeDelivery = () => stall;
 
-        await Broker.PublishAsync("m/rare", ["{\"n\":1}"]);
+        await Broker.PublishAsync("m/new", ["{\"n\":1}"]);
 
+        await stall;
         await Subscriber.UntilNumberAsync(server, SumAll, 1);
         await AssertNoReplayAsync(server, omitsRenewals: false);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(1001));
@@ -95,10 +76,10 @@ public sealed class MqttWatchTests : MarkerFixture
     [TestCaseSource(nameof(Modes))]
     public async Task Connection_ThatHasSubscribed_IsNotWatched(string protocol, string limit)
     {
-        await RunInAsync("5", [Retained]);
+        await RunInAsync("5", [Other]);
         Protocol = protocol;
 
-        await using ServerProcess server = await StartAsync([Retained], limit);
+        await using ServerProcess server = await StartAsync([Other], limit);
 
         Assert.That(Relay.Watches, Is.Zero);
     }
@@ -112,16 +93,14 @@ public sealed class MqttWatchTests : MarkerFixture
         await using ServerProcess server = await StartAsync([Retained]);
 
         await AssertNoReplayAsync(server, omitsRenewals: false);
-        Assert.That(await ReadWholeLogAsync(server), Does.Contain("No second connection watches the topics"));
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("No second connection watches the silent session"));
     }
 
     [Test]
     public async Task Watch_ThatHasFailed_StartsAgainAfterFiveMinutes()
     {
         LongForm.Require();
-        await RunAsync([Retained], Site);
-        await Broker.EndSessionAsync("site");
-        await Broker.AddFilterAsync("site", "unused");
+        await LeaveTheSessionEmptyAsync();
         Relay.LosesWatchAnswers = true;
         await using ServerProcess server = await StartAsync([Retained]);
         Relay.LosesWatchAnswers = false;
@@ -132,28 +111,22 @@ public sealed class MqttWatchTests : MarkerFixture
         await UntilRenewedAsync(server, sum: 1);
     }
 
-    // Returns the number of messages, which have their own times.
-    private async Task<int> PublishUntilAsync(string topic, Func<Task<bool>> condition)
+    // As another program with the same client ID can.
+    private async Task LeaveTheSessionEmptyAsync()
     {
-        int count = 0;
-        await Eventually.HoldsAsync(
-            async () =>
-            {
-                await Broker.PublishAsync(topic, [.. Enumerable.Range(0, 10).Select(_ => $"{{\"ts\":{Subscriber.FirstMs + count++},\"n\":1}}")]);
-                return await condition();
-            },
-            Eventually.MaxWait,
-            () => Broker.Output);
-        return count;
+        await RunAsync([Retained], Site);
+        await Broker.EndSessionAsync("site");
+        await Broker.AddFilterAsync("site", "unused");
     }
 
-    // Afterward the session itself must deliver.
     private async Task UntilRenewedAsync(ServerProcess server, long sum)
     {
         await Subscriber.UntilNumberAsync(server, SumAll, sum);
-        await UntilUnwatchedAsync(server);
         await Subscriber.UntilAsync(server, status => status.GetProperty("patterns")[0].GetProperty("retained").GetInt64() == Topics);
-        Assert.That((await Subscriber.NumberAsync(server, SumAll), await Subscriber.SessionsLostAsync(server)), Is.EqualTo((sum, 1)));
+        await UntilUnwatchedAsync(server);
+        await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
+        await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
+        Assert.That((await Subscriber.NumberAsync(server, SumAll), await Subscriber.SessionsLostAsync(server)), Is.EqualTo((sum + 100_000, 1)));
     }
 
     private Task UntilUnwatchedAsync(ServerProcess server) =>

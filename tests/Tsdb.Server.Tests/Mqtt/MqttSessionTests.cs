@@ -64,6 +64,17 @@ public sealed class MqttSessionTests
         Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
     }
 
+    [Test]
+    public void GoldenFile_WithAGuard_IsReadAndWrittenUnchanged()
+    {
+        byte[] golden = ReadGolden("mqtt-session-1-guarded.json");
+
+        var session = MqttSession.Decode(golden);
+
+        Assert.That(session.IsGuarded, Is.True);
+        Assert.That(session.Encode(), Is.EqualTo(golden.AsSpan().TrimEnd("\r\n"u8).ToArray()));
+    }
+
     // CRC-32C has the check value E3069283.
     [Test]
     public void IdentifierOf_IsStable() => Assert.That(BrokerConnection.IdentifierOf("123456789"), Is.EqualTo(0xE306929));
