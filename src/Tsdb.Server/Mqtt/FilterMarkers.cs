@@ -35,7 +35,7 @@ internal sealed class FilterMarkers(MarkerClient client, string clientId, int ge
     /// <summary>The number for each filter. An interrupted question leaves one guarded.</summary>
     public const int Count = 3;
 
-    /// <summary>Returns the client ID of a marker (m), a guard (g), or an auxiliary session of another kind: docs/formats/state-records.md#mqtt-session.</summary>
+    /// <summary>Returns the client ID of a marker (m), a guard (g) or another auxiliary session: docs/formats/state-records.md#mqtt-session.</summary>
     public static string NameOf(string clientId, int generation, string filter, char kind, int index) =>
         $"{clientId}-{generation}-{Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(filter)):x8}{kind}{index}";
 

@@ -138,18 +138,18 @@ public sealed class MqttSnapshotTests : MarkerFixture
     public async Task RandomHistory_HidesNoMissingFilter()
     {
         (var random, int runs) = (new Random(TestSize.Seed), TestSize.Of(quick: 8, full: 80));
-        (List<string> snapshots, int doubts) = ([], 0);
+        (List<string> snapshots, int doubts, bool mayCrash, bool hasMarkers) = ([], 0, true, false);
         for (int run = 0; run < runs; run++)
         {
             bool losesSession = random.Next(4) == 0;
             await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
-            await (losesSession && random.Next(2) == 0 ? KillAtTheAnswerAsync(Modes[random.Next(Modes.Length)][0]) : Task.CompletedTask);
+            await (losesSession && hasMarkers && random.Next(3) > 0 ? KillAtTheAnswerAsync(Modes[random.Next(Modes.Length)][0]) : Task.CompletedTask);
             if (snapshots is not [] && random.Next(2) == 0)
             {
                 Return(snapshots[random.Next(snapshots.Count)]);
             }
 
-            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 => Broker.RestartAsync(), _ => Task.CompletedTask });
+            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 when mayCrash => Broker.RestartAsync(), _ => Task.CompletedTask });
             string[] rooms = [.. "abc".Where(_ => random.Next(3) > 0).DefaultIfEmpty('a').Select(room => $"m/{room}/")];
             string[] mode = Modes[random.Next(3) > 0 ? 0 : random.Next(1, Modes.Length)];
             Relay.LostAnswer = random.Next(3) == 0 ? Relay.MarkerConnections + random.Next(1, 24) : 0;
@@ -157,7 +157,11 @@ public sealed class MqttSnapshotTests : MarkerFixture
 
             string log = await RunAndProbeAsync(rooms, mode, run);
             doubts += log.Contains("Subscriptions are not renewed", StringComparison.Ordinal) ? 1 : 0;
-            snapshots = [.. snapshots.TakeLast(4), $"{run}"];
+            hasMarkers = mode == Modes[0] && Relay.LostAnswer == 0; // only then does the next run create a guard
+
+            // After that warning, the guide asks for a renewal if the server or the broker returns to another state.
+            bool leavesMarkers = log.Contains("Any markers of", StringComparison.Ordinal);
+            (snapshots, mayCrash) = (leavesMarkers ? [$"{run}"] : [.. snapshots.TakeLast(4), $"{run}"], mayCrash && !leavesMarkers);
             Save($"{run}");
         }
 
