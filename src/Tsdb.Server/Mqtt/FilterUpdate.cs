@@ -96,9 +96,6 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         await ReplaceIfSafeAsync(cancellationToken);
     }
 
-    /// <summary>Subscribes again to recorded filters.</summary>
-    public Task RenewAsync(string[] filters, CancellationToken cancellationToken) => ChangeAsync(filters, [], cancellationToken);
-
     /// <summary>Returns what is not subscribed; null if nothing.</summary>
     public string? DescribeMissing()
     {

@@ -21,13 +21,10 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
 
     /// <summary>The approximate memory that it takes.</summary>
-    public long SizeBytes => SizeOf(Message);
-
-    /// <summary>Returns the approximate memory that a message takes.</summary>
-    public static long SizeOf(MqttApplicationMessage message) => message.Payload.Length + (3L * message.Topic.Length) + OverheadBytes;
+    public long SizeBytes => Message.Payload.Length + (3L * Message.Topic.Length) + OverheadBytes;
 }
 
-/// <summary>The messages of one connection, from their receipt until they are stored. One reader.</summary>
+/// <summary>The messages of one connection, from their receipt until they are stored. One writer and one reader.</summary>
 /// <remarks>
 /// When a QoS 1 message does not fit, the queue closes. What it has is still stored and acknowledged, and the broker repeats the rest on the next connection.
 /// Disconnecting first would repeat the queued messages too, and would never end if one window of them exceeds the queue. The QoS 0 messages that arrive
@@ -35,8 +32,7 @@ internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received
 /// </remarks>
 internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 {
-    public const int MaxBytes = 32 << 20;
-
+    private const int MaxBytes = 32 << 20;
     private const int MaxBatchBytes = 2 << 20;
     private const int MaxBatchMessages = 1000; // which limits the repeats after a crash, on a broker without a window
 

@@ -125,6 +125,14 @@ internal sealed partial class MqttReport
         Warn("Subscriptions are not renewed, so a rollback of the broker or this server can leave one missing", begins ? reason : null);
     }
 
+    /// <summary>Warns of filters that were not renewed and have delivered nothing, unless there are none.</summary>
+    public void AreSilent(string[] filters)
+    {
+        string reason = "if their devices have published, the session has lost them in spite of its markers: "
+            + $"pause the publishers, and start once with {MqttSettings.QueueLimit.Option} unlimited";
+        Warn($"These filters have delivered nothing on this connection: {string.Join(", ", filters)}", filters is [] ? null : reason);
+    }
+
     /// <summary>Warns of filters that are removed although their markers may remain, unless there are none.</summary>
     public void MayLeaveMarkers(string[] filters)
     {

@@ -14,16 +14,12 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
 
     private readonly HashSet<string> _verified = []; // the filters that this connection has, by a marker or a subscription
-    private readonly HashSet<string> _found = []; // those that it has by a marker
     private readonly HashSet<string> _intact = []; // those whose markers need no repair
     private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
     public MarkerTest Test { get; } = new(client, connection, session, report);
 
     public SessionGuard Guard { get; } = new(client, session, report);
-
-    /// <summary>The filters whose markers this connection has found.</summary>
-    public IReadOnlySet<string> Found => _found;
 
     private MarkerGenerations Generations => field ??= new(client, session.Value.ClientId, ThrowIfEndedAsync);
 
@@ -169,8 +165,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
         _intact.ExceptWith(findings.Keys);
         _intact.UnionWith(Having(MarkerFinding.Intact));
-        _found.UnionWith(Having(MarkerFinding.Intact, MarkerFinding.Damaged));
-        _verified.UnionWith(_found);
+        _verified.UnionWith(Having(MarkerFinding.Intact, MarkerFinding.Damaged));
         await NoteMissingAsync(Having(MarkerFinding.Absent), cancellationToken);
         return !findings.ContainsValue(MarkerFinding.Unanswered);
 

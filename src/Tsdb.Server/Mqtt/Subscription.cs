@@ -21,7 +21,7 @@ internal sealed class Subscription : IDisposable
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly MarkerClient _markerClient;
-    private readonly FilterWatch _watch;
+    private readonly SilentFilters _silent;
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
@@ -36,7 +36,7 @@ internal sealed class Subscription : IDisposable
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
         _markerClient = new MarkerClient(options, time);
-        _watch = new FilterWatch(options, _connection, _queue, report, time);
+        _silent = new SilentFilters(options.Filters);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
     }
@@ -85,7 +85,7 @@ internal sealed class Subscription : IDisposable
         finally
         {
             await _aborted.CancelAsync();
-            await Task.WhenAll(roleWatch, draining, _storing, _watch.StopAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(roleWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
         }
     }
@@ -100,7 +100,6 @@ internal sealed class Subscription : IDisposable
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _aborted.Token);
         await Task.Delay(Timeout.InfiniteTimeSpan, _time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _watch.Settled.WaitAsync(DrainTimeout, _time, _aborted.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _queue.Close();
         _aborted.CancelAfter(_queue.Bytes > 0 || _connection.IsConnected ? DrainTimeout : TimeSpan.Zero);
     }
@@ -118,8 +117,7 @@ internal sealed class Subscription : IDisposable
             await subscribing;
             await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
-            await _watch.StartAsync(session.Value.ClientId, Unproven(markers), _aborted.Token);
-            Report();
+            _silent.Keep(session.NeedsMarkers ? session.WantedFilters.Except(_replayWatch.Subscribed) : []);
             Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
             await RefreshAsync(session, markers, Report, until: isCommanded);
             if (await isCommanded)
@@ -206,9 +204,9 @@ internal sealed class Subscription : IDisposable
         return isPresent && isAedes;
     }
 
-    private async Task CompleteFiltersAsync(Action onBusy)
+    private async Task CompleteFiltersAsync(Action report)
     {
-        if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy, _time))
+        if (Filters.HasDeferred && await BacklogEnd.WaitAsync(_queue, ended: _storing, onBusy: report, _time))
         {
             await (_subscribing = Filters.CompleteAsync(_aborted.Token));
         }
@@ -218,38 +216,24 @@ internal sealed class Subscription : IDisposable
         {
             await Task.WhenAny(_storing, Task.Delay(BacklogEnd.Interval, _time));
         }
-    }
 
-    private string[] Unproven(SessionMarkers markers) => [.. markers.Found.Except(_replayWatch.Subscribed)];
+        report();
+    }
 
     // A failure, as on a full disk, does not end the connection. The next round tries again.
     private async Task RefreshAsync(StoredSession session, SessionMarkers markers, Action report, Task until)
     {
         while (session.UsesMarkers && await IsDueAsync())
         {
-            await (_watch.RenewalDue.IsCompleted ? RenewAsync() : RefreshOnceAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _report.AreSilent(_silent.Take());
+            await RefreshOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         async Task<bool> IsDueAsync()
         {
             Task due = Task.Delay(SessionMarkers.RefreshInterval, _time, _aborted.Token);
-            await Task.WhenAny(until, due, _watch.RenewalDue);
-            return due.IsCompletedSuccessfully || (_watch.RenewalDue.IsCompleted && !until.IsCompleted);
-        }
-
-        async Task RenewAsync()
-        {
-            try
-            {
-                await (_subscribing = Filters.RenewAsync(Unproven(markers), _aborted.Token));
-                report();
-            }
-            catch (Exception)
-            {
-                _queue.Close(); // so that the next connection watches again
-            }
-
-            await _watch.StopAsync();
+            await Task.WhenAny(until, due);
+            return due.IsCompletedSuccessfully;
         }
 
         async Task RefreshOnceAsync()
@@ -257,11 +241,8 @@ internal sealed class Subscription : IDisposable
             if (!await markers.RefreshAsync(_aborted.Token))
             {
                 _queue.Close();
-                return;
             }
-
-            await _watch.StartAsync(session.Value.ClientId, Unproven(markers), _aborted.Token);
-            if (Filters.IsRetryDue)
+            else if (Filters.IsRetryDue)
             {
                 await (_subscribing = Filters.RetryAsync(_aborted.Token));
                 report();
@@ -273,7 +254,7 @@ internal sealed class Subscription : IDisposable
     {
         if (!Probe.TryTake(received.ApplicationMessage))
         {
-            _watch.NoteDelivery();
+            _silent.Note(received.ApplicationMessage.Topic);
             _queue.Add(received);
         }
     }

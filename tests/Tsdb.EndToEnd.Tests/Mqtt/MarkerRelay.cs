@@ -8,7 +8,6 @@ internal sealed class MarkerRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private int _markerConnections;
-    private int _watches;
     private volatile TcpClient? _session;
 
     public MarkerRelay(int port)
@@ -42,15 +41,6 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>True to end the subscriber's connection once the broker has accepted it.</summary>
     public bool LosesSessionAnswers { get; set; }
 
-    /// <summary>True to end that of a watch then.</summary>
-    public bool LosesWatchAnswers { get; set; }
-
-    /// <summary>Is awaited before the broker's packets are relayed to the subscriber.</summary>
-    public Func<Task> BeforeDelivery { get; set; } = () => Task.CompletedTask;
-
-    /// <summary>The number of watches that are connected.</summary>
-    public int Watches => Volatile.Read(ref _watches);
-
     public int MarkerConnections => Volatile.Read(ref _markerConnections);
 
     public string Url => $"mqtt://{_listener.LocalEndpoint}";
@@ -76,14 +66,6 @@ internal sealed class MarkerRelay : IDisposable
         await front.ReadExactlyAsync(header);
         byte[] connect = new byte[header[1]];
         await front.ReadExactlyAsync(connect);
-        if (connect.AsSpan().IndexOf("-00000000w0"u8) >= 0)
-        {
-            Interlocked.Increment(ref _watches);
-            await Task.WhenAny(PassAsync(LosesWatchAnswers));
-            Interlocked.Decrement(ref _watches);
-            return;
-        }
-
         if (connect.AsSpan().IndexOf("-00000000c0"u8) >= 0)
         {
             await BeforeGuard();
@@ -110,19 +92,7 @@ internal sealed class MarkerRelay : IDisposable
         {
             await back.WriteAsync((byte[])[.. header, .. connect]);
             cut?.Dispose();
-            await (losesAnswer
-                ? back.ReadExactlyAsync(header).AsTask()
-                : Task.WhenAny(front.CopyToAsync(back), client == _session ? DeliverAsync(back, front) : back.CopyToAsync(front)));
-        }
-    }
-
-    private async Task DeliverAsync(NetworkStream back, NetworkStream front)
-    {
-        byte[] buffer = new byte[1 << 16];
-        while (await back.ReadAsync(buffer) is > 0 and int length)
-        {
-            await BeforeDelivery();
-            await front.WriteAsync(buffer.AsMemory(0, length));
+            await (losesAnswer ? back.ReadExactlyAsync(header).AsTask() : Task.WhenAny(front.CopyToAsync(back), back.CopyToAsync(front)));
         }
     }
 }
