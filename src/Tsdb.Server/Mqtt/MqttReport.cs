@@ -24,6 +24,7 @@ internal sealed partial class MqttReport
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
+    private bool _isGapCounted; // by this connection attempt
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
     {
@@ -88,7 +89,7 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _connectionError) = (_status with { Connected = true, ClientId = clientId }, missing);
+            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
             Warn("A subscription may be incomplete", missing);
         }
     }
@@ -98,15 +99,19 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            (_status, _connectionError, _writeError) = (_status with { Connected = false }, reason, null);
+            (_status, _connectionError, _writeError, _isGapCounted) = (_status with { Connected = false }, reason, null, false);
             Warn($"No connection to {_status.Broker}", reason);
         }
     }
 
+    /// <summary>Counts a possible gap, once for all the signs that a connection attempt finds.</summary>
     public void SessionLost(string reason)
     {
-        Change(now => now with { SessionsLost = now.SessionsLost + 1 });
-        Warn("Messages may be missing", reason);
+        lock (_gate)
+        {
+            (_status, _isGapCounted) = (_status with { SessionsLost = _status.SessionsLost + (_isGapCounted ? 0 : 1) }, true);
+            Warn("Messages may be missing", reason);
+        }
     }
 
     public void LargeReplay(string reason)
@@ -129,7 +134,7 @@ internal sealed partial class MqttReport
     public void AreSilent(string[] filters)
     {
         string reason = "if their devices have published, the session has lost them in spite of its markers: "
-            + $"pause the publishers, and start once with {MqttSettings.QueueLimit.Option} unlimited";
+            + $"pause the publishers, start once with {MqttSettings.QueueLimit.Option} unlimited, and then as usual";
         Warn($"These filters have delivered nothing on this connection: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 

@@ -52,6 +52,20 @@ public sealed class MqttGuardTests : MarkerFixture
     }
 
     [Test]
+    public async Task Snapshot_ThatFindsAGuardAndNoSession_CountsOneGap()
+    {
+        await RunAsync([Retained, Other], Site);
+        Save("early");
+        await KillAtTheAnswerAsync(Version311);
+        await Broker.EndSessionAsync("site");
+        Return("early");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
     public async Task Restart_AfterAKillBeforeItsOwnGuardWasDeleted_CausesNoReplay()
     {
         await RunAsync([Retained], Site);
