@@ -49,6 +49,9 @@ internal sealed class BrokerConnection : IDisposable
 
     public bool IsConnected => _client.IsConnected;
 
+    /// <summary>True if the broker has answered the CONNECT with a refusal.</summary>
+    public bool IsRefused { get; private set; }
+
     /// <summary>True if the broker marks each message with the <see cref="IdentifierOf">identifier</see> of its subscription.</summary>
     public bool HasIdentifiers { get; private set; }
 
@@ -77,6 +80,8 @@ internal sealed class BrokerConnection : IDisposable
             HasIdentifiers = _options.IsVersion5 && result.SubscriptionIdentifiersAvailable;
             return result.IsSessionPresent;
         }
+
+        IsRefused = true;
 
         // A refusal creates no session. If that cannot be recorded, it only causes a doubt, and must not hide the refusal.
         await session.ChangeAsync(now => now with { IsConnecting = wasConnecting }, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -4,7 +4,7 @@ namespace Tsdb.Server.Mqtt;
 
 /// <summary>Tests whether the broker keeps a second session, as <see cref="SessionMarkers"/> need. For one connection.</summary>
 /// <remarks>The test may end that connection, so store no repeatable message until a call returns, or an answer is overdue.</remarks>
-internal sealed class MarkerTest(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
+internal sealed class MarkerTest(MarkerClient client, BrokerConnection connection, StoredSession session, SessionGuard guard, MqttReport report)
 {
     private bool _hasRun;
 
@@ -15,9 +15,6 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         false => !session.UsesMarkers && session.IsAedes != true && !session.Value.MarkersDisplace && !_hasRun,
         true => false,
     };
-
-    /// <summary>Returns a client ID that has no session.</summary>
-    public static string NewName(string clientId) => FilterMarkers.NameOf(clientId, 0, $"{Guid.NewGuid()}", 't', 0);
 
     /// <summary>Runs it if the subscriptions depend on it, or can wait. A connection that is the first to need markers starts afresh.</summary>
     public async Task RunBeforeSubscribingAsync(CancellationToken cancellationToken)
@@ -34,12 +31,13 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         await (matters || isFirstSubscription ? RunIfDueAsync(cancellationToken) : Task.CompletedTask);
     }
 
-    /// <summary>Runs it if only the end of stale markers depends on it, which must not delay the subscriptions of a lost session.</summary>
+    /// <summary>Runs it if only the end of stale markers or of the guard depends on it, which must not delay the subscriptions of a lost session.</summary>
     /// <param name="subscribing">Completes when they are made.</param>
     /// <param name="cancellationToken">Aborts the test.</param>
     public async Task RunAfterSubscribingAsync(Task subscribing, CancellationToken cancellationToken)
     {
-        if (session.Value.HasStaleMarkers && IsDue)
+        bool matters = guard.Exists || session.Value is { HasStaleMarkers: true } or { IsGuarded: true, AllowsMarkers: null };
+        if (matters && IsDue)
         {
             await subscribing;
             await RunAsync(cancellationToken);
@@ -55,7 +53,7 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
     {
         _hasRun = true;
         await connection.PingAsync(cancellationToken); // whose response follows the QoS 0 backlog that a takeover would discard
-        string marker = NewName(session.Value.ClientId);
+        string marker = FilterMarkers.NameOf(session.Value.ClientId, 0, $"{Guid.NewGuid()}", 't', 0);
         bool? wasPresent = await client.VisitAsync(marker, cancellationToken);
         bool hasTakenOver = wasPresent ?? false;
         bool hasEnded = wasPresent is false && !await connection.RespondsAsync(cancellationToken);
@@ -64,10 +62,14 @@ internal sealed class MarkerTest(MarkerClient client, BrokerConnection connectio
         bool isDeleted = isIndependent && await client.TryDeleteAsync(marker, cancellationToken);
         await (hasTakenOver || hasEnded ? Task.CompletedTask : connection.PingAsync(cancellationToken)); // a broken link says nothing about the broker
 
-        if (hasTakenOver && session.Value.IsGuarded) // so the guard's connection may have created the subscriber's session
+        if (hasTakenOver && session.Value.IsGuarded)
         {
-            report.SessionLost("the broker has begun to assign client IDs, which starts a new session");
-            await session.ChangeAsync(now => now.WithoutFindings() with { IsGuarded = false }, cancellationToken);
+            if (guard.MayHaveReplacedSession)
+            {
+                report.SessionLost("the broker assigns client IDs, so an earlier connection may have replaced a lost session by an empty one");
+            }
+
+            await session.ChangeAsync(now => (guard.MayHaveReplacedSession ? now.WithoutFindings() : now) with { IsGuarded = false }, cancellationToken);
         }
 
         // The link may have cut a new connection, so only its end in a repeated test is final.

@@ -39,7 +39,7 @@ internal sealed record MqttSession(int Version, string ClientId, string[] Filter
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Generation { get; init; }
 
-    /// <summary>True while all generations are yet to be ended, because the session may have been created again.</summary>
+    /// <summary>True while all generations are yet to be ended, because the session may have been created again, or may lack a marked filter.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasStaleMarkers { get; init; }
 

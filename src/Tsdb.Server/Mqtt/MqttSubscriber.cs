@@ -31,6 +31,7 @@ internal sealed class MqttSubscriber(
     private Task _work = Task.CompletedTask;
     private volatile FilterUpdate? _filters; // of the last connection
     private AnsweredFilters _handover = AnsweredFilters.None; // of a connection that this server has ended, and resumes at once
+    private GuardHistory _guardHistory = new(); // since this node has become the primary
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // in a row
 
@@ -75,6 +76,7 @@ internal sealed class MqttSubscriber(
         while (host.IsReady && !_stopping.IsCancellationRequested)
         {
             report.IsActive = cluster.AcceptsWrites;
+            _guardHistory = report.IsActive ? _guardHistory : new();
             TimeSpan pause = report.IsActive ? await SubscribeAsync() : Subscription.RoleCheckInterval;
             await Task.Delay(pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -88,6 +90,7 @@ internal sealed class MqttSubscriber(
         using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
         {
             Owner = owner,
+            GuardHistory = _guardHistory,
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };

@@ -8,7 +8,7 @@ namespace Tsdb.Server.Mqtt;
 /// have created them. Calls throw <see cref="MqttCommunicationException"/> if the connection has ended.
 /// Only <see cref="DeleteOfStraysAsync"/> may overlap another.
 /// </remarks>
-internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, MqttReport report)
+internal sealed class SessionMarkers(MarkerClient client, BrokerConnection connection, StoredSession session, SessionGuard guard, MqttReport report)
 {
     /// <summary>Between the calls of <see cref="RefreshAsync"/>. Each marker is then visited well within an hour, after which a broker may expire it.</summary>
     public static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(5);
@@ -17,13 +17,13 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     private readonly HashSet<string> _intact = []; // those whose markers need no repair
     private readonly HashSet<string> _missing = []; // those that have lacked a marker
 
-    public MarkerTest Test { get; } = new(client, connection, session, report);
-
-    public SessionGuard Guard { get; } = new(client, session, report);
+    public MarkerTest Test { get; } = new(client, connection, session, guard, report);
 
     private MarkerGenerations Generations => field ??= new(client, session.Value.ClientId, ThrowIfEndedAsync);
 
     private bool AreAllowed => session.Value.AllowsMarkers == true;
+
+    private bool AreReliedOn => session.NeedsMarkers && session.Value.Generation is not null;
 
     private string[] Marked => session.Value.MarkedFilters ?? [];
 
@@ -41,9 +41,9 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task<bool> RefreshAsync(CancellationToken cancellationToken)
     {
         await (AreAllowed || session.Value.MarkersDisplace ? Task.CompletedTask : Test.RunAsync(cancellationToken));
-        await (session.NeedsMarkers ? AskAsync(cancellationToken) : Task.CompletedTask);
+        await (session.NeedsMarkers ? AskAsync(cancellationToken) : TryCheckGuardAsync(cancellationToken));
         await TryEndStaleAsync(cancellationToken);
-        await Guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
+        await guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
         if (!_missing.IsSubsetOf(_verified))
         {
             return false;
@@ -78,11 +78,15 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     /// <summary>Ends the markers that may have outlasted their session, or are no longer needed. If stale ones may remain, it warns.</summary>
     public async Task EndStaleAsync(CancellationToken cancellationToken)
     {
+        await (session.NeedsMarkers ? Task.CompletedTask : TryCheckGuardAsync(cancellationToken));
         await TryEndStaleAsync(cancellationToken);
-        await Guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
+        await guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
         ReportStale();
-        bool givesUp = !session.UsesMarkers; // on a broker that may never keep any
-        await session.ChangeAsync(now => givesUp ? now with { HasStaleMarkers = false } : now, cancellationToken);
+        if (session.Value.HasStaleMarkers && !session.UsesMarkers) // on a broker that may never keep any
+        {
+            guard.SetExplained(false);
+            await session.ChangeAsync(now => now with { HasStaleMarkers = false }, cancellationToken);
+        }
     }
 
     /// <summary>Warns if stale markers are yet to be ended.</summary>
@@ -111,7 +115,10 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
     public async Task<bool> DeleteOrWarnAsync(string[] filters, CancellationToken cancellationToken)
     {
         bool areDeleted = await TryDeleteAsync(filters, cancellationToken);
-        await session.ChangeAsync(now => now with { MarkedFilters = now.MarkedFilters?.Except(filters).ToArray() }, cancellationToken);
+        bool keepsGuard = !areDeleted && guard.Exists && !AreReliedOn; // so that no snapshot trusts them
+        await session.ChangeAsync(
+            now => now with { MarkedFilters = now.MarkedFilters?.Except(filters).ToArray(), HasStaleMarkers = now.HasStaleMarkers || keepsGuard },
+            cancellationToken);
         report.MayLeaveMarkers(areDeleted || session.IsAedes == true ? [] : filters);
         return areDeleted;
     }
@@ -125,8 +132,8 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
     private async Task AskAsync(CancellationToken cancellationToken)
     {
-        await (session.Value.HasStaleMarkers ? Task.CompletedTask : Guard.Checked); // a lost session is subscribed at once
-        if (AreAllowed && session.Value is { Generation: int generation, HasStaleMarkers: false })
+        bool isLost = session.Value.HasStaleMarkers && !session.IsGranted; // and so is subscribed at once
+        if (!isLost && await TryCheckGuardAsync(cancellationToken) && session.Value is { Generation: int generation, HasStaleMarkers: false })
         {
             bool isAnswered = await AskAsync(generation, cancellationToken);
             int step = isAnswered ? 1 : 0; // or lasting silence would leave every marker guarded
@@ -157,6 +164,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             return ofGeneration is not MarkerFinding.Unanswered;
         }
 
+        await guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken); // early, since one that a stop leaves causes a replay
         Dictionary<string, MarkerFinding> findings = [];
         foreach (string filter in session.WantedFilters.Intersect(Marked).TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
         {
@@ -170,6 +178,28 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         return !findings.ContainsValue(MarkerFinding.Unanswered);
 
         IEnumerable<string> Having(params MarkerFinding[] kinds) => findings.Keys.Where(filter => kinds.Contains(findings[filter]));
+    }
+
+    // Distrusts all markers for a guard that another run has left. Returns false if that is unknown.
+    private async Task<bool> TryCheckGuardAsync(CancellationToken cancellationToken)
+    {
+        bool? isUnexplained = AreAllowed ? await guard.IsUnexplainedAsync(ThrowIfEndedAsync, cancellationToken) : null;
+        if (isUnexplained is not true)
+        {
+            return isUnexplained is not null;
+        }
+
+        string[] doubted = AreReliedOn || (session.NeedsMarkers && guard.IsForeign) ? [.. session.WantedFilters.Except(_verified)] : [];
+        if (doubted is not [] || guard.IsForeign)
+        {
+            report.SessionLost("a run of this server has not completed its connection, and may have replaced a lost session by an empty one");
+        }
+
+        await session.ChangeAsync(now => (doubted is [] ? now : now.WithoutFindings()) with { HasStaleMarkers = true }, cancellationToken);
+        guard.SetExplained(true);
+        _missing.UnionWith(doubted);
+        _intact.Clear();
+        return true;
     }
 
     private async Task NoteMissingAsync(IEnumerable<string> unmarked, CancellationToken cancellationToken)
@@ -191,6 +221,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         if (isDue && AreAllowed && await Generations.TryEndAllAsync(own, session.Value.Filters, cancellationToken))
         {
             await session.ChangeAsync(now => now with { Generation = null, HasStaleMarkers = false }, cancellationToken);
+            guard.SetExplained(true);
         }
 
         return !session.Value.HasStaleMarkers;

@@ -10,12 +10,14 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
 
     /// <summary>Returns true if the broker has a session.</summary>
     /// <param name="session">The stored session.</param>
+    /// <param name="guard">Its guard.</param>
     /// <param name="mayHaveLostState">True if an earlier client ID may have been lost.</param>
     /// <param name="cancellationToken">Aborts the connection.</param>
-    public async Task<bool> ConnectAsync(StoredSession session, bool mayHaveLostState, CancellationToken cancellationToken)
+    public async Task<bool> ConnectAsync(StoredSession session, SessionGuard guard, bool mayHaveLostState, CancellationToken cancellationToken)
     {
+        bool isNew = await guard.CreateAsync(cancellationToken);
         (bool wasInterrupted, bool hadFilters) = (session.Value.IsConnecting, session.Value.Filters is not []);
-        bool isPresent = await connection.ConnectAsync(session, cancellationToken);
+        bool isPresent = await ConnectOrGiveWayAsync(session, guard, cancellationToken) && !isNew;
         bool mayBeEmpty = isPresent && hadFilters && wasInterrupted && !await ReceivesMessageAsync();
         if (!isPresent && (hadFilters || mayHaveLostState))
         {
@@ -38,6 +40,19 @@ internal sealed class SessionResumption(MqttOptions options, BrokerConnection co
             now => (isKnown ? now : now.WithoutFindings()) with { IsConnecting = false, HasStaleMarkers = now.HasStaleMarkers || mayBeRecreated },
             cancellationToken);
         return isPresent;
+    }
+
+    private async Task<bool> ConnectOrGiveWayAsync(StoredSession session, SessionGuard guard, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await connection.ConnectAsync(session, cancellationToken);
+        }
+        catch (MqttCommunicationException)
+        {
+            await guard.GiveWayAsync(connection.IsRefused, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
 
     // A session that an unanswered CONNECT has created has no filters.

@@ -35,7 +35,7 @@ internal sealed class Subscription : IDisposable
         report.Queue = _queue = new MessageQueue(report, time);
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
-        _markerClient = new MarkerClient(options, time);
+        _markerClient = new MarkerClient(options, Receive, time);
         _silent = new SilentFilters(options.Filters);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
@@ -47,6 +47,9 @@ internal sealed class Subscription : IDisposable
 
     /// <summary>The value of <see cref="MqttSession.GrantedTo"/> for this server.</summary>
     public required string Owner { private get; init; }
+
+    /// <summary>That of the earlier connections.</summary>
+    public required GuardHistory GuardHistory { private get; init; }
 
     /// <summary>Returns false once another node is to take over the session.</summary>
     public required Func<bool> IsPrimary { private get; init; }
@@ -107,9 +110,9 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        var markers = new SessionMarkers(_markerClient, _connection, session, _report);
-        await markers.Guard.CreateAsync(_aborted.Token);
-        bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, MayHaveLostState(), _aborted.Token);
+        var guard = new SessionGuard(_markerClient, session, GuardHistory);
+        var markers = new SessionMarkers(_markerClient, _connection, session, guard, _report);
+        bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, guard, MayHaveLostState(), _aborted.Token);
         Task subscribing = TestAndSubscribeAsync(session, markers, isPresent);
         _storing = StoreAsync(session, markers, _replays = new ReplayFilter(_flagsBacklog, () => _replayWatch.HasSubscribed));
         try

@@ -121,17 +121,28 @@ public abstract class MarkerFixture
     }
 
     // It does not wait for the connection.
-    private protected Task<ServerProcess> LaunchAsync(string protocol) =>
-        ServerProcess.StartAsync(Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained, "--mqtt-protocol", protocol, Site]);
+    private protected Task<ServerProcess> LaunchAsync(string protocol, string limit = Limited) =>
+        ServerProcess.StartAsync(Files["data"], ["--mqtt-broker", Relay.Url, "--mqtt-topics", Retained, "--mqtt-protocol", protocol, limit, Site]);
 
     // The broker accepts its CONNECT, and so creates a session that it lacks.
-    private protected async Task KillAtTheAnswerAsync(string protocol)
+    private protected async Task KillAtTheAnswerAsync(string protocol, string limit = Limited)
     {
         Relay.LosesSessionAnswers = true;
-        await using ServerProcess server = await LaunchAsync(protocol);
+        await using ServerProcess server = await LaunchAsync(protocol, limit);
         await Subscriber.UntilAsync(server, status => status.TryGetProperty("error", out _));
         await server.KillAsync();
         Relay.LosesSessionAnswers = false;
+    }
+
+    // The broker has the guard then, and the stored session has its record.
+    private protected async Task KillBeforeTheGuardIsDeletedAsync(string protocol)
+    {
+        var deletion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        int connections = 0;
+        Relay.BeforeGuard = () => ++connections == 2 && deletion.TrySetResult() ? Task.Delay(Timeout.Infinite) : Task.CompletedTask;
+        await using ServerProcess server = await LaunchAsync(protocol);
+        await deletion.Task.WaitAsync(Eventually.MaxWait);
+        await server.KillAsync();
     }
 
     private protected void Save(string snapshot) => TemporaryDirectory.Copy(Files["data"], Files[snapshot]);

@@ -7,6 +7,7 @@ namespace Tsdb.EndToEnd.Tests.Mqtt;
 internal sealed class MarkerRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private string? _onlySession;
     private int _markerConnections;
     private volatile TcpClient? _session;
 
@@ -35,8 +36,17 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>Is awaited before a marker's connection is relayed.</summary>
     public Func<Task> BeforeMarker { get; set; } = () => Task.CompletedTask;
 
-    /// <summary>Is awaited before one of the session's guard is. Those are not counted, and only <see cref="LosesAnswers"/> applies to them.</summary>
+    /// <summary>Is awaited before one of the session's guard is. Those are not counted, and with <see cref="LosesAnswers"/> do not reach the broker.</summary>
     public Func<Task> BeforeGuard { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>True to refuse a guard's connection.</summary>
+    public bool RefusesGuards { get; set; }
+
+    /// <summary>The number of a guard's connections that are yet to be ended once the broker has accepted them.</summary>
+    public int LostGuardAnswers { get; set; }
+
+    /// <summary>True to refuse a connection in MQTT 3.1.1 that would give the broker a second session.</summary>
+    public bool AllowsOneSession { get; set; }
 
     /// <summary>True to end the subscriber's connection once the broker has accepted it.</summary>
     public bool LosesSessionAnswers { get; set; }
@@ -56,6 +66,14 @@ internal sealed class MarkerRelay : IDisposable
         }
     }
 
+    private bool Admits(byte[] connect)
+    {
+        (bool cleans, string clientId) = ((connect[7] & 2) != 0, System.Text.Encoding.ASCII.GetString(connect, 12, connect[11]));
+        bool admits = (_onlySession ?? clientId) == clientId;
+        _onlySession = !admits ? _onlySession : cleans ? null : clientId;
+        return admits;
+    }
+
     private async Task RelayAsync(TcpClient accepted)
     {
         using TcpClient client = accepted;
@@ -66,10 +84,17 @@ internal sealed class MarkerRelay : IDisposable
         await front.ReadExactlyAsync(header);
         byte[] connect = new byte[header[1]];
         await front.ReadExactlyAsync(connect);
-        if (connect.AsSpan().IndexOf("-00000000c0"u8) >= 0)
+        if ((AllowsOneSession && !Admits(connect)) || (RefusesGuards && Packets.IsOfGuard(connect)))
+        {
+            await front.WriteAsync(Packets.Refusal);
+            return;
+        }
+
+        if (Packets.IsOfGuard(connect))
         {
             await BeforeGuard();
-            await PassAsync(LosesAnswers);
+            (bool isUnanswered, LostGuardAnswers) = (LostGuardAnswers > 0, Math.Max(LostGuardAnswers - 1, 0));
+            await (LosesAnswers ? Task.CompletedTask : PassAsync(isUnanswered));
             return;
         }
 

@@ -149,7 +149,7 @@ public sealed class MqttGenerationTests : MarkerFixture
     [Test]
     public async Task Mqtt5_WithALostSessionOnABrokerThatAssignsClientIds_StoresEachMessageOnce()
     {
-        (Protocol, Relay.Port) = ("5", AssigningPort);
+        (Protocol, Relay.Port, Relay.RefusesGuards) = ("5", AssigningPort, true); // so that only the test can recognize the broker
         await RunAsync([Retained], "--mqtt-username=site");
         await Broker.EndSessionAsync("site");
         var publication = new Lazy<Task>(() => Broker.PublishAsync("m/early", Enumerable.Repeat("{\"n\":1}", 1000)));

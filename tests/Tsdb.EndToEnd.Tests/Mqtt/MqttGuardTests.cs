@@ -65,13 +65,105 @@ public sealed class MqttGuardTests : MarkerFixture
         await AssertRepairedAsync(server);
     }
 
+    [TestCase("5", Limited)]
+    [TestCase(Version311, Unlimited)]
+    public async Task Snapshot_AfterOneWithoutMarkersHasLeftTheSessionEmpty_SubscribesAtOnce(string protocol, string limit)
+    {
+        await RunInAsync(protocol, [Retained], Site, limit);
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Save("late");
+        Return("early");
+        await Broker.EndSessionAsync("site");
+        await KillAtTheAnswerAsync(protocol, limit);
+        Return("late");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
     [Test]
-    public async Task Restart_AfterAKillBeforeItsOwnGuardWasDeleted_CausesNoReplay()
+    public async Task Snapshot_AfterAnEmptyDirectoryHasLeftTheSessionEmpty_SubscribesAtOnce([Values(Version311, "5")] string protocol)
+    {
+        await RunAsync([Retained, Other], Site);
+        Save("full");
+        Directory.Delete(Files["data"], recursive: true);
+        await Broker.EndSessionAsync("site");
+        await KillAtTheAnswerAsync(protocol);
+        Return("full");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Snapshot_OfARunThatHasLeftItsGuard_DoesNotTakeALaterOneForIt([Values] bool isDeletedBetween)
     {
         await RunAsync([Retained], Site);
-        var visit = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        int connections = 0;
-        Relay.BeforeGuard = () => ++connections == 2 && visit.TrySetResult() ? Task.Delay(Eventually.MaxWait) : Task.CompletedTask;
+        await KillBeforeTheGuardIsDeletedAsync(Version311);
+        Save("guarded");
+        await (isDeletedBetween ? RunInAsync("5", [Retained]) : Task.CompletedTask);
+        await Broker.EndSessionAsync("site");
+        await KillAtTheAnswerAsync(Version311);
+        Return("guarded");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Snapshot_WhoseQuestionForTheGuardIsUnanswered_AsksAgain()
+    {
+        await RunAsync([Retained, Other], Site);
+        Save("early");
+        await Broker.EndSessionAsync("site");
+        await KillAtTheAnswerAsync(Version311);
+        Return("early");
+        Relay.LostGuardAnswers = 1;
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Snapshot_AfterOneThatCouldNotDeleteTheMarkersOfARemovedFilter_SubscribesToIt()
+    {
+        await RunInAsync("5", [Retained, Other], Site);
+        Save("early");
+        await RunAsync([Retained, Other]);
+        Save("late");
+        Return("early");
+        Relay.LostAnswer = Relay.MarkerConnections + 1;
+        await RunInAsync("5", [Retained]);
+        Return("late");
+
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        await AssertRepairedAsync(server);
+    }
+
+    [Test]
+    public async Task Reconnection_AfterItsGuardCouldNotBeDeleted_CausesNoReplay()
+    {
+        await RunAsync([Retained], Site);
+        Relay.Cuts = 1;
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        Assert.That(Relay.Cuts, Is.Zero);
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Restart_AfterAKillWhileItsFiltersWereChecked_CausesNoReplay()
+    {
+        await RunAsync([Retained], Site);
+        (var visit, int ofGeneration) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), Relay.MarkerConnections + 4);
+        Relay.BeforeMarker = () => Relay.MarkerConnections == ofGeneration && visit.TrySetResult() ? Task.Delay(Eventually.MaxWait) : Task.CompletedTask;
         await using (ServerProcess killed = await LaunchAsync(Version311))
         {
             await visit.Task.WaitAsync(Eventually.MaxWait);
@@ -81,6 +173,66 @@ public sealed class MqttGuardTests : MarkerFixture
         await using ServerProcess server = await StartAsync([Retained]);
 
         await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Mqtt5_ThatFindsAGuard_CountsAGapOnlyForThatOfAnotherRun([Values] bool returns)
+    {
+        await RunInAsync("5", [Retained, Other], Site);
+        Save("early");
+        await KillBeforeTheGuardIsDeletedAsync("5");
+        if (returns)
+        {
+            Return("early");
+        }
+
+        Protocol = "5";
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(returns ? 1 : 0));
+    }
+
+    [Test]
+    public async Task Start_OfAnEmptyDirectoryOnABrokerThatAssignsClientIds_StoresTheBacklogOnce([Values(0, 1)] int qos)
+    {
+        const int backlog = 20_000;
+        (Protocol, Relay.Port) = ("5", AssigningPort);
+        await RunAsync([Retained], "--mqtt-username=site");
+        Directory.Delete(Files["data"], recursive: true);
+        await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", backlog), qos);
+
+        await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site");
+        await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(100_000 + backlog));
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
+    }
+
+    [Test]
+    public async Task Start_OnABrokerThatAssignsClientIds_CountsTheGapThatItsGuardHides([Values] bool isAnswered)
+    {
+        (Protocol, Relay.Port) = ("5", AssigningPort);
+        await StopAsync(await Subscriber.StartAsync(Files["data"], $"mqtt://127.0.0.1:{AssigningPort}", [Retained], "--mqtt-username=site"));
+        await Broker.EndSessionAsync("site");
+        Relay.LostGuardAnswers = isAnswered ? 0 : 1;
+
+        await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site"); // under a new URL, so that it knows nothing of the broker
+
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Start_OnABrokerThatAllowsOneSession_GivesItToTheSubscriber()
+    {
+        Relay.AllowsOneSession = true;
+        await RunAsync([Other], Unlimited);
+        await Broker.PublishAsync("m/a/queued", ["{\"n\":1}"]);
+
+        await using ServerProcess server = await StartAsync([Other], Unlimited);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 1);
+        Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
     }
 
     [Test]

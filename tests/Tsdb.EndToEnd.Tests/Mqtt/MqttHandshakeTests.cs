@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using static Tsdb.EndToEnd.Tests.Mqtt.Packets;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
@@ -14,7 +15,6 @@ public sealed class MqttHandshakeTests
     private const string CountAll = "SELECT count(n) FROM m";
     private const string SumAll = "SELECT sum(value) FROM m";
     private const string NoLimit = "unlimited"; // with which each connection subscribes, and needs no marker
-    private const byte Subscribe = 0x82;
     private const int AedesResults = 1; // for the probe
     private const int StandardResults = 2;
 
@@ -41,7 +41,7 @@ public sealed class MqttHandshakeTests
     public async Task Start_WithAnUnknownSessionAndACutProbe_StoresEachMessageOnce_AndNoReplay()
     {
         await using ServerProcess server = await StartAsync();
-        using (TcpClient first = await _listener.AcceptTcpClientAsync())
+        using (TcpClient first = await AcceptAsync())
         {
             await ReadPacketAsync(first.GetStream());
             await first.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, 0x30, 6, 0, 3, .. "m/a7"u8, .. Message(1)]); // CONNACK, and a QoS 0 message first
@@ -49,7 +49,7 @@ public sealed class MqttHandshakeTests
             await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > 0);
         }
 
-        using TcpClient second = await _listener.AcceptTcpClientAsync();
+        using TcpClient second = await AcceptAsync();
         NetworkStream stream = second.GetStream();
         await stream.WriteAsync((byte[])[0x20, 2, 1, 0, .. Message(1)]);
         await AnswerProbeAsync(stream, StandardResults);
@@ -121,9 +121,9 @@ public sealed class MqttHandshakeTests
     {
         await SubscribeAndKillAsync(AedesResults);
         await using ServerProcess server = await StartAsync();
-        using TcpClient refused = await _listener.AcceptTcpClientAsync();
+        using TcpClient refused = await AcceptAsync();
         await ReadPacketAsync(refused.GetStream());
-        await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
+        await refused.GetStream().WriteAsync(Refusal);
 
         using TcpClient client = await ResumeAsync();
         await GrantAsync(client.GetStream());
@@ -137,12 +137,12 @@ public sealed class MqttHandshakeTests
     {
         using SmallDisk disk = SmallDisk.TryMount(_directory["data"], mebibytes: 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
         await using ServerProcess server = await StartAsync("--storage-shard-count", "1");
-        using TcpClient refused = await _listener.AcceptTcpClientAsync();
+        using TcpClient refused = await AcceptAsync();
         await ReadPacketAsync(refused.GetStream());
 
         disk.Fill();
         await Eventually.HoldsAsync(IsWriteRefusedAsync, Eventually.MaxWait, () => server.Output);
-        await refused.GetStream().WriteAsync((byte[])[0x20, 2, 0, 5]);
+        await refused.GetStream().WriteAsync(Refusal);
 
         await Eventually.HoldsAsync(() => Task.FromResult(IsLogged("No connection to")), Eventually.MaxWait, () => server.Output);
         Assert.That(IsLogged("the broker has refused the connection"), Is.True, server.Output);
@@ -291,7 +291,7 @@ public sealed class MqttHandshakeTests
         // The first connection gets through to the broker, but not back, so nothing is acknowledged.
         await using (ServerProcess first = await StartAsync())
         {
-            using TcpClient client = await _listener.AcceptTcpClientAsync();
+            using TcpClient client = await AcceptAsync();
             using var upstream = new TcpClient("127.0.0.1", broker.Port);
             for (int exchange = 0; exchange < 3; exchange++) // CONNECT, and the two of the probe
             {
@@ -311,53 +311,10 @@ public sealed class MqttHandshakeTests
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(30));
     }
 
-    private static byte[] Message(byte number, bool isRetained = false) =>
-        [isRetained ? (byte)0x33 : (byte)0x32, 8, 0, 3, .. "m/a"u8, 0, number, (byte)('0' + number)];
-
-    private static async Task AnswerProbeAsync(NetworkStream stream, int results)
-    {
-        await GrantAsync(stream, results);
-        byte[] unsubscribe = await ReadPacketAsync(stream);
-        await stream.WriteAsync((byte[])[0xB0, 2, unsubscribe[2], unsubscribe[3]]);
-    }
-
-    private static async Task AnswerPingAsync(NetworkStream stream)
-    {
-        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0xC0, 0]), "PINGREQ");
-        await stream.WriteAsync((byte[])[0xD0, 0]);
-    }
-
-    private static async Task AnswerClosingAsync(NetworkStream stream)
-    {
-        await AnswerPingAsync(stream);
-        Assert.That(await ReadPacketAsync(stream), Is.EqualTo((byte[])[0xE0, 0]), "DISCONNECT");
-    }
-
-    private static async Task GrantAsync(NetworkStream stream, int filters = 1)
-    {
-        byte[] packet;
-        while ((packet = await ReadPacketAsync(stream))[0] != Subscribe)
-        {
-            Assert.That(packet[0], Is.Not.EqualTo(0xA2), "UNSUBSCRIBE");
-        }
-
-        await stream.WriteAsync((byte[])[0x90, (byte)(2 + filters), packet[2], packet[3], .. Enumerable.Repeat<byte>(1, filters)]);
-    }
-
-    // Of up to 129 bytes.
-    private static async Task<byte[]> ReadPacketAsync(NetworkStream stream)
-    {
-        byte[] header = new byte[2];
-        await stream.ReadExactlyAsync(header).AsTask().WaitAsync(Eventually.MaxWait);
-        byte[] packet = [.. header, .. new byte[header[1]]];
-        await stream.ReadExactlyAsync(packet.AsMemory(2));
-        return packet;
-    }
-
     private async Task SubscribeAndKillAsync(int probeResults)
     {
         ServerProcess server = await StartAsync();
-        using TcpClient client = await _listener.AcceptTcpClientAsync();
+        using TcpClient client = await AcceptAsync();
         await using (server) // before the connection ends, so that it opens no other
         {
             await client.GetStream().WriteAsync((byte[])[0x20, 2, 0, 0]);
@@ -369,9 +326,28 @@ public sealed class MqttHandshakeTests
         }
     }
 
+    // It refuses the guard.
+    private async Task<TcpClient> AcceptAsync()
+    {
+        TcpClient client = await _listener.AcceptTcpClientAsync();
+        byte[] connect = new byte[byte.MaxValue];
+        if (!IsOfGuard(connect.AsSpan(0, await client.Client.ReceiveAsync(connect, SocketFlags.Peek))))
+        {
+            return client;
+        }
+
+        using (client)
+        {
+            await ReadPacketAsync(client.GetStream());
+            await client.GetStream().WriteAsync(Refusal);
+        }
+
+        return await AcceptAsync();
+    }
+
     private async Task LoseResponseAsync()
     {
-        using TcpClient client = await _listener.AcceptTcpClientAsync();
+        using TcpClient client = await AcceptAsync();
         await ReadPacketAsync(client.GetStream());
     }
 
@@ -386,7 +362,7 @@ public sealed class MqttHandshakeTests
     // Answers the next CONNECT with a session that is present.
     private async Task<TcpClient> ResumeAsync(params byte[] backlog)
     {
-        TcpClient client = await _listener.AcceptTcpClientAsync();
+        TcpClient client = await AcceptAsync();
         await ReadPacketAsync(client.GetStream());
         await client.GetStream().WriteAsync((byte[])[0x20, 2, 1, 0, .. backlog]);
         return client;

@@ -101,10 +101,10 @@ public sealed class MqttSnapshotTests : MarkerFixture
     }
 
     [Test]
-    public async Task Mqtt5_OpensASecondConnectionOnlyToRemoveAFilter_AndNeedsNone()
+    public async Task Mqtt5_VisitsMarkersOnlyToRemoveAFilter_AndNeedsNone()
     {
         await RunInAsync("5", [Retained, Other, Third]);
-        Assert.That(Relay.MarkerConnections, Is.Zero);
+        Assert.That(Relay.MarkerConnections, Is.EqualTo(3), "the test of the broker");
         await RunInAsync("5", [Retained, Other]);
         int connections = Relay.MarkerConnections;
         await RunInAsync("5", [Retained, Other]);
@@ -121,7 +121,7 @@ public sealed class MqttSnapshotTests : MarkerFixture
     public async Task Mqtt5_RemovingAFilterOnABrokerThatAssignsClientIds_StoresTheBacklogOnce([Values(0, 1)] int qos)
     {
         const int backlog = 20_000;
-        (Protocol, Relay.Port) = ("5", AssigningPort);
+        (Protocol, Relay.Port, Relay.RefusesGuards) = ("5", AssigningPort, true); // so that only the test can recognize the broker
         await RunAsync([Retained, Other], "--mqtt-username=site");
         await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", backlog), qos);
 
@@ -132,36 +132,36 @@ public sealed class MqttSnapshotTests : MarkerFixture
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(100_000 + backlog));
     }
 
-    // Each run may follow the deletion of the session, a run that is killed as it creates another, a return to any snapshot, and a crash of the broker.
-    // It has random patterns, a random mode, and perhaps a lost answer.
+    // Each run may follow the deletion of the session, a run that is killed as it connects, a return to any snapshot, and a crash of the broker.
+    // It has random patterns, a random mode, and perhaps lost answers.
     [Test]
     public async Task RandomHistory_HidesNoMissingFilter()
     {
         (var random, int runs) = (new Random(TestSize.Seed), TestSize.Of(quick: 8, full: 80));
-        (List<string> snapshots, int doubts, bool mayCrash, bool hasMarkers) = ([], 0, true, false);
+        (List<string> snapshots, int doubts) = ([], 0);
+        Directory.CreateDirectory(Files["data"]);
         for (int run = 0; run < runs; run++)
         {
             bool losesSession = random.Next(4) == 0;
             await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
-            await (losesSession && hasMarkers && random.Next(3) > 0 ? KillAtTheAnswerAsync(Modes[random.Next(Modes.Length)][0]) : Task.CompletedTask);
+            string[] ofKilled = Modes[random.Next(Modes.Length)];
+            await (random.Next(losesSession ? 1 : 6) == 0 ? KillAtTheAnswerAsync(ofKilled[0], ofKilled[1]) : Task.CompletedTask);
+            Save($"{run}-killed");
             if (snapshots is not [] && random.Next(2) == 0)
             {
                 Return(snapshots[random.Next(snapshots.Count)]);
             }
 
-            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 when mayCrash => Broker.RestartAsync(), _ => Task.CompletedTask });
+            await (random.Next(6) switch { 0 => Broker.SaveAsync(), 1 => Broker.RestartAsync(), _ => Task.CompletedTask });
             string[] rooms = [.. "abc".Where(_ => random.Next(3) > 0).DefaultIfEmpty('a').Select(room => $"m/{room}/")];
             string[] mode = Modes[random.Next(3) > 0 ? 0 : random.Next(1, Modes.Length)];
             Relay.LostAnswer = random.Next(3) == 0 ? Relay.MarkerConnections + random.Next(1, 24) : 0;
+            Relay.LostGuardAnswers = random.Next(6) == 0 ? 1 : 0;
             TestContext.Out.WriteLine($"{run}: {string.Join(' ', [.. rooms, .. mode])}");
 
             string log = await RunAndProbeAsync(rooms, mode, run);
             doubts += log.Contains("Subscriptions are not renewed", StringComparison.Ordinal) ? 1 : 0;
-            hasMarkers = mode == Modes[0] && Relay.LostAnswer == 0; // only then does the next run create a guard
-
-            // After that warning, the guide asks for a renewal if the server or the broker returns to another state.
-            bool leavesMarkers = log.Contains("Any markers of", StringComparison.Ordinal);
-            (snapshots, mayCrash) = (leavesMarkers ? [$"{run}"] : [.. snapshots.TakeLast(4), $"{run}"], mayCrash && !leavesMarkers);
+            snapshots = [.. snapshots.TakeLast(6), $"{run}-killed", $"{run}"];
             Save($"{run}");
         }
 
