@@ -25,20 +25,15 @@ internal sealed class SessionGuard(MarkerClient client, StoredSession session, G
 
     private bool IsPossible => !session.Value.MarkersDisplace && session.IsAedes != true;
 
-    /// <summary>Creates it before the CONNECT. It does not wait for an overdue answer, since the broker's queue fills meanwhile.</summary>
+    /// <summary>Creates it before the CONNECT.</summary>
     /// <returns>True if that has created the subscriber's session instead, on a broker that assigns client IDs.</returns>
     public async Task<bool> CreateAsync(CancellationToken cancellationToken)
     {
         (bool isDue, history.IsOmitted) = (IsPossible && !history.IsOmitted, false);
-        await (isDue ? Task.WhenAny(_creating = VisitAsync(cancellationToken), client.Overdue) : Task.CompletedTask);
-        bool mayAssign = Exists && (session.Value.AllowsMarkers is null || IsForeign);
-        if (!mayAssign || client.Overdue.IsCompleted) // a later visit could end the subscriber's connection, which only the MarkerTest allows for
-        {
-            return false;
-        }
-
-        Task<bool> assigns = AssignsClientIdsAsync(cancellationToken);
-        if (await Task.WhenAny(assigns, client.Overdue) != assigns || !await assigns)
+        bool mayAssign = isDue && await EndsInTimeAsync(_creating = VisitAsync(cancellationToken))
+            && Exists && (session.Value.AllowsMarkers != true || IsForeign);
+        Task<bool> assigns = mayAssign ? AssignsClientIdsAsync(cancellationToken) : Task.FromResult(false);
+        if (!await EndsInTimeAsync(assigns) || !await assigns)
         {
             return false;
         }
@@ -49,13 +44,13 @@ internal sealed class SessionGuard(MarkerClient client, StoredSession session, G
         return _wasPresent is false;
     }
 
-    /// <summary>Lets the next CONNECT succeed after a failed one, if the broker allows its user only one connection or session.</summary>
+    /// <summary>After a failed CONNECT, deletes a needless guard, and omits the next if the broker may allow only one connection or session.</summary>
     /// <param name="isRefused">True if the broker has refused it, and so has created no session.</param>
     /// <param name="cancellationToken">Aborts the deletion.</param>
     public async Task GiveWayAsync(bool isRefused, CancellationToken cancellationToken)
     {
         history.IsOmitted = Exists && session.Value.AllowsMarkers != true;
-        await (history.IsOmitted && isRefused && _wasPresent is false ? RemoveAsync(cancellationToken) : Task.CompletedTask);
+        await (isRefused && _wasPresent is false ? RemoveAsync(cancellationToken) : Task.CompletedTask);
     }
 
     /// <summary>Returns whether the markers must be distrusted for it; null if the broker does not answer.</summary>
@@ -88,6 +83,9 @@ internal sealed class SessionGuard(MarkerClient client, StoredSession session, G
             await RemoveAsync(cancellationToken);
         }
     }
+
+    // The broker's queue fills during the wait. But an untested broker may have given the visit the subscriber's session, whose backlog a CONNECT would cut.
+    private async Task<bool> EndsInTimeAsync(Task visit) => await Task.WhenAny(visit, session.Value.AllowsMarkers is null ? visit : client.Overdue) == visit;
 
     private async Task VisitAsync(CancellationToken cancellationToken)
     {

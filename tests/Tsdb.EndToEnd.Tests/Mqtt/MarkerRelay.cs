@@ -51,6 +51,9 @@ internal sealed class MarkerRelay : IDisposable
     /// <summary>True to end the subscriber's connection once the broker has accepted it.</summary>
     public bool LosesSessionAnswers { get; set; }
 
+    /// <summary>True to refuse the subscriber's connection in MQTT 3.1.1.</summary>
+    public bool RefusesSession { get; set; }
+
     public int MarkerConnections => Volatile.Read(ref _markerConnections);
 
     public string Url => $"mqtt://{_listener.LocalEndpoint}";
@@ -84,7 +87,8 @@ internal sealed class MarkerRelay : IDisposable
         await front.ReadExactlyAsync(header);
         byte[] connect = new byte[header[1]];
         await front.ReadExactlyAsync(connect);
-        if ((AllowsOneSession && !Admits(connect)) || (RefusesGuards && Packets.IsOfGuard(connect)))
+        bool isMarker = connect.Contains((byte)'-');
+        if ((AllowsOneSession && !Admits(connect)) || (RefusesGuards && Packets.IsOfGuard(connect)) || (RefusesSession && !isMarker))
         {
             await front.WriteAsync(Packets.Refusal);
             return;
@@ -98,7 +102,6 @@ internal sealed class MarkerRelay : IDisposable
             return;
         }
 
-        bool isMarker = connect.Contains((byte)'-');
         if (!isMarker)
         {
             _session = client;

@@ -159,6 +159,24 @@ public sealed class MqttGuardTests : MarkerFixture
     }
 
     [Test]
+    public async Task Restart_AfterARunThatTheBrokerHasRefused_CausesNoReplay()
+    {
+        await RunAsync([Retained], Site);
+        Relay.RefusesSession = true;
+        await using (ServerProcess refused = await LaunchAsync(Version311))
+        {
+            await Subscriber.UntilFailsAsync(refused, "the broker has refused");
+            Relay.RefusesGuards = true; // so that the stop interrupts no later attempt
+            await ReadWholeLogAsync(refused);
+        }
+
+        (Relay.RefusesSession, Relay.RefusesGuards) = (false, false);
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
     public async Task Restart_AfterAKillWhileItsFiltersWereChecked_CausesNoReplay()
     {
         await RunAsync([Retained], Site);
@@ -193,13 +211,14 @@ public sealed class MqttGuardTests : MarkerFixture
     }
 
     [Test]
-    public async Task Start_OfAnEmptyDirectoryOnABrokerThatAssignsClientIds_StoresTheBacklogOnce([Values(0, 1)] int qos)
+    public async Task Start_OfAnEmptyDirectoryOnABrokerThatAssignsClientIds_StoresTheBacklogOnce([Values(0, 1)] int qos, [Values(0, 3)] int delaySeconds)
     {
         const int backlog = 20_000;
         (Protocol, Relay.Port) = ("5", AssigningPort);
         await RunAsync([Retained], "--mqtt-username=site");
         Directory.Delete(Files["data"], recursive: true);
         await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", backlog), qos);
+        Relay.BeforeGuard = () => Task.Delay(TimeSpan.FromSeconds(delaySeconds));
 
         await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site");
         await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
@@ -207,6 +226,7 @@ public sealed class MqttGuardTests : MarkerFixture
         await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(100_000 + backlog));
         Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
+        Assert.That(await ReadWholeLogAsync(server), Does.Not.Contain("No connection to"), "No visit has taken over the subscriber's connection.");
     }
 
     [Test]
