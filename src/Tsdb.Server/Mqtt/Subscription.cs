@@ -110,7 +110,8 @@ internal sealed class Subscription : IDisposable
     private async Task StartAsync()
     {
         StoredSession session = await StoredSession.OpenAsync(_state, _options, Owner, _aborted.Token);
-        var guard = new SessionGuard(_markerClient, session, GuardHistory);
+        var guardClient = new MarkerClient(_options, Receive, _time); // so that storing waits for the MarkerTest after an overdue guard too
+        var guard = new SessionGuard(guardClient, session, GuardHistory);
         var markers = new SessionMarkers(_markerClient, _connection, session, guard, _report);
         bool isPresent = await new SessionResumption(_options, _connection, _queue, _report).ConnectAsync(session, guard, MayHaveLostState(), _aborted.Token);
         Task subscribing = TestAndSubscribeAsync(session, markers, isPresent);

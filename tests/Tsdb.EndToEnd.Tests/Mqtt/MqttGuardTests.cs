@@ -230,6 +230,22 @@ public sealed class MqttGuardTests : MarkerFixture
     }
 
     [Test]
+    public async Task Start_AfterAnUnansweredGuardOnABrokerThatAssignsClientIds_StoresTheBacklogOnce()
+    {
+        (Protocol, Relay.Port) = ("5", AssigningPort);
+        await RunAsync([Retained], "--mqtt-username=site");
+        Directory.Delete(Files["data"], recursive: true);
+        await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", 20_000));
+        (Relay.BeforeGuard, Relay.BeforeMarker) = (() => Task.Delay(Timeout.Infinite), () => Task.Delay(TimeSpan.FromMilliseconds(300)));
+
+        await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site");
+        await Broker.PublishAsync("m/last", ["{\"n\":100000}"]);
+
+        await Subscriber.UntilNumberAsync(server, SumAll, 100_000);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(120_000));
+    }
+
+    [Test]
     public async Task Start_OnABrokerThatAssignsClientIds_CountsTheGapThatItsGuardHides([Values] bool isAnswered)
     {
         (Protocol, Relay.Port) = ("5", AssigningPort);
@@ -240,6 +256,20 @@ public sealed class MqttGuardTests : MarkerFixture
         await using ServerProcess server = await StartAsync([Retained], "--mqtt-username=site"); // under a new URL, so that it knows nothing of the broker
 
         Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Mqtt5_OnABrokerThatEndsTheOlderConnection_ReconnectsTwice_AndThenOpensNoOther()
+    {
+        (Protocol, Relay.Cuts) = ("5", int.MaxValue);
+        await RunAsync([Retained]);
+        int guards = 0;
+        Relay.BeforeGuard = () => Task.FromResult(++guards);
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+        Assert.That((Relay.MarkerConnections, guards), Is.EqualTo((2, 0)));
     }
 
     [Test]
