@@ -139,14 +139,17 @@ public sealed class MqttSnapshotTests : MarkerFixture
     {
         (var random, int runs) = (new Random(TestSize.Seed), TestSize.Of(quick: 8, full: 80));
         (List<string> snapshots, int doubts) = ([], 0);
-        Directory.CreateDirectory(Files["data"]);
         for (int run = 0; run < runs; run++)
         {
             bool losesSession = random.Next(4) == 0;
             await (losesSession ? Broker.EndSessionAsync("site") : Task.CompletedTask);
-            string[] ofKilled = Modes[random.Next(Modes.Length)];
-            await (random.Next(losesSession ? 1 : 6) == 0 ? KillAtTheAnswerAsync(ofKilled[0], ofKilled[1]) : Task.CompletedTask);
-            Save($"{run}-killed");
+            if (random.Next(6) < (losesSession ? 4 : 1))
+            {
+                string[] ofKilled = Modes[random.Next(Modes.Length)];
+                await KillAtTheAnswerAsync(ofKilled[0], ofKilled[1]);
+                Keep($"{run}-killed");
+            }
+
             if (snapshots is not [] && random.Next(2) == 0)
             {
                 Return(snapshots[random.Next(snapshots.Count)]);
@@ -161,11 +164,16 @@ public sealed class MqttSnapshotTests : MarkerFixture
 
             string log = await RunAndProbeAsync(rooms, mode, run);
             doubts += log.Contains("Subscriptions are not renewed", StringComparison.Ordinal) ? 1 : 0;
-            snapshots = [.. snapshots.TakeLast(6), $"{run}-killed", $"{run}"];
-            Save($"{run}");
+            Keep($"{run}");
         }
 
         Assert.That(doubts, Is.LessThan(runs / 2), "Most runs must be probed.");
+
+        void Keep(string snapshot)
+        {
+            snapshots = [.. snapshots.TakeLast(5), snapshot];
+            Save(snapshot);
+        }
     }
 
     // Expects a message for each pattern, unless the server reports that it cannot know. Returns its log.
