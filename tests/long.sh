@@ -75,7 +75,7 @@ run_part() {
     previous=$HOME/.cache/tsdb-release-$(sed -n 's/^previous_release=\([0-9a-f]*\).*/\1/p' tests/previous-release.sh)
     case $1 in
         previous-release) tests/previous-release.sh "$previous" ;;
-        upgrade)
+        upgrade | forwarding)
             [ -n "${TSDB_OLD_SERVER_DIR:-}" ] || tests/previous-release.sh "$previous" --build || return 1
             TSDB_OLD_SERVER_DIR=${TSDB_OLD_SERVER_DIR:-$previous/src/Tsdb.Server/bin/Release/net10.0} test_part "$1" ;;
         random-programs)
