@@ -18,7 +18,8 @@ internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 /// <remarks>
 /// Some brokers discard the backlog of a filter that is unsubscribed, and send two copies while it overlaps its replacement. Nothing marks the end of that
 /// backlog, so such a filter is replaced only on Mosquitto and Aedes, which keep it, or on an operator's command. Without that command, no filter is
-/// removed while a marker remains that this server knows of.
+/// removed while a marker remains that this server knows of. A filter that waits for its replacement is not renewed: after a restore, the session may already
+/// have the replacement, and the two would double messages.
 /// </remarks>
 internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe)
 {
@@ -107,8 +108,9 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
 
         if (_outdated is not [] && !_mayReplace)
         {
-            return $"the session has {string.Join(", ", _outdated)} instead of {string.Join(", ", Replacing)}, because this broker may discard the backlog "
-                + $"of a filter that is replaced; once that has arrived, send POST {ReplacePath}";
+            string outdated = string.Join(", ", _outdated);
+            return $"the server keeps {outdated} instead of {string.Join(", ", Replacing)}, because this broker may discard the backlog of a replaced filter; "
+                + $"{outdated} is not renewed, and delivers nothing if the session has lost it; once any backlog has arrived, send POST {ReplacePath}";
         }
 
         return WaitsForMarkers

@@ -44,7 +44,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         await (session.NeedsMarkers ? AskAsync(cancellationToken) : TryCheckGuardAsync(cancellationToken));
         await TryEndStaleAsync(cancellationToken);
         await guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken);
-        if (!_missing.IsSubsetOf(_verified))
+        if (!_verified.IsSupersetOf(_missing.Intersect(session.WantedFilters)))
         {
             return false;
         }
@@ -153,7 +153,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
         MarkerFinding ofGeneration = await Generations.AskAsync(generation, session.Value.NextMarker, cancellationToken);
         if (ofGeneration is MarkerFinding.Absent || (ofGeneration is MarkerFinding.Inconclusive && !session.IsGranted))
         {
-            await NoteMissingAsync(ofGeneration is MarkerFinding.Absent ? session.WantedFilters : [], cancellationToken);
+            await NoteMissingAsync(ofGeneration is MarkerFinding.Absent ? session.ServingFilters : [], cancellationToken);
             await session.ChangeAsync(now => now with { Generation = null, MarkedFilters = [] }, cancellationToken);
             _intact.Clear();
             await Generations.DiscardAsync(generation, session.Value.Filters, cancellationToken);
@@ -166,7 +166,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
 
         await guard.DeleteAsync(ThrowIfEndedAsync, cancellationToken); // early, since one that a stop leaves causes a replay
         Dictionary<string, MarkerFinding> findings = [];
-        foreach (string filter in session.WantedFilters.Intersect(Marked).TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
+        foreach (string filter in session.ServingFilters.Intersect(Marked).TakeWhile(_ => !findings.ContainsValue(MarkerFinding.Unanswered)))
         {
             findings[filter] = await Generations.MarkersOf(generation).AskAsync(filter, session.Value.NextMarker, cancellationToken);
         }
@@ -189,7 +189,7 @@ internal sealed class SessionMarkers(MarkerClient client, BrokerConnection conne
             return isUnexplained is not null;
         }
 
-        string[] doubted = AreReliedOn || (session.NeedsMarkers && guard.IsForeign) ? [.. session.WantedFilters.Except(_verified)] : [];
+        string[] doubted = AreReliedOn || (session.NeedsMarkers && guard.IsForeign) ? [.. session.ServingFilters.Except(_verified)] : [];
         if (doubted is not [] || guard.IsForeign)
         {
             report.SessionLost("a run of this server has not completed its connection, and may have replaced a lost session by an empty one");

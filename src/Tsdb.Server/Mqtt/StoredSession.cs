@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
+using Tsdb.Ingest.Messages;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Groups;
@@ -48,6 +49,9 @@ internal sealed class StoredSession
 
     /// <summary>The recorded filters that the patterns need.</summary>
     public string[] WantedFilters => [.. Value.Filters.Intersect(_options.Filters)];
+
+    /// <summary>Those, and the recorded filters that serve a changed pattern until they are replaced.</summary>
+    public string[] ServingFilters => Array.FindAll(Value.Filters, filter => TopicFilters.OverlapsAny(filter, _options.Filters));
 
     /// <summary>True if the patterns no longer need a recorded filter.</summary>
     public bool HasFiltersToRemove => Value.Filters.Except(_options.Filters).Any();

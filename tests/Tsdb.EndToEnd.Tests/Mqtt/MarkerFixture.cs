@@ -34,7 +34,7 @@ public abstract class MarkerFixture
     public async Task StartBroker()
     {
         (Files, Protocol, AssigningPort) = (new TemporaryDirectory(), Version311, PeerProcess.FreePort());
-        string global = $"persistence true\npersistence_location {Files.Path}/\nqueue_qos0_messages true";
+        string global = $"persistence true\npersistence_location {Files.Path}/\nqueue_qos0_messages true\n{Configure()}";
         Broker = await Broker.StartAsync(Files.Path, $"{global}\nlistener {AssigningPort} 127.0.0.1\nuse_username_as_clientid true");
         Relay = new MarkerRelay(Broker.Port);
         await Broker.RetainAsync(Topics);
@@ -47,6 +47,9 @@ public abstract class MarkerFixture
         await (Broker?.DisposeAsync() ?? ValueTask.CompletedTask);
         Files.Dispose();
     }
+
+    /// <summary>Returns more lines for the broker's configuration.</summary>
+    protected virtual string Configure() => "";
 
     private protected static async Task StopAsync(ServerProcess started)
     {

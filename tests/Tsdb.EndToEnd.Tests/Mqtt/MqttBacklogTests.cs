@@ -71,7 +71,7 @@ public sealed class MqttBacklogTests
         await SubscribeAndStopAsync(broker, Narrow, protocol);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Widened], "--mqtt-protocol", protocol);
 
-        await Subscriber.UntilFailsAsync(server, "the session has m/a/+ instead of m/+/+");
+        await Subscriber.UntilFailsAsync(server, "the server keeps m/a/+ instead of m/+/+");
         await broker.PublishAsync("m/b/early", ["{\"n\":100}"]);
         await broker.PublishAsync("m/a/one", ["{\"n\":1}"], retains: true);
         await Subscriber.UntilNumberAsync(server, CountAll, 1);
