@@ -239,6 +239,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot notice a lost MQTT subscription. Use MQTT 5, or remove the broker's queue limit and set Mqtt:QueueLimit."
 
+      # Only in MQTT 3.1.1. Lengthen the wait if all devices of a pattern publish less often.
+      - alert: TsdbMqttSilent
+        expr: mqtt_silent_filters{job="tsdb"} > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has received nothing for an MQTT filter since it connected, and may have lost it. Its Server page gives the remedy."
+
       # The first connection precedes the first scrape, so in the first hour any count is new.
       - alert: TsdbMqttLostMessages
         expr: >-

@@ -23,10 +23,6 @@ internal sealed record AnsweredFilters(string[] Filters, string? Refusal)
 /// </remarks>
 internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connection, BrokerProbe probe)
 {
-    public const string ReplacePath = "/api/v1/admin/mqtt/replace_filters";
-
-    private readonly TaskCompletionSource _confirmation = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<bool> _replacement = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string[] _outdated = []; // unwanted, and overlapping a wanted one
     private volatile string[] _dropped = []; // the other unwanted ones
     private StoredSession _session = null!;
@@ -42,6 +38,9 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
 
     /// <summary>True if <see cref="CompleteAsync"/> is due.</summary>
     public bool HasDeferred => _deferred is not [] || _defersReplacement;
+
+    /// <summary>True if <see cref="ReplaceAsync"/> has anything to do. Any thread may ask.</summary>
+    public bool HasUnwanted => Unwanted is not [];
 
     /// <summary>True if <see cref="RetryAsync"/> is due.</summary>
     public bool IsRetryDue => WaitsForMarkers || _former.AreDue(Answered.Filters);
@@ -110,32 +109,18 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
         {
             string outdated = string.Join(", ", _outdated);
             return $"the server keeps {outdated} instead of {string.Join(", ", Replacing)}, because this broker may discard the backlog of a replaced filter; "
-                + $"{outdated} is not renewed, and delivers nothing if the session has lost it; once any backlog has arrived, send POST {ReplacePath}";
+                + $"{outdated} is not renewed, and delivers nothing if the session has lost it; "
+                + $"once any backlog has arrived, send POST {FilterCommands.ReplacePath}";
         }
 
         return WaitsForMarkers
             ? $"the session keeps {string.Join(", ", Unwanted)} and lacks any replacement until its markers are deleted, which is tried every 5 min; "
-                + $"let the broker accept a second connection, or send POST {ReplacePath}"
+                + $"let the broker accept a second connection, or send POST {FilterCommands.ReplacePath}"
             : Answered.Refusal;
     }
 
-    /// <summary>Waits for an operator's command to <see cref="ReplaceAsync"/>. Returns false if none is needed, or if the connection ends first.</summary>
-    public async Task<bool> WaitForCommandAsync(Task ended) => Unwanted is not [] && await Task.WhenAny(ended, _confirmation.Task) != ended;
-
-    /// <summary>Gives that command. Returns false if no filter waits for it, or if the connection ends first.</summary>
-    public Task<bool> TryReplaceAsync()
-    {
-        if (Unwanted is [])
-        {
-            return Task.FromResult(false);
-        }
-
-        _confirmation.TrySetResult();
-        return _replacement.Task;
-    }
-
-    /// <summary>Answers the command, once nothing more will change.</summary>
-    public void Finish() => _replacement.TrySetResult(Unwanted is []);
+    /// <summary>Leaves a renewal of all filters to <see cref="CompleteAsync"/>. The session must have no unwanted one.</summary>
+    public void DeferRenewal() => (_deferred, _wasGranted, Answered) = (options.Filters, _session.IsGranted, AnsweredFilters.None);
 
     /// <summary>Replaces or removes all unwanted filters, even if a marker remains.</summary>
     public async Task ReplaceAsync(CancellationToken cancellationToken)

@@ -24,6 +24,7 @@ internal sealed partial class MqttReport
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
+    private SilentFilters? _silent; // of the last connection that was established
     private bool _isGapCounted; // by this connection attempt
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
@@ -38,6 +39,8 @@ internal sealed partial class MqttReport
         meter.CreateObservableGauge("mqtt_queued_bytes", () => Read().QueuedBytes, "By", "Memory of the messages that are not stored yet.");
         meter.CreateObservableGauge(
             "mqtt_renewals_omitted", () => Read().OmitsRenewals ? 1 : 0, description: "1 while a missing subscription would be neither noticed nor renewed.");
+        meter.CreateObservableGauge(
+            "mqtt_silent_filters", () => Read().SilentFilters.Length, description: "Filters that the connection has not renewed, and that deliver nothing.");
         Count("mqtt_messages_received", "Messages that match a pattern.", now => now.Patterns.Sum(one => one.Messages));
         Count("mqtt_messages_unmatched", "Messages that match no pattern.", now => now.Unmatched);
         Count("mqtt_messages_invalid", "Messages that are too large, unreadable or have an unreadable row.", now => now.Patterns.Sum(one => one.Invalid));
@@ -72,6 +75,7 @@ internal sealed partial class MqttReport
             {
                 Error = _status.Active ? _writeError ?? _connectionError : null,
                 OmitsRenewals = _status.Active && _status.OmitsRenewals,
+                SilentFilters = _status.Active ? _silent?.Value ?? [] : [],
                 QueuedBytes = Queue?.Bytes ?? 0,
                 Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
             };
@@ -80,7 +84,8 @@ internal sealed partial class MqttReport
 
     /// <param name="clientId">The ID of the session.</param>
     /// <param name="missing">What is not subscribed; null if nothing.</param>
-    public void Connected(string clientId, string? missing)
+    /// <param name="silent">What may be missing.</param>
+    public void Connected(string clientId, string? missing, SilentFilters silent)
     {
         lock (_gate)
         {
@@ -89,7 +94,7 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
+            (_status, _connectionError, _silent, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, silent, false);
             Warn("A subscription may be incomplete", missing);
         }
     }
@@ -133,8 +138,7 @@ internal sealed partial class MqttReport
     /// <summary>Warns of filters that were not renewed and have delivered nothing, unless there are none.</summary>
     public void AreSilent(string[] filters)
     {
-        string reason = "if their devices have published, the session has lost them in spite of its markers: "
-            + $"pause the publishers, start once with {MqttSettings.QueueLimit.Option} unlimited, and then as usual";
+        string reason = $"if their devices have published, the session has lost them in spite of its markers: send POST {FilterCommands.RenewPath}";
         Warn($"These filters have delivered nothing on this connection: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 
@@ -142,7 +146,7 @@ internal sealed partial class MqttReport
     public void MayLeaveMarkers(string[] filters)
     {
         string reason = "the broker has not accepted a second session; that matters only in MQTT 3.1.1, if you want such a filter again "
-            + $"after a restore or a rollback of this server or the broker: start once with {MqttSettings.QueueLimit.Option} unlimited then";
+            + $"after a restore or a rollback of this server or the broker: send POST {FilterCommands.RenewPath} then";
         Warn($"Any markers of the removed {string.Join(", ", filters)} remain", filters is [] ? null : reason);
     }
 
@@ -150,7 +154,7 @@ internal sealed partial class MqttReport
     public void MayLeaveGenerations(bool isSo)
     {
         string reason = "a connection to delete them has failed; that matters only if a snapshot of this server has used MQTT 3.1.1: "
-            + $"after a restore or a rollback of this server or the broker, start once with {MqttSettings.QueueLimit.Option} unlimited";
+            + $"after a restore or a rollback of this server or the broker, send POST {FilterCommands.RenewPath}";
         Warn("Any markers of an earlier session remain", isSo ? reason : null);
     }
 

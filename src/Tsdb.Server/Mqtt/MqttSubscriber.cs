@@ -29,14 +29,14 @@ internal sealed class MqttSubscriber(
     private readonly CancellationTokenSource _stopping = new();
     private readonly ReconnectionPause _pause = new();
     private Task _work = Task.CompletedTask;
-    private volatile FilterUpdate? _filters; // of the last connection
+    private volatile Subscription? _last;
     private AnsweredFilters _handover = AnsweredFilters.None; // of a connection that this server has ended, and resumes at once
     private GuardHistory _guardHistory = new(); // since this node has become the primary
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // in a row
 
-    /// <inheritdoc cref="FilterUpdate.TryReplaceAsync"/>
-    public Task<bool> TryReplaceFiltersAsync() => _filters?.TryReplaceAsync() ?? Task.FromResult(false);
+    /// <inheritdoc cref="Subscription.TryRunAsync"/>
+    public Task<bool> TryRunAsync(FilterCommand command) => _last?.TryRunAsync(command) ?? Task.FromResult(false);
 
     /// <summary>Starts, once the HTTP pipeline exists.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
@@ -94,7 +94,7 @@ internal sealed class MqttSubscriber(
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
-        _filters = subscription.Filters;
+        _last = subscription;
         subscription.Filters.Answered = _handover;
         string? failure = await subscription.RunAsync(_stopping.Token);
         _handover = failure is null && cluster.AcceptsWrites ? subscription.Filters.Answered : AnsweredFilters.None;

@@ -22,11 +22,13 @@ internal sealed class Subscription : IDisposable
     private readonly BrokerConnection _connection;
     private readonly MarkerClient _markerClient;
     private readonly SilentFilters _silent;
+    private readonly FilterCommands _commands = new();
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
     private Task<bool> _flagsBacklog = Task.FromResult(false);
     private ReplayFilter? _replays;
+    private bool _hasWarnedOfSilence;
 
     public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
     {
@@ -87,11 +89,16 @@ internal sealed class Subscription : IDisposable
         }
         finally
         {
+            _commands.Close();
             await _aborted.CancelAsync();
             await Task.WhenAll(roleWatch, draining, _storing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _queue.Abandon();
         }
     }
+
+    /// <summary>Runs an operator's command. Returns false if it does not apply, or if the connection ends first.</summary>
+    public Task<bool> TryRunAsync(FilterCommand command) =>
+        command is FilterCommand.Replace && !Filters.HasUnwanted ? Task.FromResult(false) : _commands.SendAsync(command);
 
     public void Dispose()
     {
@@ -121,13 +128,9 @@ internal sealed class Subscription : IDisposable
             await subscribing;
             await markers.EndStaleAsync(_aborted.Token);
             await CompleteFiltersAsync(Report);
-            _silent.Keep(session.NeedsMarkers ? session.WantedFilters.Except(_replayWatch.Subscribed) : []);
-            Task<bool> isCommanded = Filters.WaitForCommandAsync(ended: _storing);
-            await RefreshAsync(session, markers, Report, until: isCommanded);
-            if (await isCommanded)
+            while (await RefreshUntilCommandAsync(session, markers, Report))
             {
-                await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
-                Report();
+                await _commands.RunNextAsync(command => RunCommandAsync(command, Report));
             }
         }
         catch (MqttCommunicationException)
@@ -138,17 +141,15 @@ internal sealed class Subscription : IDisposable
         }
         finally
         {
-            Filters.Finish();
             markers.ReportStale(); // since this may be the last connection
         }
-
-        await RefreshAsync(session, markers, Report, until: _storing);
 
         void Report()
         {
             if (!HasWithheld && !_storing.IsCompleted)
             {
-                _report.Connected(session.Value.ClientId, Filters.DescribeMissing());
+                _silent.Keep(session.NeedsMarkers ? session.WantedFilters.Except(_replayWatch.Subscribed) : []);
+                _report.Connected(session.Value.ClientId, Filters.DescribeMissing(), _silent);
             }
         }
     }
@@ -224,19 +225,42 @@ internal sealed class Subscription : IDisposable
         report();
     }
 
-    // A failure, as on a full disk, does not end the connection. The next round tries again.
-    private async Task RefreshAsync(StoredSession session, SessionMarkers markers, Action report, Task until)
+    private async Task<bool> RunCommandAsync(FilterCommand command, Action report)
     {
+        if (command is FilterCommand.Replace)
+        {
+            await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
+            report();
+            return true;
+        }
+
+        if (Filters.HasUnwanted) // whose replacements a renewal would add without a confirmation
+        {
+            return false;
+        }
+
+        Filters.DeferRenewal();
+        await CompleteFiltersAsync(report);
+        return !Filters.HasDeferred;
+    }
+
+    // Returns false once the connection has ended. A failure, as on a full disk, does not end it. The next round tries again.
+    private async Task<bool> RefreshUntilCommandAsync(StoredSession session, SessionMarkers markers, Action report)
+    {
+        Task<bool> isCommanded = _commands.WaitAsync(ended: _storing);
         while (session.UsesMarkers && await IsDueAsync())
         {
-            _report.AreSilent(_silent.Take());
+            _report.AreSilent(_hasWarnedOfSilence ? [] : _silent.Value);
+            _hasWarnedOfSilence = true;
             await RefreshOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        return await isCommanded;
 
         async Task<bool> IsDueAsync()
         {
             Task due = Task.Delay(SessionMarkers.RefreshInterval, _time, _aborted.Token);
-            await Task.WhenAny(until, due);
+            await Task.WhenAny(isCommanded, due);
             return due.IsCompletedSuccessfully;
         }
 

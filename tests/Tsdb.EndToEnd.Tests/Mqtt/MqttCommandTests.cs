@@ -31,10 +31,11 @@ public sealed class MqttCommandTests : MarkerFixture
     {
         (Protocol, string limit) = (Modes[mode][0], Modes[mode][1]);
         await RunAsync([Other], limit, Site);
-        await EmptySessionAsync();
+        await ReplaceSessionAsync("m/unused/by/any/pattern");
         await using ServerProcess server = await StartWaitingAsync(limit);
 
         await Subscriber.UntilFailsAsync(server, "m/a/+ is not renewed, and delivers nothing if the session has lost it");
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
         Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
 
         await AssertReceivesWidenedAsync(server);
@@ -68,6 +69,115 @@ public sealed class MqttCommandTests : MarkerFixture
         Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
     }
 
+    [Test]
+    public async Task Filter_ThatAnotherProgramHasRemoved_IsReportedAsSilent_AndRenewedOnCommand()
+    {
+        await using ServerProcess server = await StartWithoutTheOtherFilterAsync();
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/a/+"]));
+        Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match(@"\nmqtt_silent_filters(\{.*\})? 1\n"));
+
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
+        await AssertReceivesBothAsync(server);
+    }
+
+    [Test]
+    public async Task Filter_ThatAnotherProgramHasRemoved_IsLoggedAfterFiveMinutes()
+    {
+        LongForm.Require();
+        await using ServerProcess server = await StartWithoutTheOtherFilterAsync();
+
+        await Task.Delay(TimeSpan.FromMinutes(5.5));
+
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("These filters have delivered nothing on this connection: m/a/+:"));
+    }
+
+    [Test]
+    public async Task Filter_ThatAnInterruptedRunHasLostWithoutATrace_IsReportedAsSilent_AndRenewedOnCommand()
+    {
+        await RunAsync([Retained, Other], Site);
+        Save("early");
+        await Broker.EndSessionAsync("site");
+        Relay.RefusesGuards = true;
+        await KillAtTheAnswerAsync(Version311);
+        Relay.RefusesGuards = false;
+        Return("early");
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/+", "m/a/+"]));
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+
+        await AssertReceivesBothAsync(server);
+    }
+
+    [Test]
+    public async Task Filter_ThatTheConnectionHasRenewed_IsNotReportedAsSilent([Range(1, 2)] int mode)
+    {
+        (Protocol, string limit) = (Modes[mode][0], Modes[mode][1]);
+        await RunAsync([Other], limit);
+
+        await using ServerProcess server = await StartAsync([Other], limit);
+
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
+    }
+
+    [Test]
+    public async Task Renewal_DuringABacklog_StoresEachMessageOnce([Range(0, 2)] int mode)
+    {
+        const int backlog = 5000;
+        (Protocol, string limit) = (Modes[mode][0], Modes[mode][1]);
+        await RunAsync([Retained], limit);
+        await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", backlog));
+        await using ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, [Retained], "--mqtt-protocol", Protocol, limit);
+
+        HttpStatusCode[] answers = await Task.WhenAll(Subscriber.RenewFiltersAsync(server), Subscriber.RenewFiltersAsync(server));
+
+        Assert.That(answers, Is.All.EqualTo(HttpStatusCode.NoContent));
+        await Broker.PublishAsync("m/after", ["{\"n\":10000}"]);
+        await Subscriber.UntilNumberAsync(server, SumAll, 10_000);
+        Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(10_000 + backlog));
+    }
+
+    [Test]
+    public async Task Start_AfterARenewal_CausesNoReplay()
+    {
+        await RunAsync([Retained]);
+        await using (ServerProcess renewing = await StartAsync([Retained]))
+        {
+            Assert.That(await Subscriber.RenewFiltersAsync(renewing), Is.EqualTo(HttpStatusCode.NoContent));
+            await Subscriber.UntilHandledAsync(renewing, Topics);
+            await ReadWholeLogAsync(renewing);
+        }
+
+        await using ServerProcess server = await StartAsync([Retained]);
+
+        await AssertNoReplayAsync(server, omitsRenewals: false);
+    }
+
+    [Test]
+    public async Task Renewal_WhoseReplayNearsTheQueueLimit_IsReported()
+    {
+        await RunAsync([Retained]);
+        await Broker.RetainAsync(90);
+        await using ServerProcess server = await StartAsync([Retained]);
+        Assert.That(await Subscriber.LargeReplaysAsync(server), Is.Zero);
+
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+
+        await Subscriber.UntilAsync(server, status => status.GetProperty("largeReplays").GetInt64() == 1);
+    }
+
+    [Test]
+    public async Task Renewal_WithoutAConnection_IsRefused()
+    {
+        await using ServerProcess server = await StartAsync([Retained]);
+        await Broker.DisposeAsync();
+        await Subscriber.UntilAsync(server, status => !status.GetProperty("connected").GetBoolean());
+
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+    }
+
     // The access list hides $SYS, so that the broker is not recognized as one that keeps the backlog of a replaced filter.
     protected override string Configure()
     {
@@ -85,10 +195,20 @@ public sealed class MqttCommandTests : MarkerFixture
     }
 
     // As another program with the client ID does. The markers stay.
-    private async Task EmptySessionAsync()
+    private async Task ReplaceSessionAsync(string filter)
     {
         await Broker.EndSessionAsync("site");
-        await Broker.AddFilterAsync("site", "m/unused/by/any/pattern");
+        await Broker.AddFilterAsync("site", filter);
+    }
+
+    private async Task<ServerProcess> StartWithoutTheOtherFilterAsync()
+    {
+        await RunAsync([Retained, Other], Site);
+        await ReplaceSessionAsync("m/+");
+        ServerProcess server = await StartAsync([Retained, Other]);
+        await Broker.PublishAsync("m/first", ["{\"n\":0}"]);
+        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m", 1);
+        return server;
     }
 
     private async Task<ServerProcess> StartWaitingAsync(string limit)

@@ -310,23 +310,4 @@ public sealed class MqttGuardTests : MarkerFixture
         Assert.That(await Subscriber.SessionsLostAsync(server), Is.EqualTo(1));
         await AssertReceivesBothAsync(server);
     }
-
-    [Test]
-    public async Task Filter_ThatAnotherProgramHasRemoved_IsReportedAfterFiveMinutes_AndTheAdviceRestoresIt()
-    {
-        LongForm.Require();
-        await RunAsync([Retained, Other], Site);
-        await Broker.EndSessionAsync("site");
-        await Broker.AddFilterAsync("site", "m/+");
-        await using (ServerProcess warning = await StartAsync([Retained, Other]))
-        {
-            await Broker.PublishAsync("m/first", ["{\"n\":0}"]);
-            await Task.Delay(TimeSpan.FromMinutes(5.5));
-            Assert.That(await ReadWholeLogAsync(warning), Does.Contain("These filters have delivered nothing on this connection: m/a/+:"));
-        }
-
-        await using ServerProcess server = await StartAsync([Retained, Other], Unlimited);
-
-        await AssertReceivesBothAsync(server);
-    }
 }

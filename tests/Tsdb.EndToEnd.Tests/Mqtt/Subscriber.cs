@@ -40,6 +40,9 @@ internal static class Subscriber
 
     public static async Task<bool> OmitsRenewalsAsync(ServerProcess server) => (await StatusAsync(server)).GetProperty("omitsRenewals").GetBoolean();
 
+    public static async Task<string[]> SilentFiltersAsync(ServerProcess server) =>
+        [.. (await StatusAsync(server)).GetProperty("silentFilters").EnumerateArray().Select(filter => filter.ToString())];
+
     /// <summary>As the rollback of a volume does, it keeps the identity of <c>blocks/</c>, by which the server would recognize a copy.</summary>
     public static void RollBack(string directory, string snapshot)
     {
@@ -61,11 +64,9 @@ internal static class Subscriber
         status => status.GetProperty("queuedBytes").GetInt64() == 0
             && status.GetProperty("patterns").EnumerateArray().Sum(pattern => pattern.GetProperty("messages").GetInt64()) >= messages);
 
-    public static async Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server)
-    {
-        using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/replace_filters", content: null);
-        return response.StatusCode;
-    }
+    public static Task<HttpStatusCode> ReplaceFiltersAsync(ServerProcess server) => CommandAsync(server, "replace_filters");
+
+    public static Task<HttpStatusCode> RenewFiltersAsync(ServerProcess server) => CommandAsync(server, "renew_filters");
 
     /// <summary>Returns the first value of an InfluxQL query; 0 if it has none, or fails.</summary>
     public static async Task<long> NumberAsync(ServerProcess server, string query)
@@ -95,5 +96,11 @@ internal static class Subscriber
                 .Where(cell => cell.Second.ValueKind != JsonValueKind.Null).Select(cell => $"{cell.First}={cell.Second.GetRawText()}")
             select $"{series.GetProperty("name")}{key} {string.Join(',', fields)} {(Math.Abs(nowMs - row[0].GetInt64()) < 3_600_000 ? "now" : row[0])}";
         return [.. lines.Order(StringComparer.Ordinal)];
+    }
+
+    private static async Task<HttpStatusCode> CommandAsync(ServerProcess server, string command)
+    {
+        using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/mqtt/{command}", content: null);
+        return response.StatusCode;
     }
 }

@@ -76,6 +76,7 @@ public sealed class RoutePermissionTests
             POST /api/v1/admin/cluster/snapshot admin
             POST /api/v1/admin/cluster/token admin
             POST /api/v1/admin/cluster/verify admin
+            POST /api/v1/admin/mqtt/renew_filters admin
             POST /api/v1/admin/mqtt/replace_filters admin
             DELETE /api/v1/admin/queries admin
             POST /api/v1/admin/retention/apply admin

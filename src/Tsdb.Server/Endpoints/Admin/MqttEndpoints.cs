@@ -10,7 +10,7 @@ using Tsdb.Server.Mqtt;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary>The status and the command of this node's MQTT subscriber.</summary>
+/// <summary>The status and the commands of this node's MQTT subscriber.</summary>
 /// <param name="report">Null if MQTT is off.</param>
 /// <param name="subscriber">Null if MQTT is off.</param>
 internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? subscriber = null) : IEndpoint
@@ -20,20 +20,29 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
     {
         routes.MapGet("/api/v1/status/mqtt", StatusAsync).WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus).Documented(
             "Status", "Returns the state of the MQTT subscriber", "The connection and, for each pattern, its counts, last message and last error.");
-        routes.MapCommand(FilterUpdate.ReplacePath, ReplaceAsync).Documented(
+        routes.MapCommand(FilterCommands.ReplacePath, ReplaceAsync).Documented(
             "Administration", "Confirms a change of MQTT patterns that the server has withheld",
             "The broker may discard what it still has for the earlier filters. Returns 409 unless this node is connected and waits for that decision.");
+        routes.MapCommand(FilterCommands.RenewPath, RenewAsync).Documented(
+            "Administration", "Subscribes again to the filters of the MQTT patterns",
+            "It first waits for the end of the backlog. In MQTT 3.1.1, the broker then replays its retained messages, which can fill its queue. "
+            + "Returns 409 if this node is not connected, or waits for the confirmation of a change.");
     }
 
     private Task StatusAsync(HttpContext context) =>
         Envelope.WriteAsync(context, report?.Read() ?? new MqttStatus(Enabled: false), StatusJson.Default.MqttStatus);
 
-    private async Task ReplaceAsync(HttpContext context)
+    private Task ReplaceAsync(HttpContext context) =>
+        RunAsync(context, FilterCommand.Replace, "This node has no MQTT connection with a filter that is to be replaced.");
+
+    private Task RenewAsync(HttpContext context) =>
+        RunAsync(context, FilterCommand.Renew, "This node has no MQTT connection, or a change of patterns must be confirmed first.");
+
+    private async Task RunAsync(HttpContext context, FilterCommand command, string refusal)
     {
-        if (subscriber is null || !await subscriber.TryReplaceFiltersAsync().WaitAsync(context.RequestAborted))
+        if (subscriber is null || !await subscriber.TryRunAsync(command).WaitAsync(context.RequestAborted))
         {
-            throw new RequestException(
-                StatusCodes.Status409Conflict, "This node has no MQTT connection with a filter that is to be replaced. See /api/v1/status/mqtt.");
+            throw new RequestException(StatusCodes.Status409Conflict, $"{refusal} See /api/v1/status/mqtt.");
         }
     }
 }

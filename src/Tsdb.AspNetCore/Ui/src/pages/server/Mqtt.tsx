@@ -32,6 +32,7 @@ export interface MqttStatus {
   connected: boolean;
   error?: string;
   omitsRenewals: boolean;
+  silentFilters: string[];
   queuedBytes: number;
   unmatched: number;
   lastUnmatchedTopic?: string;
@@ -80,6 +81,11 @@ export function Mqtt({ status }: { status: MqttStatus }) {
         <Notice kind="warning" title="A lost subscription would go unnoticed, because marker sessions are unavailable">
           After a rollback of the broker or this server, one may be missing. If this lasts, pause the publishers and start once with{" "}
           <code>Mqtt:QueueLimit</code> set to <code>unlimited</code>. If it returns, use MQTT 5, or remove the broker's queue limit and keep that setting.
+        </Notice>
+      )}
+      {status.connected && status.silentFilters.length > 0 && (
+        <Notice kind="warning" title={`Nothing has arrived on this connection for ${status.silentFilters.join(", ")}`}>
+          If devices have published there, the session has lost the subscription. Restore it with <code>POST /api/v1/admin/mqtt/renew_filters</code>.
         </Notice>
       )}
       <div class="tiles">
