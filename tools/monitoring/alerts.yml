@@ -239,7 +239,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot notice a lost MQTT subscription. Use MQTT 5, or remove the broker's queue limit and set Mqtt:QueueLimit."
 
-      # Only in MQTT 3.1.1. Lengthen the wait if all devices of a pattern publish less often.
+      # In MQTT 3.1.1, or until a changed pattern is confirmed. Lengthen the wait if all devices of a pattern publish less often.
       - alert: TsdbMqttSilent
         expr: mqtt_silent_filters{job="tsdb"} > 0
         for: 15m

@@ -18,26 +18,28 @@ internal sealed class FilterCommands
     public const string ReplacePath = "/api/v1/admin/mqtt/replace_filters";
     public const string RenewPath = "/api/v1/admin/mqtt/renew_filters";
 
-    private readonly Channel<(FilterCommand Command, TaskCompletionSource<bool> Result)> _sent =
-        Channel.CreateUnbounded<(FilterCommand, TaskCompletionSource<bool>)>();
+    /// <summary>The refusal of a command that its connection has not lasted for.</summary>
+    public const string NoConnection = "This node has no MQTT connection, or that has ended before the command was complete.";
 
-    /// <summary>Returns once the command has run; false if the connection ends first.</summary>
-    public Task<bool> SendAsync(FilterCommand command)
+    private readonly Channel<Request> _sent = Channel.CreateUnbounded<Request>();
+
+    /// <summary>Returns null once the command has run; otherwise why it is refused.</summary>
+    public Task<string?> SendAsync(FilterCommand command)
     {
-        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        return _sent.Writer.TryWrite((command, result)) ? result.Task : Task.FromResult(false);
+        var request = new Request(command);
+        return _sent.Writer.TryWrite(request) ? request.Refusal.Task : Task.FromResult<string?>(NoConnection);
     }
 
     /// <summary>Waits for a command. Returns false if the connection ends first.</summary>
     public async Task<bool> WaitAsync(Task ended) => await Task.WhenAny(ended, _sent.Reader.WaitToReadAsync().AsTask()) != ended;
 
-    /// <summary>Runs the next command, and answers with the result. If that fails, <see cref="Close"/> answers.</summary>
-    public async Task RunNextAsync(Func<FilterCommand, Task<bool>> run)
+    /// <summary>Runs the next command. Its repetitions share the answer, since each could cause a replay. If it fails, <see cref="Close"/> answers.</summary>
+    /// <param name="run">Returns the refusal, or null.</param>
+    public async Task RunNextAsync(Func<FilterCommand, Task<string?>> run)
     {
-        if (_sent.Reader.TryPeek(out (FilterCommand Command, TaskCompletionSource<bool> Result) next))
+        if (_sent.Reader.TryPeek(out Request? next))
         {
-            next.Result.SetResult(await run(next.Command));
-            _sent.Reader.TryRead(out _);
+            Answer(await run(next.Command), request => request.Command == next.Command);
         }
     }
 
@@ -45,9 +47,19 @@ internal sealed class FilterCommands
     public void Close()
     {
         _sent.Writer.TryComplete();
-        while (_sent.Reader.TryRead(out (FilterCommand, TaskCompletionSource<bool> Result) waiting))
+        Answer(NoConnection, _ => true);
+    }
+
+    private void Answer(string? refusal, Func<Request, bool> applies)
+    {
+        while (_sent.Reader.TryPeek(out Request? request) && applies(request) && _sent.Reader.TryRead(out _))
         {
-            waiting.Result.SetResult(false);
+            request.Refusal.SetResult(refusal);
         }
+    }
+
+    private sealed record Request(FilterCommand Command)
+    {
+        public TaskCompletionSource<string?> Refusal { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -45,13 +45,14 @@ internal sealed class FilterUpdate(MqttOptions options, BrokerConnection connect
     /// <summary>True if <see cref="RetryAsync"/> is due.</summary>
     public bool IsRetryDue => WaitsForMarkers || _former.AreDue(Answered.Filters);
 
+    /// <summary>The filters of the patterns that wait to replace an earlier one.</summary>
+    public string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
+
     private bool WaitsForMarkers => _dropped is not [] || (_mayReplace && _outdated is not []);
 
     private string[] Unwanted => [.. _outdated, .. _dropped];
 
     private string[] Recorded => _session.Value.Filters;
-
-    private string[] Replacing => Array.FindAll(options.Filters, filter => TopicFilters.OverlapsAny(filter, _outdated));
 
     /// <summary>Makes the changes that need no operator, and need not wait for the <see cref="BacklogEnd"/>.</summary>
     /// <remarks>The broker may lack a recorded filter, so it is renewed. In 3.1.1 that causes a replay, so it waits, or markers decide.</remarks>

@@ -20,7 +20,7 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("True if a missing subscription would be neither noticed nor renewed, because the broker's queue is limited and markers are unavailable.")]
     public bool OmitsRenewals { get; init; }
 
-    [Description("In MQTT 3.1.1, the filters that the last connection has neither renewed nor received a message for. The session may have lost them.")]
+    [Description("Filters that the last connection has neither subscribed to nor received a message for. The session may have lost them.")]
     public string[] SilentFilters { get; init; } = [];
 
     public long QueuedBytes { get; init; }

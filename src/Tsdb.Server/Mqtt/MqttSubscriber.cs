@@ -35,8 +35,8 @@ internal sealed class MqttSubscriber(
     private int _shortConnections; // in a row
     private int _unfinishedProbes; // in a row
 
-    /// <inheritdoc cref="Subscription.TryRunAsync"/>
-    public Task<bool> TryRunAsync(FilterCommand command) => _last?.TryRunAsync(command) ?? Task.FromResult(false);
+    /// <inheritdoc cref="Subscription.CommandAsync"/>
+    public Task<string?> CommandAsync(FilterCommand command) => _last?.CommandAsync(command) ?? Task.FromResult<string?>(FilterCommands.NoConnection);
 
     /// <summary>Starts, once the HTTP pipeline exists.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)

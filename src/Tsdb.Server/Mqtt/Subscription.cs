@@ -96,9 +96,10 @@ internal sealed class Subscription : IDisposable
         }
     }
 
-    /// <summary>Runs an operator's command. Returns false if it does not apply, or if the connection ends first.</summary>
-    public Task<bool> TryRunAsync(FilterCommand command) =>
-        command is FilterCommand.Replace && !Filters.HasUnwanted ? Task.FromResult(false) : _commands.SendAsync(command);
+    /// <summary>Runs an operator's command. Returns why it is refused, or null.</summary>
+    public Task<string?> CommandAsync(FilterCommand command) => command is FilterCommand.Replace && !Filters.HasUnwanted
+        ? Task.FromResult<string?>("This node has no MQTT filter that is to be replaced.")
+        : _commands.SendAsync(command);
 
     public void Dispose()
     {
@@ -148,7 +149,7 @@ internal sealed class Subscription : IDisposable
         {
             if (!HasWithheld && !_storing.IsCompleted)
             {
-                _silent.Keep(session.NeedsMarkers ? session.WantedFilters.Except(_replayWatch.Subscribed) : []);
+                _silent.Keep(Filters.Replacing.Concat(session.NeedsMarkers ? session.WantedFilters : []).Except(_replayWatch.Subscribed));
                 _report.Connected(session.Value.ClientId, Filters.DescribeMissing(), _silent);
             }
         }
@@ -225,23 +226,23 @@ internal sealed class Subscription : IDisposable
         report();
     }
 
-    private async Task<bool> RunCommandAsync(FilterCommand command, Action report)
+    private async Task<string?> RunCommandAsync(FilterCommand command, Action report)
     {
         if (command is FilterCommand.Replace)
         {
             await (_subscribing = Filters.ReplaceAsync(_aborted.Token));
             report();
-            return true;
+            return null;
         }
 
         if (Filters.HasUnwanted) // whose replacements a renewal would add without a confirmation
         {
-            return false;
+            return $"A change of patterns is to be confirmed first, with POST {FilterCommands.ReplacePath}. Renew after that.";
         }
 
         Filters.DeferRenewal();
         await CompleteFiltersAsync(report);
-        return !Filters.HasDeferred;
+        return Filters.HasDeferred ? FilterCommands.NoConnection : null;
     }
 
     // Returns false once the connection has ended. A failure, as on a full disk, does not end it. The next round tries again.

@@ -35,9 +35,13 @@ public sealed class MqttCommandTests : MarkerFixture
         await using ServerProcess server = await StartWaitingAsync(limit);
 
         await Subscriber.UntilFailsAsync(server, "m/a/+ is not renewed, and delivers nothing if the session has lost it");
-        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/+/+"]));
+        using HttpResponseMessage refusal = await server.Client.PostAsync("/api/v1/admin/mqtt/renew_filters", content: null);
+        Assert.That(refusal.StatusCode, Is.EqualTo(HttpStatusCode.Conflict));
+        Assert.That(await refusal.Content.ReadAsStringAsync(), Does.Contain("is to be confirmed first"));
         Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
 
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
         await AssertReceivesWidenedAsync(server);
     }
 
@@ -58,13 +62,16 @@ public sealed class MqttCommandTests : MarkerFixture
     }
 
     [Test]
-    public async Task Start_WithAChangedPatternInAnIntactSession_CountsNoGap()
+    public async Task Start_WithAChangedPatternInAnIntactSession_ReportsNeitherAGapNorSilence()
     {
         await RunAsync([Other]);
         await StopAsync(await StartWaitingAsync(Limited));
 
         await using ServerProcess server = await StartWaitingAsync(Limited);
 
+        await Broker.PublishAsync("m/a/old", ["{\"n\":1}"]);
+        await Subscriber.UntilNumberAsync(server, SumAll, 1);
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
         Assert.That(await Subscriber.SessionsLostAsync(server), Is.Zero);
         Assert.That(await Subscriber.OmitsRenewalsAsync(server), Is.False);
     }
@@ -131,9 +138,8 @@ public sealed class MqttCommandTests : MarkerFixture
         await Broker.PublishAsync("m/queued", Enumerable.Repeat("{\"n\":1}", backlog));
         await using ServerProcess server = await Subscriber.StartAsync(Files["data"], Relay.Url, [Retained], "--mqtt-protocol", Protocol, limit);
 
-        HttpStatusCode[] answers = await Task.WhenAll(Subscriber.RenewFiltersAsync(server), Subscriber.RenewFiltersAsync(server));
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
 
-        Assert.That(answers, Is.All.EqualTo(HttpStatusCode.NoContent));
         await Broker.PublishAsync("m/after", ["{\"n\":10000}"]);
         await Subscriber.UntilNumberAsync(server, SumAll, 10_000);
         Assert.That(await Subscriber.NumberAsync(server, SumAll), Is.EqualTo(10_000 + backlog));

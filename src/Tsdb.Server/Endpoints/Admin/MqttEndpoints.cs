@@ -20,10 +20,10 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
     {
         routes.MapGet("/api/v1/status/mqtt", StatusAsync).WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus).Documented(
             "Status", "Returns the state of the MQTT subscriber", "The connection and, for each pattern, its counts, last message and last error.");
-        routes.MapCommand(FilterCommands.ReplacePath, ReplaceAsync).Documented(
+        routes.MapCommand(FilterCommands.ReplacePath, context => RunAsync(context, FilterCommand.Replace)).Documented(
             "Administration", "Confirms a change of MQTT patterns that the server has withheld",
             "The broker may discard what it still has for the earlier filters. Returns 409 unless this node is connected and waits for that decision.");
-        routes.MapCommand(FilterCommands.RenewPath, RenewAsync).Documented(
+        routes.MapCommand(FilterCommands.RenewPath, context => RunAsync(context, FilterCommand.Renew)).Documented(
             "Administration", "Subscribes again to the filters of the MQTT patterns",
             "It first waits for the end of the backlog. In MQTT 3.1.1, the broker then replays its retained messages, which can fill its queue. "
             + "Returns 409 if this node is not connected, or waits for the confirmation of a change.");
@@ -32,15 +32,10 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
     private Task StatusAsync(HttpContext context) =>
         Envelope.WriteAsync(context, report?.Read() ?? new MqttStatus(Enabled: false), StatusJson.Default.MqttStatus);
 
-    private Task ReplaceAsync(HttpContext context) =>
-        RunAsync(context, FilterCommand.Replace, "This node has no MQTT connection with a filter that is to be replaced.");
-
-    private Task RenewAsync(HttpContext context) =>
-        RunAsync(context, FilterCommand.Renew, "This node has no MQTT connection, or a change of patterns must be confirmed first.");
-
-    private async Task RunAsync(HttpContext context, FilterCommand command, string refusal)
+    private async Task RunAsync(HttpContext context, FilterCommand command)
     {
-        if (subscriber is null || !await subscriber.TryRunAsync(command).WaitAsync(context.RequestAborted))
+        string? refusal = subscriber is null ? FilterCommands.NoConnection : await subscriber.CommandAsync(command).WaitAsync(context.RequestAborted);
+        if (refusal is not null)
         {
             throw new RequestException(StatusCodes.Status409Conflict, $"{refusal} See /api/v1/status/mqtt.");
         }
