@@ -8,24 +8,25 @@ internal static class TopicFilters
     /// <summary>Replaces filters that can match one topic by a filter that covers both, because a broker may send a copy for each subscription.</summary>
     public static string[] WithoutOverlaps(IEnumerable<string> filters)
     {
-        List<string[]> disjoint = [];
+        List<string> disjoint = [];
         foreach (string filter in filters)
         {
-            string[] levels = filter.Split('/');
-            while (disjoint.Find(other => Overlap(levels, other)) is { } overlapping)
+            string cover = filter;
+            while (disjoint.Find(other => Overlap(cover, other)) is { } overlapping)
             {
                 disjoint.Remove(overlapping);
-                levels = Cover(levels, overlapping);
+                cover = string.Join('/', Cover(cover.Split('/'), overlapping.Split('/')));
             }
 
-            disjoint.Add(levels);
+            disjoint.Add(cover);
         }
 
-        return [.. disjoint.Select(levels => string.Join('/', levels))];
+        return [.. disjoint];
     }
 
     /// <summary>Returns true if a topic can match both filters. A topic is a filter that matches only itself.</summary>
-    public static bool Overlap(string one, string other) => Overlap(one.Split('/'), other.Split('/'));
+    /// <remarks>A wildcard does not match a first level that starts with $.</remarks>
+    public static bool Overlap(string one, string other) => one.StartsWith('$') == other.StartsWith('$') && RestsOverlap(one, other);
 
     /// <summary>Returns true if a filter or topic overlaps one of some filters.</summary>
     public static bool OverlapsAny(string one, string[] others) => Array.Exists(others, other => Overlap(one, other));
@@ -41,13 +42,21 @@ internal static class TopicFilters
             : [[.. start, "#"], .. Extend([.. start, levels[start.Length]]), .. Extend([.. start, "+"])];
     }
 
-    // A wildcard does not match a first level that starts with $.
-    private static bool Overlap(string[] one, string[] other) => one[0].StartsWith('$') == other[0].StartsWith('$') && RestsOverlap(one, other);
+    // It allocates nothing, since each message may be compared with many filters.
+    private static bool RestsOverlap(ReadOnlySpan<char> one, ReadOnlySpan<char> other)
+    {
+        if (one is "#" || other is "#")
+        {
+            return true;
+        }
 
-    private static bool RestsOverlap(ReadOnlySpan<string> one, ReadOnlySpan<string> other) =>
-        one is ["#"] || other is ["#"] || (one.IsEmpty || other.IsEmpty
-            ? one.Length == other.Length
-            : (one[0] == other[0] || one[0] == "+" || other[0] == "+") && RestsOverlap(one[1..], other[1..]));
+        ReadOnlySpan<char> level = FirstLevel(one), otherLevel = FirstLevel(other);
+        ReadOnlySpan<char> rest = one[level.Length..], otherRest = other[otherLevel.Length..];
+        return (level is "+" || otherLevel is "+" || level.SequenceEqual(otherLevel))
+            && (rest.IsEmpty || otherRest.IsEmpty ? rest is "" or "/#" && otherRest is "" or "/#" : RestsOverlap(rest[1..], otherRest[1..]));
+    }
+
+    private static ReadOnlySpan<char> FirstLevel(ReadOnlySpan<char> filter) => filter.IndexOf('/') is >= 0 and int end ? filter[..end] : filter;
 
     private static string[] Cover(ReadOnlySpan<string> one, ReadOnlySpan<string> other) =>
         one is ["#"] || other is ["#"] ? ["#"] : one.IsEmpty ? [] : [one[0] == other[0] ? one[0] : "+", .. Cover(one[1..], other[1..])];
