@@ -138,7 +138,7 @@ internal sealed partial class MqttReport
     /// <summary>Warns of filters that were not renewed and have delivered nothing, unless there are none.</summary>
     public void AreSilent(string[] filters)
     {
-        string reason = $"if their devices have published, the session has lost them in spite of its markers: send POST {FilterCommands.RenewPath}";
+        string reason = $"if their devices have published, the session may have lost them: pause the publishers, and send POST {FilterCommands.RenewPath}";
         Warn($"These filters have delivered nothing on this connection: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 

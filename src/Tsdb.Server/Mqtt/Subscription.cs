@@ -240,9 +240,15 @@ internal sealed class Subscription : IDisposable
             return $"A change of patterns is to be confirmed first, with POST {FilterCommands.ReplacePath}. Renew after that.";
         }
 
+        if (await _flagsBacklog)
+        {
+            return "On Aedes, a renewal would end the connection, and so lose QoS 0 messages. Each start without a queue limit subscribes again.";
+        }
+
         Filters.DeferRenewal();
         await CompleteFiltersAsync(report);
-        return Filters.HasDeferred ? FilterCommands.NoConnection : null;
+        return Filters.HasDeferred ? FilterCommands.NoConnection
+            : Filters.Answered.Refusal is { } refusal ? $"The renewal is incomplete: {refusal}." : null;
     }
 
     // Returns false once the connection has ended. A failure, as on a full disk, does not end it. The next round tries again.

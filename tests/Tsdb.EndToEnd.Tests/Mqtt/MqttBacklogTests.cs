@@ -97,6 +97,21 @@ public sealed class MqttBacklogTests
     }
 
     [Test]
+    public async Task Renewal_OfAResumedSessionOnAedes_IsRefused_SinceItsReplayWouldEndTheConnection()
+    {
+        await using Broker broker = await Broker.StartAedesAsync(_directory.Path);
+        await SubscribeAndStopAsync(broker, Topic, "3.1.1");
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-protocol", "3.1.1");
+        await broker.PublishAsync("m/a", ["{\"n\":1}"], retains: true);
+        await Subscriber.UntilNumberAsync(server, CountAll, 1);
+
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+
+        await AssertStoresAsync(server, broker, "m/last", rows: 1);
+        Assert.That(await Subscriber.SumAsync(server, "retained"), Is.Zero);
+    }
+
+    [Test]
     public async Task Restart_AfterAPatternForWhichAedesDisconnects_GetsTheBacklog()
     {
         string[] options = ["--mqtt-protocol", "3.1.1"];

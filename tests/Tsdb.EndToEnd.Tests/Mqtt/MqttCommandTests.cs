@@ -184,6 +184,18 @@ public sealed class MqttCommandTests : MarkerFixture
         Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
     }
 
+    [Test]
+    public async Task Renewal_ThatTheBrokerDoesNotGrant_IsNoSuccess()
+    {
+        await using Broker limited = await Broker.StartAsync(Directory.CreateDirectory(Files["limited"]).FullName, "max_qos 0");
+        await using ServerProcess server = await Subscriber.StartAsync(Files["data"], limited, [Retained]);
+
+        using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/mqtt/renew_filters", content: null);
+
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Conflict));
+        Assert.That(await response.Content.ReadAsStringAsync(), Does.Contain("the broker has not granted QoS 1"));
+    }
+
     // The access list hides $SYS, so that the broker is not recognized as one that keeps the backlog of a replaced filter.
     protected override string Configure()
     {

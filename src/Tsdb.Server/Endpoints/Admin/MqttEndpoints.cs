@@ -26,7 +26,7 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
         routes.MapCommand(FilterCommands.RenewPath, context => RunAsync(context, FilterCommand.Renew)).Documented(
             "Administration", "Subscribes again to the filters of the MQTT patterns",
             "It first waits for the end of the backlog. In MQTT 3.1.1, the broker then replays its retained messages, which can fill its queue. "
-            + "Returns 409 if this node is not connected, or waits for the confirmation of a change.");
+            + "Returns 409, with the reason, if this node cannot renew or the broker refuses a filter.");
     }
 
     private Task StatusAsync(HttpContext context) =>

@@ -85,7 +85,8 @@ export function Mqtt({ status }: { status: MqttStatus }) {
       )}
       {status.connected && status.silentFilters.length > 0 && (
         <Notice kind="warning" title={`Nothing has arrived on this connection for ${status.silentFilters.join(", ")}`}>
-          If devices have published there, the session may have lost the subscription. Renew it with <code>POST /api/v1/admin/mqtt/renew_filters</code>.
+          If devices have published there, the session may have lost the subscription. Pause the publishers, and renew it with{" "}
+          <code>POST /api/v1/admin/mqtt/renew_filters</code>.
         </Notice>
       )}
       <div class="tiles">
