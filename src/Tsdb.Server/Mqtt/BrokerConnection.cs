@@ -4,6 +4,7 @@ using MQTTnet.Formatter;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
 using Tsdb.Encoding.Checksums;
+using Tsdb.Model.Errors;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Mqtt;
@@ -225,12 +226,14 @@ internal sealed class BrokerConnection : IDisposable
             // MQTTnet applies its timeout only to calls without a token.
             return await _client.ConnectAsync(options, CancellationToken.None).WaitAsync(cancellationToken);
         }
-        catch (MqttCommunicationException error) when (_options.Tls is not null && _dialer.Stream is not null)
+        catch (MqttCommunicationException error) when (_options.Tls is not null && _dialer.Stream is not null && !IsOfRecord(error))
         {
             // A broker that rejects the client's certificate only ends the connection.
             throw new MqttCommunicationException(
                 $"{error.GetBaseException().Message.TrimEnd('.')}; check {MqttSettings.TlsAuthority.Key}, and whether the broker needs another "
                 + MqttSettings.TlsCertificate.Key);
         }
+
+        static bool IsOfRecord(Exception error) => error.GetBaseException() is UnavailableException;
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using Tsdb.Ingest.Messages;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.Groups;
@@ -80,7 +81,7 @@ internal sealed class StoredSession
 
         if (stored.Broker == options.Url)
         {
-            await state.SaveAsync(StateKind.MqttSession, cancellationToken); // an earlier attempt may have failed to
+            await SaveAsync(state, changed: null, cancellationToken); // an earlier attempt may have failed to
         }
         else
         {
@@ -125,10 +126,22 @@ internal sealed class StoredSession
         }
     }
 
-    private static async Task SaveAsync(IHomeState state, MqttSession session, CancellationToken cancellationToken)
+    private static async Task SaveAsync(IHomeState state, MqttSession? changed, CancellationToken cancellationToken)
     {
-        StateRecord record = new(StateKind.MqttSession, TenantId.Default, [], session.Encode());
-        await state.WriteAsync(TenantId.DefaultName, StateKind.MqttSession, [record], cancellationToken);
-        await state.SaveAsync(StateKind.MqttSession, cancellationToken);
+        try
+        {
+            if (changed is not null)
+            {
+                StateRecord record = new(StateKind.MqttSession, TenantId.Default, [], changed.Encode());
+                await state.WriteAsync(TenantId.DefaultName, StateKind.MqttSession, [record], cancellationToken);
+            }
+
+            await state.SaveAsync(StateKind.MqttSession, cancellationToken);
+        }
+        catch (UnavailableException error)
+        {
+            // The innermost exception is reported as the reason for a failed connection, and would read as a fault of the broker.
+            throw new UnavailableException($"this server cannot record its session: {error.GetBaseException().Message}", error.RetryAfter);
+        }
     }
 }

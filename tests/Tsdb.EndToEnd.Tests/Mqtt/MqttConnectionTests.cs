@@ -43,8 +43,8 @@ public sealed class MqttConnectionTests
     [TestCase("--mqtt-tls-authority absent.pem --mqtt-password hunter2", "absent.pem")]
     public async Task Connect_WithTlsAndCredentials_SucceedsOrSaysWhy(string arguments, string? error)
     {
-        ClientProgram.Require("openssl", "mosquitto_passwd");
-        await RunAsync("openssl", "req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=broker -addext subjectAltName=IP:127.0.0.1");
+        ClientProgram.Require("mosquitto_passwd");
+        await CreateCertificateAsync();
         await RunAsync("mosquitto_passwd", "-c -b passwords meter hunter2");
         int port = PeerProcess.FreePort();
         await using Broker broker = await Broker.StartAsync(_directory.Path, $"""
@@ -68,6 +68,27 @@ public sealed class MqttConnectionTests
         Assert.That(server.Output + string.Concat(pages), Does.Not.Contain("hunter2"));
     }
 
+    [Test]
+    public async Task Reconnection_OnAFullDisk_BlamesNeitherTheBrokerNorTls()
+    {
+        using SmallDisk disk = SmallDisk.TryMount(_directory["data"], mebibytes: 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
+        await CreateCertificateAsync();
+        (int port, string certificate) = (PeerProcess.FreePort(), _directory["cert.pem"]);
+        string listener = $"listener {port} 127.0.0.1\ncertfile {certificate}\nkeyfile {_directory["key.pem"]}";
+        await using Broker broker = await Broker.StartAsync(_directory.Path, listener);
+        await using ServerProcess server = await Subscriber.StartAsync(
+            _directory["data"], $"mqtts://127.0.0.1:{port}", ["m/#?db=home"], "--mqtt-tls-authority", certificate, "--storage-shard-count", "1");
+
+        await Subscriber.FillDiskAsync(server, disk);
+        await broker.RestartAsync();
+
+        await Subscriber.UntilFailsAsync(server, "No space left");
+        string error = (await Subscriber.StatusAsync(server)).GetProperty("error").ToString();
+        Assert.That(error, Does.StartWith("this server cannot record its session: ").And.Not.Contain("Mqtt:Tls"));
+        disk.Free();
+        await Subscriber.UntilConnectedAsync(server);
+    }
+
     [TestCase("--mqtt-broker mqtt://user:hunter2@127.0.0.1 --mqtt-topics a", "Pass credentials as --mqtt-username")]
     [TestCase("--mqtt-broker mqtt://127.0.0.1", "needs --mqtt-topics")]
     [TestCase("--mqtt-topics a", "needs --mqtt-broker")]
@@ -79,6 +100,12 @@ public sealed class MqttConnectionTests
 
         Assert.That(exitCode, Is.Not.Zero);
         Assert.That(output, Does.Contain(reason).And.Not.Contain("hunter2"));
+    }
+
+    private Task CreateCertificateAsync()
+    {
+        ClientProgram.Require("openssl");
+        return RunAsync("openssl", "req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=broker -addext subjectAltName=IP:127.0.0.1");
     }
 
     private async Task RunAsync(string program, string arguments)

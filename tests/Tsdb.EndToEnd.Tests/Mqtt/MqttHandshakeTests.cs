@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -140,23 +139,13 @@ public sealed class MqttHandshakeTests
         using TcpClient refused = await AcceptAsync();
         await ReadPacketAsync(refused.GetStream());
 
-        disk.Fill();
-        await Eventually.HoldsAsync(IsWriteRefusedAsync, Eventually.MaxWait, () => server.Output);
+        await Subscriber.FillDiskAsync(server, disk);
         await refused.GetStream().WriteAsync(Refusal);
 
         await Eventually.HoldsAsync(() => Task.FromResult(IsLogged("No connection to")), Eventually.MaxWait, () => server.Output);
         Assert.That(IsLogged("the broker has refused the connection"), Is.True, server.Output);
 
         bool IsLogged(string text) => server.Output.Contains(text, StringComparison.Ordinal);
-
-        // It uses up the preallocated space of the only WAL, which also takes the state.
-        async Task<bool> IsWriteRefusedAsync()
-        {
-            IEnumerable<string> strings = Enumerable.Range(0, 50).Select(i => $"m v=\"{RandomNumberGenerator.GetHexString(60_000)}\" {i}\n");
-            using var lines = new StringContent(string.Concat(strings));
-            using HttpResponseMessage response = await server.Client.PostAsync("/write?db=home&precision=s", lines);
-            return response.StatusCode == HttpStatusCode.ServiceUnavailable;
-        }
     }
 
     [Test]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -48,6 +49,21 @@ internal static class Subscriber
     {
         Array.ForEach(Directory.GetFiles(directory, "*", SearchOption.AllDirectories), File.Delete);
         TemporaryDirectory.Copy(snapshot, directory);
+    }
+
+    /// <summary>Also uses up the preallocated space of the WAL, which takes the state too. The server must have one shard.</summary>
+    public static Task FillDiskAsync(ServerProcess server, SmallDisk disk)
+    {
+        disk.Fill();
+        return Eventually.HoldsAsync(IsWriteRefusedAsync, Eventually.MaxWait, () => server.Output);
+
+        async Task<bool> IsWriteRefusedAsync()
+        {
+            IEnumerable<string> strings = Enumerable.Range(0, 50).Select(i => $"m v=\"{RandomNumberGenerator.GetHexString(60_000)}\" {i}\n");
+            using var lines = new StringContent(string.Concat(strings));
+            using HttpResponseMessage response = await server.Client.PostAsync("/write?db=home&precision=s", lines);
+            return response.StatusCode == HttpStatusCode.ServiceUnavailable;
+        }
     }
 
     public static Task UntilAsync(ServerProcess server, Func<JsonElement, bool> condition) =>
