@@ -19,17 +19,17 @@ internal sealed partial class MqttReport
 
     private readonly Lock _gate = new(); // guards the fields below, and the patterns
     private readonly Dictionary<string, LogThrottle> _warnings = [];
+    private readonly SilentFilters _silent;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
-    private SilentFilters? _silent; // of the last connection that was established
     private bool _isGapCounted; // by this connection attempt
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
     {
-        (_time, _logger) = (time, logger);
+        (_silent, _time, _logger) = (new SilentFilters(options, time), time, logger);
         _status = new MqttStatus(Enabled: true) { Broker = options.Url, Patterns = [.. options.Patterns.Select(one => new MqttPatternStatus(one.Text))] };
         Meter meter = meters.Create("Tsdb.Mqtt");
         meter.CreateObservableGauge(
@@ -75,7 +75,7 @@ internal sealed partial class MqttReport
             {
                 Error = _status.Active ? _writeError ?? _connectionError : null,
                 OmitsRenewals = _status.Active && _status.OmitsRenewals,
-                SilentFilters = _status.Active ? _silent?.Value ?? [] : [],
+                SilentFilters = _status.Active && _writeError is null ? _silent.Value : [], // a failing write holds up all filters
                 QueuedBytes = Queue?.Bytes ?? 0,
                 Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
             };
@@ -84,8 +84,8 @@ internal sealed partial class MqttReport
 
     /// <param name="clientId">The ID of the session.</param>
     /// <param name="missing">What is not subscribed; null if nothing.</param>
-    /// <param name="silent">What may be missing.</param>
-    public void Connected(string clientId, string? missing, SilentFilters silent)
+    /// <param name="unrenewed">The filters that may be missing.</param>
+    public void Connected(string clientId, string? missing, string[] unrenewed)
     {
         lock (_gate)
         {
@@ -94,7 +94,8 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _connectionError, _silent, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, silent, false);
+            _silent.Watch(unrenewed);
+            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
             Warn("A subscription may be incomplete", missing);
         }
     }
@@ -104,6 +105,7 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
+            _silent.Watch(Read().SilentFilters); // an outage says nothing about the others
             (_status, _connectionError, _writeError, _isGapCounted) = (_status with { Connected = false }, reason, null, false);
             Warn($"No connection to {_status.Broker}", reason);
         }
@@ -135,11 +137,11 @@ internal sealed partial class MqttReport
         Warn("Subscriptions are not renewed, so a rollback of the broker or this server can leave one missing", begins ? reason : null);
     }
 
-    /// <summary>Warns of filters that were not renewed and have delivered nothing, unless there are none.</summary>
+    /// <summary>Warns of <see cref="SilentFilters"/>, unless there are none.</summary>
     public void AreSilent(string[] filters)
     {
         string reason = $"if their devices have published, the session may have lost them: pause the publishers, and send POST {FilterCommands.RenewPath}";
-        Warn($"These filters have delivered nothing on this connection: {string.Join(", ", filters)}", filters is [] ? null : reason);
+        Warn($"These filters have delivered nothing for 5 min: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 
     /// <summary>Warns of filters that are removed although their markers may remain, unless there are none.</summary>
@@ -199,6 +201,7 @@ internal sealed partial class MqttReport
             }
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
+            _silent.Note(pattern.Value);
             status.Messages++;
             status.Retained += delivery.IsReplay ? 1 : 0;
             if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)

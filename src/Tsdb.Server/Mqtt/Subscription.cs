@@ -21,14 +21,13 @@ internal sealed class Subscription : IDisposable
     private readonly ReplayWatch _replayWatch;
     private readonly BrokerConnection _connection;
     private readonly MarkerClient _markerClient;
-    private readonly SilentFilters _silent;
     private readonly FilterCommands _commands = new();
+    private readonly HashSet<string> _warnedOfSilence = [];
     private readonly CancellationTokenSource _aborted;
     private volatile Task _subscribing = Task.CompletedTask;
     private Task _storing = Task.CompletedTask;
     private Task<bool> _flagsBacklog = Task.FromResult(false);
     private ReplayFilter? _replays;
-    private bool _hasWarnedOfSilence;
 
     public Subscription(MqttOptions options, IHomeState state, MessageWriter writer, MqttReport report, TimeProvider time, bool mayProbe)
     {
@@ -38,7 +37,6 @@ internal sealed class Subscription : IDisposable
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
         _markerClient = new MarkerClient(options, Receive, time);
-        _silent = new SilentFilters(options.Filters);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
     }
@@ -149,8 +147,8 @@ internal sealed class Subscription : IDisposable
         {
             if (!HasWithheld && !_storing.IsCompleted)
             {
-                _silent.Keep(Filters.Replacing.Concat(session.NeedsMarkers ? session.WantedFilters : []).Except(_replayWatch.Subscribed));
-                _report.Connected(session.Value.ClientId, Filters.DescribeMissing(), _silent);
+                string[] unrenewed = [.. Filters.Replacing.Concat(session.NeedsMarkers ? session.WantedFilters : []).Except(_replayWatch.Subscribed)];
+                _report.Connected(session.Value.ClientId, Filters.DescribeMissing(), unrenewed);
             }
         }
     }
@@ -257,8 +255,7 @@ internal sealed class Subscription : IDisposable
         Task<bool> isCommanded = _commands.WaitAsync(ended: _storing);
         while (session.UsesMarkers && await IsDueAsync())
         {
-            _report.AreSilent(_hasWarnedOfSilence ? [] : _silent.Value);
-            _hasWarnedOfSilence = true;
+            _report.AreSilent(Array.FindAll(_report.Read().SilentFilters, _warnedOfSilence.Add));
             await RefreshOnceAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -289,7 +286,6 @@ internal sealed class Subscription : IDisposable
     {
         if (!Probe.TryTake(received.ApplicationMessage))
         {
-            _silent.Note(received.ApplicationMessage.Topic);
             _queue.Add(received);
         }
     }

@@ -102,6 +102,20 @@ internal sealed class Broker(string directory, string configuration) : IAsyncDis
         await client.SubscribeAsync(filter, MqttQualityOfServiceLevel.AtLeastOnce);
     }
 
+    /// <summary>Removes a filter from the session of an absent client, and leaves its backlog.</summary>
+    public async Task RemoveFilterAsync(string clientId, string filter)
+    {
+        using IMqttClient client = new MqttClientFactory().CreateMqttClient();
+        client.ApplicationMessageReceivedAsync += received =>
+        {
+            received.AutoAcknowledge = false;
+            return Task.CompletedTask;
+        };
+        MqttClientOptionsBuilder options = new MqttClientOptionsBuilder().WithTcpServer("127.0.0.1", Port).WithClientId(clientId);
+        await client.ConnectAsync(options.WithProtocolVersion(MqttProtocolVersion.V311).WithCleanSession(false).Build());
+        await client.UnsubscribeAsync(filter);
+    }
+
     /// <summary>Ends the session of an absent client, as its expiry does.</summary>
     public async Task EndSessionAsync(string clientId)
     {

@@ -97,7 +97,26 @@ public sealed class MqttCommandTests : MarkerFixture
 
         await Task.Delay(TimeSpan.FromMinutes(5.5));
 
-        Assert.That(await ReadWholeLogAsync(server), Does.Contain("These filters have delivered nothing on this connection: m/a/+:"));
+        Assert.That(await ReadWholeLogAsync(server), Does.Contain("These filters have delivered nothing for 5 min: m/a/+:"));
+    }
+
+    [Test]
+    public async Task Filter_ThatAnotherProgramHasRemoved_IsReportedAsSilentAfterItsBacklog()
+    {
+        LongForm.Require();
+        await RunAsync([Retained, Other], Site);
+        await Broker.PublishAsync("m/a/queued", ["{\"n\":0}"]);
+        await Broker.RemoveFilterAsync("site", "m/a/+");
+        await using ServerProcess server = await StartAsync([Retained, Other]);
+        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m", 1);
+
+        await Task.Delay(TimeSpan.FromMinutes(5));
+        await Broker.PublishAsync("m/live", ["{\"n\":0}"]);
+        await Subscriber.UntilNumberAsync(server, "SELECT count(n) FROM m", 2);
+
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/a/+"]));
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
+        await AssertReceivesBothAsync(server);
     }
 
     [Test]

@@ -10,11 +10,13 @@ namespace Tsdb.Server.Tests.Mqtt;
 /// <summary>The settings of a subscriber to <c>busy/+</c>, and its messages.</summary>
 internal static class MqttSamples
 {
-    public static MqttOptions Options { get; } = new()
+    public static MqttOptions Options { get; } = OptionsFor("busy/{device}");
+
+    public static MqttOptions OptionsFor(params string[] patterns) => new()
     {
         Broker = new DnsEndPoint("localhost", 1883),
         Tls = null,
-        Patterns = [new TopicPattern("busy/{device}")],
+        Patterns = Array.ConvertAll(patterns, pattern => new TopicPattern(pattern)),
         Username = null,
         Password = null,
         ClientId = null,

@@ -84,7 +84,7 @@ export function Mqtt({ status }: { status: MqttStatus }) {
         </Notice>
       )}
       {status.connected && status.silentFilters.length > 0 && (
-        <Notice kind="warning" title={`Nothing has arrived on this connection for ${status.silentFilters.join(", ")}`}>
+        <Notice kind="warning" title={`No recent message has arrived for ${status.silentFilters.join(", ")}`}>
           If devices have published there, the session may have lost the subscription. Pause the publishers, and renew it with{" "}
           <code>POST /api/v1/admin/mqtt/renew_filters</code>.
         </Notice>
