@@ -245,7 +245,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has received nothing for an MQTT filter in 15 minutes, and may have lost it. Its Server page gives the remedy."
+          summary: "{{ $labels.instance }} has received nothing for an MQTT filter in over 15 minutes, and may have lost it. Its Server page gives the remedy."
 
       # The first connection precedes the first scrape, so in the first hour any count is new.
       - alert: TsdbMqttLostMessages

@@ -25,6 +25,7 @@ internal sealed partial class MqttReport
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
+    private string[] _unrenewed = [];
     private bool _isGapCounted; // by this connection attempt
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
@@ -75,7 +76,7 @@ internal sealed partial class MqttReport
             {
                 Error = _status.Active ? _writeError ?? _connectionError : null,
                 OmitsRenewals = _status.Active && _status.OmitsRenewals,
-                SilentFilters = _status.Active && _writeError is null ? _silent.Value : [], // a failing write holds up all filters
+                SilentFilters = _status.Active ? _silent.Value : [],
                 QueuedBytes = Queue?.Bytes ?? 0,
                 Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
             };
@@ -94,8 +95,8 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            _silent.Watch(unrenewed);
-            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
+            (_status, _connectionError, _unrenewed, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, unrenewed, false);
+            WatchSilence();
             Warn("A subscription may be incomplete", missing);
         }
     }
@@ -105,8 +106,8 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            _silent.Watch(Read().SilentFilters); // an outage says nothing about the others
             (_status, _connectionError, _writeError, _isGapCounted) = (_status with { Connected = false }, reason, null, false);
+            WatchSilence();
             Warn($"No connection to {_status.Broker}", reason);
         }
     }
@@ -140,7 +141,8 @@ internal sealed partial class MqttReport
     /// <summary>Warns of <see cref="SilentFilters"/>, unless there are none.</summary>
     public void AreSilent(string[] filters)
     {
-        string reason = $"if their devices have published, the session may have lost them: pause the publishers, and send POST {FilterCommands.RenewPath}";
+        string reason = "if their devices have published, the session may have lost them: pause the publishers, confirm any change of patterns, "
+            + $"and send POST {FilterCommands.RenewPath}";
         Warn($"These filters have delivered nothing for 5 min: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 
@@ -181,6 +183,7 @@ internal sealed partial class MqttReport
         lock (_gate)
         {
             _writeError = $"messages cannot be stored: {reason}";
+            WatchSilence();
             Warn("Messages cannot be stored, and stay unacknowledged", reason);
         }
     }
@@ -193,6 +196,7 @@ internal sealed partial class MqttReport
         MqttApplicationMessage message = delivery.Message;
         lock (_gate)
         {
+            _silent.Note(message.Topic, pattern);
             if (pattern is null)
             {
                 _status = _status with { Unmatched = _status.Unmatched + 1, LastUnmatchedTopic = message.Topic };
@@ -201,7 +205,6 @@ internal sealed partial class MqttReport
             }
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
-            _silent.Note(pattern.Value);
             status.Messages++;
             status.Retained += delivery.IsReplay ? 1 : 0;
             if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)
@@ -236,7 +239,12 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            _writeError = null;
+            if (_writeError is not null)
+            {
+                _writeError = null;
+                WatchSilence();
+            }
+
             if (!response.IsSuccess)
             {
                 _status.Patterns[pattern].RejectedLines += response.RejectedLines;
@@ -273,6 +281,9 @@ internal sealed partial class MqttReport
 
     [LoggerMessage(2, LogLevel.Warning, "MQTT: {Outcome}: {Reason}. This is logged at most once a minute")]
     private static partial void LogWarning(ILogger logger, string outcome, string reason);
+
+    // An outage or a failing write holds up all filters, and so says nothing about them.
+    private void WatchSilence() => _silent.Watch(_status.Connected && _writeError is null ? _unrenewed : []);
 
     private void Fail(MqttPatternStatus status, MqttApplicationMessage? message, string outcome, string reason)
     {

@@ -20,7 +20,7 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("True if a missing subscription would be neither noticed nor renewed, because the broker's queue is limited and markers are unavailable.")]
     public bool OmitsRenewals { get; init; }
 
-    [Description("Filters that the last connection has not subscribed to, and that have had no message in the last 5 min. The session may have lost them.")]
+    [Description("Filters that have had no message for 5 min or since the start, without a renewal before that. The session may have lost them.")]
     public string[] SilentFilters { get; init; } = [];
 
     public long QueuedBytes { get; init; }

@@ -41,8 +41,9 @@ public sealed class MqttCommandTests : MarkerFixture
         Assert.That(await refusal.Content.ReadAsStringAsync(), Does.Contain("is to be confirmed first"));
         Assert.That(await Subscriber.ReplaceFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
 
-        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/+/+"]), "The command alone does not show that it has helped.");
         await AssertReceivesWidenedAsync(server);
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
     }
 
     [Test]
@@ -85,8 +86,9 @@ public sealed class MqttCommandTests : MarkerFixture
 
         Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.NoContent));
 
-        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.EqualTo(["m/a/+"]), "The command alone does not show that it has helped.");
         await AssertReceivesBothAsync(server);
+        Assert.That(await Subscriber.SilentFiltersAsync(server), Is.Empty);
     }
 
     [Test]

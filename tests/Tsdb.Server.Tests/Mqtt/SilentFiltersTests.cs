@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Server.Mqtt;
+using Tsdb.Server.Transport;
 using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
@@ -66,11 +67,40 @@ public sealed class SilentFiltersTests : IDisposable
     }
 
     [Test]
-    public void Filter_WhileMessagesCannotBeStored_IsNotSilent()
+    public void FailingWrite_NeitherBeginsNorEndsASilence()
     {
-        _report.CannotWrite("the disk is full");
+        Receive("b/#");
 
-        Assert.That(Silent, Is.Empty);
+        _report.CannotWrite("the disk is full");
+        _time.Advance(TimeSpan.FromHours(1));
+
+        Assert.That(Silent, Is.EqualTo(["a/+/+"]));
+        _report.Written(pattern: 0, new InProcessResponse(Status: 204, Error: ""));
+        Assert.That(Silent, Is.EqualTo(Unrenewed));
+    }
+
+    [Test]
+    public void Renewal_EndsASilenceOnlyWithAMessage_AndThenForGood()
+    {
+        _report.Connected("site", missing: null, unrenewed: []);
+        Assert.That(Silent, Is.EqualTo(Unrenewed));
+
+        Receive("b/#");
+        _time.Advance(TimeSpan.FromHours(1));
+
+        Assert.That(Silent, Is.EqualTo(["a/+/+"]));
+    }
+
+    [TestCase("a/u/u", "b/#")]
+    [TestCase("stray", "b/# a/+/+")]
+    public void UnmatchedMessage_EndsTheSilenceOfAFilterThatCoversIt(string topic, string silent)
+    {
+        var delivery = new Delivery(MqttSamples.Message(isRetained: false), ReceivedNs: 0);
+        delivery.Message.Topic = topic;
+
+        _report.Admit(delivery, pattern: null);
+
+        Assert.That(Silent, Is.EqualTo(silent.Split(' ')));
     }
 
     private void Receive(string pattern) => _report.Admit(new Delivery(MqttSamples.Message(isRetained: false), ReceivedNs: 0), Patterns.IndexOf(pattern));

@@ -85,7 +85,7 @@ export function Mqtt({ status }: { status: MqttStatus }) {
       )}
       {status.connected && status.silentFilters.length > 0 && (
         <Notice kind="warning" title={`No recent message has arrived for ${status.silentFilters.join(", ")}`}>
-          If devices have published there, the session may have lost the subscription. Pause the publishers, and renew it with{" "}
+          If devices have published there, the session may have lost the subscription. Pause the publishers, confirm any change of patterns, and send{" "}
           <code>POST /api/v1/admin/mqtt/renew_filters</code>.
         </Notice>
       )}
