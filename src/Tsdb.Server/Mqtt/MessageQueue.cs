@@ -52,8 +52,6 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>The number of those with the retain flag.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
-    private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
-
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public void Add(MqttApplicationMessageReceivedEventArgs received)
     {
@@ -104,12 +102,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>Closes the queue, and reports the messages that are lost with it, or may be stored again.</summary>
     public void Abandon()
     {
-        int interrupted = RepeatableInBatch;
-        if (interrupted > 0)
-        {
-            report.Warn("A batch may be stored twice", $"the subscriber stopped during a batch of {interrupted}, which the broker will repeat");
-        }
-
+        report.MayRepeat(_batch, "the subscriber stopped");
         foreach (Channel<Delivery> channel in new[] { _messages, _late })
         {
             channel.Writer.TryComplete();
@@ -148,7 +141,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             bytes += next.SizeBytes;
         }
 
-        _pace.Start(RepeatableInBatch);
+        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
         return _batch;
     }
 }

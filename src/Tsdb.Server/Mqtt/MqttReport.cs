@@ -68,12 +68,16 @@ internal sealed partial class MqttReport
     /// <summary>That of the last connection.</summary>
     public MessageQueue? Queue { private get; set; }
 
+    /// <summary>Returns true once that connection has ended, which is before <see cref="Disconnected"/> if its messages are still to be stored.</summary>
+    public Func<bool> HasEnded { private get; set; } = () => false;
+
     public MqttStatus Read()
     {
         lock (_gate)
         {
             return _status with
             {
+                Connected = _status.Connected && !HasEnded(),
                 Error = _status.Active ? _writeError ?? _connectionError : null,
                 OmitsRenewals = _status.Active && _status.OmitsRenewals,
                 SilentFilters = _status.Active ? _silent.Value : [],
@@ -168,6 +172,13 @@ internal sealed partial class MqttReport
         string reason = $"the broker keeps those of {MarkerGenerations.MaxCount} lost sessions; once the backlog has arrived, restart with another "
             + MqttSettings.ClientId.Option;
         Warn("No more markers are created", isSo ? reason : null);
+    }
+
+    /// <summary>Warns of a batch that may be stored and stays unacknowledged, if the broker can repeat any of it.</summary>
+    public void MayRepeat(List<Delivery> batch, string cause)
+    {
+        int count = batch.Count(delivery => !delivery.IsUnrepeatable);
+        Warn("A batch may be stored twice", count > 0 ? $"{cause} during a batch of {count}, which the broker will repeat" : null);
     }
 
     public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });

@@ -36,6 +36,7 @@ internal sealed class Subscription : IDisposable
         report.Queue = _queue = new MessageQueue(report, time);
         _replayWatch = new ReplayWatch(report);
         _connection = new BrokerConnection(options, _replayWatch, Receive, _queue.Close);
+        report.HasEnded = () => HasEnded;
         _markerClient = new MarkerClient(options, Receive, time);
         Probe = new BrokerProbe(_connection, options.Filters, time) { MayAddFilters = mayProbe };
         Filters = new FilterUpdate(options, _connection, Probe);
@@ -59,6 +60,8 @@ internal sealed class Subscription : IDisposable
 
     /// <summary>True if the connection was established, and this server has not ended it.</summary>
     public bool WasEndedByBroker { get; private set; }
+
+    private bool HasEnded => _connection.EndReason is not null;
 
     private bool HasWithheld => _replays?.IsWithholding == true;
 
@@ -97,7 +100,7 @@ internal sealed class Subscription : IDisposable
     /// <summary>Runs an operator's command. Returns why it is refused, or null.</summary>
     public Task<string?> CommandAsync(FilterCommand command) => command is FilterCommand.Replace && !Filters.HasUnwanted
         ? Task.FromResult<string?>("This node has no MQTT filter that is to be replaced.")
-        : _commands.SendAsync(command);
+        : HasEnded ? Task.FromResult<string?>(FilterCommands.NoConnection) : _commands.SendAsync(command);
 
     public void Dispose()
     {
@@ -296,7 +299,13 @@ internal sealed class Subscription : IDisposable
         Task deleting = Task.CompletedTask;
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
-            await _connection.AcknowledgeAsync(await StoreBatchAsync(batch), _aborted.Token);
+            List<Delivery> stored = await StoreBatchAsync(batch);
+            if (HasEnded)
+            {
+                _report.MayRepeat(stored, "the connection ended");
+            }
+
+            await _connection.AcknowledgeAsync(stored, _aborted.Token);
             if (strays.TakeRemoved() is [_, ..] removed)
             {
                 await Task.WhenAny(deleting = DeleteMarkersAsync(removed, after: deleting), _markerClient.Overdue);
@@ -309,7 +318,7 @@ internal sealed class Subscription : IDisposable
             }
         }
 
-        WasEndedByBroker = _connection.EndReason is not null && !HandsOver;
+        WasEndedByBroker = HasEnded && !HandsOver;
         await Task.WhenAll(CloseAsync(), StoreLateAsync(), deleting);
 
         async Task DeleteMarkersAsync(string[] removed, Task after)

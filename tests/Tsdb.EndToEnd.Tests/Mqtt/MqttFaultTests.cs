@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Clients;
@@ -115,6 +116,27 @@ public sealed class MqttFaultTests
         server.Client.DefaultRequestHeaders.Authorization = new("Bearer", shop);
         await Subscriber.UntilNumberAsync(server, "SELECT count(distinct(n)) FROM m", Count);
         Assert.That(await Subscriber.NumberAsync(server, CountAll), Is.EqualTo(Count));
+    }
+
+    [Test]
+    public async Task Connection_ThatEndsWhileABatchCannotBeStored_IsReportedAtOnce_AndSoIsTheBatch()
+    {
+        using SmallDisk disk = SmallDisk.TryMount(_directory["data"], mebibytes: 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
+        await using Broker broker = await Broker.StartAsync(_directory.Path);
+        await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--storage-shard-count", "1");
+        await Subscriber.FillDiskAsync(server, disk);
+        await broker.PublishAsync("m/a", ["{\"n\":1}"]);
+        await Subscriber.UntilFailsAsync(server, "messages cannot be stored");
+
+        await broker.DisposeAsync();
+
+        await Subscriber.UntilAsync(server, status => !status.GetProperty("connected").GetBoolean());
+        Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
+        disk.Free();
+        await Eventually.HoldsAsync(() => Task.FromResult(IsLogged("No connection to")), Eventually.MaxWait, () => server.Output);
+        Assert.That(IsLogged("may be stored twice: the connection ended during a batch of 1,"), Is.True, server.Output);
+
+        bool IsLogged(string text) => server.Output.Contains(text, StringComparison.Ordinal);
     }
 
     [Test]
