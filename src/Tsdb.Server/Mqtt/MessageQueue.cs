@@ -52,6 +52,8 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>The number of those with the retain flag.</summary>
     public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
+    private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
+
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
     public void Add(MqttApplicationMessageReceivedEventArgs received)
     {
@@ -102,7 +104,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     /// <summary>Closes the queue, and reports the messages that are lost with it, or may be stored again.</summary>
     public void Abandon()
     {
-        report.MayRepeat(_batch, "the subscriber stopped");
+        report.MayRepeat(RepeatableInBatch, "the subscriber stopped");
         foreach (Channel<Delivery> channel in new[] { _messages, _late })
         {
             channel.Writer.TryComplete();
@@ -141,7 +143,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             bytes += next.SizeBytes;
         }
 
-        _pace.Start(_batch.Count(delivery => !delivery.IsUnrepeatable));
+        _pace.Start(RepeatableInBatch);
         return _batch;
     }
 }

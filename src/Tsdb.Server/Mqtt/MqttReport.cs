@@ -146,7 +146,8 @@ internal sealed partial class MqttReport
     public void AreSilent(string[] filters)
     {
         string reason = "if their devices have published, the session may have lost them: pause the publishers, confirm any change of patterns, "
-            + $"and send POST {FilterCommands.RenewPath}";
+            + $"and send POST {FilterCommands.RenewPath}; if that has not helped, check the broker's access list, or set another "
+            + MqttSettings.ClientId.Option;
         Warn($"These filters have delivered nothing for 5 min: {string.Join(", ", filters)}", filters is [] ? null : reason);
     }
 
@@ -174,12 +175,9 @@ internal sealed partial class MqttReport
         Warn("No more markers are created", isSo ? reason : null);
     }
 
-    /// <summary>Warns of a batch that may be stored and stays unacknowledged, if the broker can repeat any of it.</summary>
-    public void MayRepeat(List<Delivery> batch, string cause)
-    {
-        int count = batch.Count(delivery => !delivery.IsUnrepeatable);
+    /// <summary>Warns of QoS 1 messages that may be stored and stay unacknowledged, unless there are none.</summary>
+    public void MayRepeat(int count, string cause) =>
         Warn("A batch may be stored twice", count > 0 ? $"{cause} during a batch of {count}, which the broker will repeat" : null);
-    }
 
     public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });
 
@@ -207,7 +205,11 @@ internal sealed partial class MqttReport
         MqttApplicationMessage message = delivery.Message;
         lock (_gate)
         {
-            _silent.Note(message.Topic, pattern);
+            if (!delivery.IsReplay) // which even a broker that delivers nothing new may send
+            {
+                _silent.Note(message.Topic, pattern);
+            }
+
             if (pattern is null)
             {
                 _status = _status with { Unmatched = _status.Unmatched + 1, LastUnmatchedTopic = message.Topic };

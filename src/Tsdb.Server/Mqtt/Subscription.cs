@@ -297,14 +297,11 @@ internal sealed class Subscription : IDisposable
     {
         var strays = new StrayFilters(_options, _connection, _report, _time);
         Task deleting = Task.CompletedTask;
+        int unacknowledged = 0;
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> stored = await StoreBatchAsync(batch);
-            if (HasEnded)
-            {
-                _report.MayRepeat(stored, "the connection ended");
-            }
-
+            unacknowledged += HasEnded ? stored.Count(delivery => !delivery.IsUnrepeatable) : 0;
             await _connection.AcknowledgeAsync(stored, _aborted.Token);
             if (strays.TakeRemoved() is [_, ..] removed)
             {
@@ -318,6 +315,7 @@ internal sealed class Subscription : IDisposable
             }
         }
 
+        _report.MayRepeat(unacknowledged, "the connection ended");
         WasEndedByBroker = HasEnded && !HandsOver;
         await Task.WhenAll(CloseAsync(), StoreLateAsync(), deleting);
 

@@ -127,6 +127,9 @@ public sealed class MqttFaultTests
         await Subscriber.FillDiskAsync(server, disk);
         await broker.PublishAsync("m/a", ["{\"n\":1}"]);
         await Subscriber.UntilFailsAsync(server, "messages cannot be stored");
+        long firstBytes = (await Subscriber.StatusAsync(server)).GetProperty("queuedBytes").GetInt64();
+        await broker.PublishAsync("m/a", ["{\"n\":2}"]);
+        await Subscriber.UntilAsync(server, status => status.GetProperty("queuedBytes").GetInt64() > firstBytes);
 
         await broker.DisposeAsync();
 
@@ -134,7 +137,7 @@ public sealed class MqttFaultTests
         Assert.That(await Subscriber.RenewFiltersAsync(server), Is.EqualTo(HttpStatusCode.Conflict));
         disk.Free();
         await Eventually.HoldsAsync(() => Task.FromResult(IsLogged("No connection to")), Eventually.MaxWait, () => server.Output);
-        Assert.That(IsLogged("may be stored twice: the connection ended during a batch of 1,"), Is.True, server.Output);
+        Assert.That(IsLogged("may be stored twice: the connection ended during a batch of 2,"), Is.True, server.Output);
 
         bool IsLogged(string text) => server.Output.Contains(text, StringComparison.Ordinal);
     }

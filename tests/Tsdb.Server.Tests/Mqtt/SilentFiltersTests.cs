@@ -91,6 +91,14 @@ public sealed class SilentFiltersTests : IDisposable
         Assert.That(Silent, Is.EqualTo(["a/+/+"]));
     }
 
+    [Test]
+    public void Replay_EndsNoSilence()
+    {
+        _report.Admit(new Delivery(MqttSamples.Message(isRetained: true), ReceivedNs: 0) { IsReplay = true }, Patterns.IndexOf("b/#"));
+
+        Assert.That(Silent, Is.EqualTo(Unrenewed));
+    }
+
     [TestCase("a/u/u", "b/#")]
     [TestCase("stray", "b/# a/+/+")]
     public void UnmatchedMessage_EndsTheSilenceOfAFilterThatCoversIt(string topic, string silent)
