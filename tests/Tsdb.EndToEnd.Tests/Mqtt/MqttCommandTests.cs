@@ -97,7 +97,9 @@ public sealed class MqttCommandTests : MarkerFixture
         LongForm.Require();
         await using ServerProcess server = await StartWithoutTheOtherFilterAsync();
 
-        await Task.Delay(TimeSpan.FromMinutes(5.5));
+        await Task.Delay(TimeSpan.FromMinutes(2.5));
+        await Broker.PublishAsync("m/second", ["{\"n\":0}"]); // or its filter would fall silent just after the check
+        await Task.Delay(TimeSpan.FromMinutes(3));
 
         Assert.That(await ReadWholeLogAsync(server), Does.Contain("These filters have delivered nothing for 5 min: m/a/+:"));
     }
