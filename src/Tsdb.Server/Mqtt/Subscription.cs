@@ -112,8 +112,8 @@ internal sealed class Subscription : IDisposable
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _aborted.Token);
         await Task.Delay(Timeout.InfiniteTimeSpan, _time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _queue.Close();
         _aborted.CancelAfter(_queue.Bytes > 0 || _connection.IsConnected ? DrainTimeout : TimeSpan.Zero);
+        _queue.Close(); // only now, since a client that is about to send its DISCONNECT no longer counts as connected
     }
 
     private async Task StartAsync()
