@@ -134,8 +134,16 @@ public sealed class UploadTests : WebPageTest
         await Button("Delete 6 rows").ClickAsync();
         await Expect(Page.GetByText("14 rows from 2020-01-04 to 2020-01-10")).ToBeVisibleAsync();
         await Button("Delete from weather").ClickAsync();
+        await Page.RouteAsync("**/query", DelayMeasurementsAsync);
         await Button("Delete 14 rows").ClickAsync();
         await Expect(Button("weather")).ToHaveCountAsync(0);
+
+        // While the list still shows the dropped table, a request for it would fail, and so fail the test.
+        static async Task DelayMeasurementsAsync(IRoute route)
+        {
+            await Task.Delay(route.Request.PostData!.Contains("SHOW+MEASUREMENTS", StringComparison.Ordinal) ? 1000 : 0);
+            await route.ContinueAsync();
+        }
 
         async Task<string> ExportAsync(string format)
         {

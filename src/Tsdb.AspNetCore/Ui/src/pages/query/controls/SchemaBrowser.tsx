@@ -64,32 +64,31 @@ const Remark = ({ names, error, kind }: { names?: string[]; error?: Error; kind:
 
 function Measurements({ database, search, onOpen }: { database: string; search: string; onOpen: () => void }) {
   const timing = { after: search ? 150 : 0, every };
-  const { data: names, error, reload } = useRequest((signal) => listMeasurements(database, search, maxNames + 1, signal), [search], timing);
+  const [deletions, setDeletions] = useState(0);
+  const load = async (signal: AbortSignal) => ({ deletions, names: await listMeasurements(database, search, maxNames + 1, signal) });
+  const { data, error } = useRequest(load, [search, deletions], timing);
   return (
     <>
-      {names?.slice(0, maxNames).map((measurement) => (
+      {data?.names.slice(0, maxNames).map((measurement) => (
         <Branch key={measurement} name={measurement}>
-          <Summary source={{ database, measurement }} onChange={reload} />
+          <Summary source={{ database, measurement }} deletions={data.deletions} onDeleted={() => setDeletions((before) => before + 1)} />
           <Columns source={{ database, measurement }} onOpen={onOpen} />
         </Branch>
       ))}
-      <Remark names={names} error={error} kind="measurements" />
+      <Remark names={data?.names} error={error} kind="measurements" />
     </>
   );
 }
 
-function Summary({ source, onChange }: { source: Source; onChange: () => void }) {
+/** `deletions` changes only when the list has been reloaded, so that a table that was dropped is not counted again. */
+function Summary({ source, deletions, onDeleted }: { source: Source; deletions: number; onDeleted: () => void }) {
   const [isDeleting, setDeleting] = useState(false);
-  const { data: extent, reload } = useRequest((signal) => countRows(source, signal), []);
-  const showChange = () => {
-    reload();
-    onChange();
-  };
+  const { data: extent } = useRequest((signal) => countRows(source, signal), [deletions]);
   return (
     <div class="row tight">
       <p class="muted grow">{extent && describeExtent(extent, utc.value)}</p>
       {isAdmin() && <Button class="quiet" icon="trash" title={`Delete from ${source.measurement}`} onClick={() => setDeleting(true)} />}
-      {isDeleting && <DeleteRows table={source} onDeleted={showChange} onClose={() => setDeleting(false)} />}
+      {isDeleting && <DeleteRows table={source} onDeleted={onDeleted} onClose={() => setDeleting(false)} />}
     </div>
   );
 }
