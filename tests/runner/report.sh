@@ -40,9 +40,9 @@ print_skipped() {
     [ -z "${omitted:-}" ] || echo "  Not run, although they depend on the changes: $omitted"
 }
 
-# Repeats each failure with the start of its message.
+# Repeats each failure with the start of its message, up to the stack trace. An assertion states the actual value on its third line.
 print_failures() {
-    grep -A 2 -E '^(  Failed |TearDown failed for test fixture)' "$logs/all.log" | cut -c 1-500
+    awk '/^(  Failed |TearDown failed for test fixture)/ { left = 8 } /^ *Stack ?Trace:/ { left = 0 } left-- > 0 && NF' "$logs/all.log" | cut -c 1-500
     sed -n '/^The test running when the crash occurred/,/^$/{/^Tsdb/s/^/  Hung or crashed: /p}' "$logs/all.log"
 }
 
