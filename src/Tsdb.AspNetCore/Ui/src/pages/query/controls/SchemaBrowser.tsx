@@ -72,7 +72,7 @@ function Measurements({ database, search, onOpen }: { database: string; search: 
       {data?.names.slice(0, maxNames).map((measurement) => (
         <Branch key={measurement} name={measurement}>
           <Summary source={{ database, measurement }} deletions={data.deletions} onDeleted={() => setDeletions((before) => before + 1)} />
-          <Columns source={{ database, measurement }} onOpen={onOpen} />
+          <Columns source={{ database, measurement }} deletions={data.deletions} onOpen={onOpen} />
         </Branch>
       ))}
       <Remark names={data?.names} error={error} kind="measurements" />
@@ -83,19 +83,20 @@ function Measurements({ database, search, onOpen }: { database: string; search: 
 /** `deletions` changes only when the list has been reloaded, so that a table that was dropped is not counted again. */
 function Summary({ source, deletions, onDeleted }: { source: Source; deletions: number; onDeleted: () => void }) {
   const [isDeleting, setDeleting] = useState(false);
-  const { data: extent } = useRequest((signal) => countRows(source, signal), [deletions]);
+  const { data: extent, error } = useRequest((signal) => countRows(source, signal), [deletions]);
   return (
     <div class="row tight">
-      <p class="muted grow">{extent && describeExtent(extent, utc.value)}</p>
+      <p class="muted grow">{error?.message ?? (extent && describeExtent(extent, utc.value))}</p>
       {isAdmin() && <Button class="quiet" icon="trash" title={`Delete from ${source.measurement}`} onClick={() => setDeleting(true)} />}
       {isDeleting && <DeleteRows table={source} onDeleted={onDeleted} onClose={() => setDeleting(false)} />}
     </div>
   );
 }
 
-function Columns({ source, onOpen }: { source: Source; onOpen: () => void }) {
+function Columns({ source, deletions, onOpen }: { source: Source; deletions: number; onOpen: () => void }) {
   const { database, measurement } = source;
-  const { data, error } = useRequest((signal) => Promise.all([listTagKeys(database, [measurement], signal), listFields(database, [measurement], signal)]), []);
+  const load = (signal: AbortSignal) => Promise.all([listTagKeys(database, [measurement], signal), listFields(database, [measurement], signal)]);
+  const { data, error } = useRequest(load, [deletions]);
   const [tags = [], fields = []] = data ?? [];
   const open = (name: string, type: string) => {
     onOpen();
