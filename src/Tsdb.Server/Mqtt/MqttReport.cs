@@ -25,7 +25,7 @@ internal sealed partial class MqttReport
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
-    private string[] _unrenewed = [];
+    private HashSet<string> _unrenewed = [];
     private bool _isGapCounted; // by this connection attempt
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
@@ -99,7 +99,8 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _connectionError, _unrenewed, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, unrenewed, false);
+            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
+            _unrenewed = [.. unrenewed];
             WatchSilence();
             Warn("A subscription may be incomplete", missing);
         }
@@ -176,8 +177,11 @@ internal sealed partial class MqttReport
     }
 
     /// <summary>Warns of QoS 1 messages that may be stored and stay unacknowledged, unless there are none.</summary>
-    public void MayRepeat(int count, string cause) =>
-        Warn("A batch may be stored twice", count > 0 ? $"{cause} during a batch of {count}, which the broker will repeat" : null);
+    public void MayRepeat(int count, string cause)
+    {
+        string reason = $"{cause} during a batch of {count}, which the broker will repeat, with any earlier messages whose acknowledgments it has missed";
+        Warn("A batch may be stored twice", count > 0 ? reason : null);
+    }
 
     public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });
 

@@ -18,7 +18,7 @@ internal sealed class SilentFilters(MqttOptions options, TimeProvider time)
     public string[] Value => [.. _filters.Where(IsSilent).Select(filter => filter.Text)];
 
     /// <summary>Sets the filters that can fall silent.</summary>
-    public void Watch(string[] watched) =>
+    public void Watch(HashSet<string> watched) =>
         Array.ForEach(_filters, filter => (filter.WasSilent, filter.IsWatched) = (IsSilent(filter), watched.Contains(filter.Text)));
 
     /// <param name="topic">The topic of a message.</param>
