@@ -4,7 +4,7 @@ namespace Tsdb.Cluster.Nodes;
 /// <remarks>Only what a running node reports counts: the shard map of a stopped cluster may name any release.</remarks>
 internal static class PeerRelease
 {
-    private static readonly Version Oldest = new(0, 5, 0);
+    private static readonly Version Oldest = new(0, 6, 0);
     private static readonly Version FirstWithPacks = new(0, 6, 0);
     private static readonly Version FirstWithColocatedCopies = new(0, 6, 0);
 
