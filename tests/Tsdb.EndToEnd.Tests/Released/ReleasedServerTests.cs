@@ -8,7 +8,8 @@ namespace Tsdb.EndToEnd.Tests.Released;
 /// A released server's data directory opens without loss: samples, histograms, exemplars, metadata, databases, tenants, usage, tokens and membership;
 /// since 0.3.0 also typed fields, deletions, retention policies, continuous queries, dashboards and rules;
 /// since 0.4.0 also blocks of version 7, dashboards of version 2, and the files STATE, INVENTORY and RETENTION;
-/// since 0.5.0 also dashboards of version 3, and the file LINEAGE.
+/// since 0.5.0 also dashboards of version 3, and the file LINEAGE;
+/// since 0.6.0 also intents in the WAL, and the file SETTINGS.
 /// </summary>
 public sealed class ReleasedServerTests
 {
