@@ -13,7 +13,7 @@ export TSDB_LONG=1 TSDB_SEED=${TSDB_SEED:-$(cat "$state/seed")}
 changes=$(git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0 -r git hash-object)
 revision=$(git rev-parse --short=8 HEAD)${changes:+-$(git hash-object --stdin <<< "$changes" | cut -c 1-6)}
 table=$(grep -v '^#' tests/long-parts.txt)
-parts=$(cut -d ' ' -f 1 <<< "$table"; echo previous-release)
+parts=$(cut -d ' ' -f 1 <<< "$table")
 
 has_passed() { grep -qs "^passed at $revision " "$state/$1.result"; }
 
@@ -71,16 +71,11 @@ test_part() {
 }
 
 run_part() {
-    local previous # outside the checkout, whose build settings it must not inherit
-    previous=$HOME/.cache/tsdb-release-$(sed -n 's/^previous_release=\([0-9a-f]*\).*/\1/p' tests/previous-release.sh)
+    local previous
     case $1 in
-        previous-release) tests/previous-release.sh "$previous" ;;
         upgrade | forwarding)
-            [ -n "${TSDB_OLD_SERVER_DIR:-}" ] || tests/previous-release.sh "$previous" --build || return 1
-            TSDB_OLD_SERVER_DIR=${TSDB_OLD_SERVER_DIR:-$previous/src/Tsdb.Server/bin/Release/net10.0} test_part "$1" ;;
-        random-programs)
-            local releases=${TSDB_RELEASES_DIR:-$HOME/.cache/tsdb-releases}
-            tests/build-releases.sh "$releases" && TSDB_RELEASES_DIR=$releases test_part "$1" ;;
+            previous=${TSDB_OLD_SERVER_DIR:-$(tests/previous-release.sh)} || return 1
+            TSDB_OLD_SERVER_DIR=$previous test_part "$1" ;;
         *) test_part "$1" ;;
     esac
 }

@@ -10,7 +10,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/scenarios.sh"
 source "$here/printed.sh"
 
 max_pairs=6 max_seconds=1780
-read -r version commit < <(tail -1 "$root/tests/releases.txt")
+read -r commit version < <(sed -n 's/^previous_release=\(.*\) # /\1 /p' "$root/tests/previous-release.sh")
 out=$work/releases url=http://127.0.0.1:$port found=ours settle_seconds=1 rounds=5 measures_sql=1
 irregular_wait_seconds[ours]=1
 TSDB_PEERS_DIR=${TSDB_PEERS_DIR:-$HOME/.cache/tsdb-peers/usr/bin} # of tests/get-clients.sh

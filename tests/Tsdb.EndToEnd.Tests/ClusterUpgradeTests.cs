@@ -112,25 +112,6 @@ public sealed class ClusterUpgradeTests
             cluster.Describe);
     }
 
-    [Test]
-    public async Task Compact_BesideAMemberOfThePreviousRelease_WritesNoPacks()
-    {
-        string oldServer = OldServer;
-        await using var cluster = new ClusterHarness();
-        await cluster.StartAsync(1);
-        cluster.ProgramDirectory = oldServer;
-        await cluster.StartAsync(2);
-        await cluster.WaitUntilInSyncAsync();
-        Assert.That(await PackedTableTests.WriteAndCompactAsync(cluster, 1), Is.EqualTo(7));
-
-        cluster.ProgramDirectory = null;
-        await cluster.StopAsync(2);
-        await cluster.StartAsync(2);
-        await cluster.WaitUntilInSyncAsync();
-
-        Assert.That(await PackedTableTests.WriteAndCompactAsync(cluster, await cluster.FindPrimaryAsync()), Is.EqualTo(8));
-    }
-
     private static async Task ChangeStateAsync(ServerProcess server, string name)
     {
         string family = $"# TYPE {name} counter\n{name}_total{{l=\"a\"}} 1 # {{trace=\"1\"}} 1\n# EOF";

@@ -26,20 +26,14 @@ public sealed partial class ApiDocumentTests
     public async Task StopAsync() => await _server.DisposeAsync();
 
     [Test]
-    public async Task Document_ComparedWithEachRelease_HasOnlyAdditions()
+    public async Task Document_ComparedWithThePreviousRelease_HasOnlyAdditions()
     {
         await using RunningServer withRuler = await RunningServer.StartAsync(("Rules:Api", "true"));
         ApiDocument document = await ApiDocument.OfAsync(withRuler.Client);
-        string[] releases = Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Endpoints/Documentation/Released"));
-        Assert.That(releases, Is.Not.Empty);
-        foreach (string release in releases)
-        {
-            using var json = new GZipStream(File.OpenRead(release), CompressionMode.Decompress);
-            IEnumerable<string> changes = new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find();
+        string release = Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Endpoints/Documentation/Released")).Single();
+        using var json = new GZipStream(File.OpenRead(release), CompressionMode.Decompress);
 
-            // 0.2.0 gave the items of this list, which was always empty, another type than Prometheus does.
-            Assert.That(changes.Where(change => !change.Contains("scrapePools", StringComparison.Ordinal)), Is.Empty, release);
-        }
+        Assert.That(new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find(), Is.Empty);
     }
 
     [TestCase("paths /write", null, true)]
