@@ -51,9 +51,9 @@ public sealed class ShardedWriteTests
         await _tenants.WriteAsTenantAsync();
         await _tenants.DeleteAndRecreateTenantAsync();
         await _tenants.ExceedSeriesLimitAsync();
-        await _tenants.ExceedAsync("samples_per_second=1", 429);
+        await _tenants.ExceedAsync("samples_per_second=1");
         await _tenants.ExceedRateOfNewTenantsAsync();
-        await _tenants.ExceedAsync("bytes=1", 503);
+        await _tenants.ExceedAsync("bytes=1");
     });
 
     [Test]

@@ -83,9 +83,9 @@ internal sealed class TenantWrites(WriteChecks checks)
         await checks.ExpectAsync("sum({i!=''})", 2 * SeriesCount, tenant: "few");
     }
 
-    public async Task ExceedAsync(string limit, int status)
+    public async Task ExceedAsync(string limit)
     {
-        string tenant = $"limited{status}";
+        string tenant = $"limited_{limit.Split('=')[0]}";
         await checks.At(Primary).SendAsync($"POST {Tenants}?name={tenant}&{limit}");
 
         // One series, so that only one group has bytes.
@@ -93,7 +93,7 @@ internal sealed class TenantWrites(WriteChecks checks)
 
         foreach (int node in Nodes)
         {
-            await ExpectRejectionAsync(node, tenant, status);
+            await ExpectRejectionAsync(node, tenant);
         }
     }
 
@@ -110,12 +110,13 @@ internal sealed class TenantWrites(WriteChecks checks)
 
         foreach ((string name, _, int other) in tenants)
         {
-            await ExpectRejectionAsync(other, name, 429);
+            await ExpectRejectionAsync(other, name);
         }
     }
 
-    private Task ExpectRejectionAsync(int node, string tenant, int status) => Eventually.HoldsAsync(
-        async () => (await checks.At(node).TrySendAsync(Write, Lines(0, _ => ""), tenant)).Status == status,
+    private Task ExpectRejectionAsync(int node, string tenant) => Eventually.HoldsAsync(
+        async () => await checks.At(node).TrySendAsync(Write, Lines(0, _ => ""), tenant) is (503, var text)
+            && text.Contains($"Tenant {tenant} ", StringComparison.Ordinal),
         TimeSpan.FromMinutes(2),
         () => $"Server {node} accepts writes of the tenant {tenant}.");
 

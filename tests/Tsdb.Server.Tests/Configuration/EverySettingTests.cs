@@ -21,7 +21,7 @@ public sealed partial class EverySettingTests
         ["Tls:ClientAuthority"] = "clients.crt",
         ["Write:HaReplicaLabel"] = "replica",
         ["Write:HaClusterLabel"] = "site",
-        ["Write:RateLimitStatus"] = "503",
+        ["Write:RateLimitStatus"] = "429",
         ["Write:RelabelConfig"] = "relabel.yml",
         ["Oidc:Authority"] = "https://login.example/",
         ["Oidc:Audience"] = "metrics",

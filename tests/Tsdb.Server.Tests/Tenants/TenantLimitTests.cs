@@ -24,14 +24,14 @@ public sealed class TenantLimitTests
     public async Task StopAsync() => await _harness.DisposeAsync();
 
     [Test]
-    public async Task SamplesPerSecond_Exceeded_Returns429InEachProtocolUntilLifted()
+    public async Task SamplesPerSecond_Exceeded_Returns503InEachProtocolUntilLifted()
     {
         string secret = await _harness.TenantAsync("a", "samples_per_second=1");
         Assert.That((await _harness.WriteAsync(secret, ThousandSeries)).Status, Is.EqualTo(204), "a request above the burst size is accepted");
 
         Response[] rejections = await Task.WhenAll(WriteProtocols.All.Select(protocol => _harness.WriteAsync(secret, protocol, "m", 1)));
 
-        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(429));
+        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(503));
         Assert.That(rejections.Select(response => response.Text), Has.All.Contains("(limit samples_per_second)"));
         Assert.That(rejections[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
         Assert.That((await _harness.WriteAsync(_harness.Admin, "m value=1")).Status, Is.EqualTo(204));
@@ -40,15 +40,15 @@ public sealed class TenantLimitTests
     }
 
     [Test]
-    public async Task SamplesPerSecond_ExceededWithAnotherStatus_Returns503InEachProtocol()
+    public async Task SamplesPerSecond_ExceededWithAnotherStatus_Returns429InEachProtocol()
     {
-        await using TenantHarness harness = await TenantHarness.StartAsync(("Write:RateLimitStatus", "503"));
+        await using TenantHarness harness = await TenantHarness.StartAsync(("Write:RateLimitStatus", "429"));
         string secret = await harness.TenantAsync("a", "samples_per_second=1");
         await harness.WriteAsync(secret, ThousandSeries);
 
         Response[] rejections = await Task.WhenAll(WriteProtocols.All.Select(protocol => harness.WriteAsync(secret, protocol, "m", 1)));
 
-        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(503));
+        Assert.That(rejections.Select(response => response.Status), Has.All.EqualTo(429));
         Assert.That(rejections.Select(response => response.Text), Has.All.Contains("(limit samples_per_second)"));
         Assert.That(rejections[0].Headers.RetryAfter!.Delta!.Value.TotalSeconds, Is.InRange(500, 1000));
     }
