@@ -20,7 +20,7 @@ start_nodes() {
         if (($1 == 1)); then
             extra_settings=()
         elif ((i == 0)); then
-            extra_settings+=(--cluster-init)
+            extra_settings+=(--cluster-init --cluster-initial-nodes 1)
         else
             extra_settings+=(--cluster-join "127.0.0.1:$((port + 2))" --cluster-token "$(admin token | cut -d'"' -f10)")
             [[ $scenario == replicas ]] || extra_settings+=(--cluster-group "$((i + 1))")

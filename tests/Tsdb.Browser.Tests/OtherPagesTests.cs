@@ -182,7 +182,8 @@ public sealed class OtherPagesTests : WebPageTest
     {
         using var directory = new TemporaryDirectory();
         string[] addresses = [$"127.0.0.1:{PeerProcess.FreePort()}", $"127.0.0.1:{PeerProcess.FreePort()}"];
-        await using ServerProcess first = await ServerProcess.StartAsync(directory["first"], "--cluster-init", "--cluster-listen", addresses[0]);
+        await using ServerProcess first =
+            await ServerProcess.StartAsync(directory["first"], "--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", addresses[0]);
         string token = await CreateJoinTokenAsync(first);
         await using ServerProcess second = await ServerProcess.StartAsync(
             directory["second"], "--cluster-listen", addresses[1], "--cluster-join", addresses[0], "--cluster-token", token, "--cluster-group", "b");

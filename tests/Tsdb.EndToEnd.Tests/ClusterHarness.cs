@@ -58,7 +58,7 @@ internal sealed class ClusterHarness(PrivateNetwork? network = null) : IAsyncDis
         if (!_commands.TryGetValue(number, out string[]? command))
         {
             string[] joining = _commands.Count == 0
-                ? ["--cluster-init"]
+                ? ["--cluster-init", "--cluster-initial-nodes=1"]
                 : ["--cluster-join", _commands.Values.First()[1], "--cluster-token", await TokenAsync()];
             _commands.Add(number, command = ["--cluster-listen", NewAddress(number), .. joining, .. arguments]);
         }

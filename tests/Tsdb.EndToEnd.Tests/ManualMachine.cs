@@ -49,7 +49,7 @@ internal sealed class ManualMachine : IAsyncDisposable
 
         Assert.That(_server, Is.Null, $"A server is still running at: {Name}$ {line}");
         _server = Launch(_serverLine = line);
-        await (line.Contains("--cluster-initial-nodes", StringComparison.Ordinal) ? WaitUntilFormingAsync() : WaitUntilReadyAsync());
+        await (line.Contains("--cluster-init", StringComparison.Ordinal) ? WaitUntilFormingAsync() : WaitUntilReadyAsync());
         return "";
     }
 

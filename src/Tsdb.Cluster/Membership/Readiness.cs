@@ -39,7 +39,8 @@ internal sealed partial class Readiness(MemberContext member, Registration regis
         ? null
         : FindDisconnection(map) ?? FindStaleData(member.GroupIn(map), self!);
 
-    private string FormingReason => $"The new cluster waits until {member.Options.InitialNodes} nodes have joined (--cluster-initial-nodes). "
+    private string FormingReason => $"The new cluster waits until {member.Options.InitialNodes} nodes have joined. "
+        + "For a cluster of one node, restart with --cluster-initial-nodes 1. "
         + "If this node has lost the disk of an existing cluster, join no node to it: start it with an empty data directory and --cluster-join.";
 
     /// <summary>Renews the lease from a response of the primary.</summary>

@@ -115,6 +115,6 @@ internal sealed class SingleNodeHost(ServerOptions options) : IClusterHost
     private static RequestException NoCluster() =>
         new(
             StatusCodes.Status400BadRequest,
-            $"This server is not in a cluster: to create one, start it with --cluster-init --cluster-initial-nodes 2; "
+            $"This server is not in a cluster: to create one, start it with {Settings.ClusterInit.Option}; "
             + $"to add a standby, with {Settings.ClusterListen.Option} 0.0.0.0:9202.");
 }

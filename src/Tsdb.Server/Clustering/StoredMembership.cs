@@ -91,14 +91,21 @@ internal static class StoredMembership
     private static ClusterOptions Merge(ServerOptions options, IFileSystem files)
     {
         ClusterOptions flags = options.Cluster;
-        return StartupFile.TryRead(files, options.DataDirectory) is not { } stored ? flags : flags with
+        if (StartupFile.TryRead(files, options.DataDirectory) is not { } stored)
+        {
+            return flags with { InitialNodes = 1 }; // release 0.2.0 wrote no such file, and its clusters served from their first node on
+        }
+
+        return flags with
         {
             Listen = flags.Listen ?? stored.Listen,
             Advertise = flags.Advertise ?? (flags.Listen is null || flags.Listen.Equals(stored.Listen) ? stored.Advertise : null),
             Zone = flags.Zone.Length > 0 ? flags.Zone : stored.Zone,
             IsWitness = flags.IsMember ? flags.IsWitness : stored.IsWitness,
             MinCopies = flags.MinCopies ?? stored.MinCopies,
-            InitialNodes = flags.IsFirst ? flags.InitialNodes : Math.Max(flags.InitialNodes, stored.InitialNodes),
+
+            // A flag can end the wait of a new cluster, but never raises the number: a cluster of one that has served would stop.
+            InitialNodes = flags.StatesInitialNodes ? Math.Min(flags.InitialNodes, stored.InitialNodes) : stored.InitialNodes,
         };
     }
 

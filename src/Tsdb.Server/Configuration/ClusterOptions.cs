@@ -19,7 +19,10 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
     public DnsEndPoint? Advertise { get; init; }
 
     /// <summary>How many nodes must have joined a new cluster before it serves.</summary>
-    public int InitialNodes { get; init; } = 1;
+    public int InitialNodes { get; init; } = (int)Settings.ClusterInitialNodes.Default;
+
+    /// <summary>True if <see cref="InitialNodes"/> is not just the default.</summary>
+    public bool StatesInitialNodes { get; private init; }
 
     /// <summary>True to bootstrap a new cluster with automatic failover.</summary>
     public bool IsFirst { get; private init; }
@@ -60,6 +63,7 @@ internal sealed record ClusterOptions(IPEndPoint? Listen, Uri? Follow, string? T
             IsMember = isFirst || join is not null,
             IsFirst = isFirst,
             InitialNodes = (int)reader.Get(Settings.ClusterInitialNodes),
+            StatesInitialNodes = reader.IsSet(Settings.ClusterInitialNodes),
             Advertise = reader.Get(Settings.ClusterAdvertise),
             Join = join,
             JoinSecret = reader.Get(AccessSettings.JoinSecret),

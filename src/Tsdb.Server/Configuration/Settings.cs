@@ -44,12 +44,12 @@ internal static class Settings
     };
 
     public static Setting<long> ClusterInitialNodes { get; } = SettingTypes.Count(
-        "Cluster:InitialNodes", "nodes", 1, 1, 1000,
-        "Nodes that must have joined a new cluster before it serves. With 2 or more, a first node that has lost its disk accepts no writes alone.");
+        "Cluster:InitialNodes", "nodes", 2, 1, 1000,
+        "Nodes that a new cluster needs before it serves, so that a first node with a new disk accepts no writes alone. Set 1 for a cluster of one node.");
 
     public static Setting<bool> ClusterInit { get; } = SettingTypes.Flag(
         "Cluster:Init", false,
-        "Create a cluster with replication and automatic failover. Also set `Cluster:InitialNodes` to 2, or a lost disk can start a second cluster.");
+        "Create a cluster with replication and automatic failover. The node serves once `Cluster:InitialNodes` nodes have joined.");
 
     public static Setting<Uri?> ClusterJoin { get; } = new(
         "Cluster:Join", "HOST:PORT", "the cluster address of a member, such as first:9202, or none", "none",

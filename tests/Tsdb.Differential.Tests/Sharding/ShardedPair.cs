@@ -27,7 +27,7 @@ internal sealed class ShardedPair(params string[] nodeArguments) : IAsyncDisposa
     public async Task StartAsync()
     {
         _single = await ServerProcess.StartAsync(_directory["single"], Limits);
-        string first = await AddNodeAsync("1", "--cluster-init");
+        string first = await AddNodeAsync("1", "--cluster-init", "--cluster-initial-nodes=1");
         foreach (string group in (string[])["b", "c"])
         {
             string token = (await AdministerAsync("token")).GetProperty("token").GetString()!;

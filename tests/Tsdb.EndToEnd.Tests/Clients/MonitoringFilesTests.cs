@@ -18,7 +18,7 @@ public sealed partial class MonitoringFilesTests
     {
         _directory = new TemporaryDirectory();
         _server = await ServerProcess.StartAsync(
-            _directory["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-listen", PeerProcess.FreeClusterAddress());
+            _directory["data"], "--otlp-listen", "none", "--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", PeerProcess.FreeClusterAddress());
         for (int i = 0; i < 2; i++)
         {
             Assert.That(await _server.WriteAsync($"room value=1 {ScrapedSeconds + i}000000000\nroom value=oops"), Is.EqualTo(400));

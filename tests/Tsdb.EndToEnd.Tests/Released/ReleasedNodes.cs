@@ -29,7 +29,7 @@ internal sealed class ReleasedNodes(ReleasedServer release) : IAsyncDisposable
         string[] role = (release.Role, number) switch
         {
             ("pair", 2) => ["--follow", AddressOf(1)],
-            ("sharded", 1) => ["--cluster-init"],
+            ("sharded", 1) => Directory.Exists(_directory["1"]) ? ["--cluster-init"] : ["--cluster-init", "--cluster-initial-nodes=1"],
             ("sharded", 2) => ["--cluster-join", AddressOf(1)],
             ("sharded", 3) => ["--cluster-join", AddressOf(1), "--cluster-group", "b"],
             _ => [],

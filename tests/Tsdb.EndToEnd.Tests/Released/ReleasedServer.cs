@@ -53,6 +53,7 @@ public sealed record ReleasedServer(string Version, string Role)
         [
             "--storage-wal-segment-bytes", "1MiB", "--rules-api", "true",
             .. Role == "member" ? ["--cluster-init", "--cluster-listen", NewAddress()] : (string[])[],
+            .. Directory.Exists(dataDirectory) ? (string[])[] : ["--cluster-initial-nodes=1"], // a released cluster of one must serve without it
         ]);
 
     /// <summary>Extracts the data directory.</summary>

@@ -12,7 +12,8 @@ public sealed class UnreadableTierTests
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--cluster-init", "--cluster-listen", PeerProcess.FreeClusterAddress(), "--storage-tier-url", directory["tier"]);
+            directory["data"], "--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", PeerProcess.FreeClusterAddress(),
+            "--storage-tier-url", directory["tier"]);
         await History.WriteAsync(server, hosts: 4);
         await server.SyncAsync();
         string part = Directory.GetFiles(directory["tier"], "chunks.0", SearchOption.AllDirectories)[0];

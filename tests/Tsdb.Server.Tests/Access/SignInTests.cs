@@ -121,7 +121,8 @@ public sealed class SignInTests
         using var directory = new TemporaryDirectory();
         string[] signIn = ["--oidc-authority", _provider.Address, "--oidc-client-id", "tsdb", "--oidc-client-secret", "right"];
         string address = $"127.0.0.1:{PeerProcess.FreePortPair()}";
-        await using ServerProcess first = await ServerProcess.StartAsync(directory["1"], ["--cluster-init", "--cluster-listen", address, .. signIn]);
+        await using ServerProcess first =
+            await ServerProcess.StartAsync(directory["1"], ["--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", address, .. signIn]);
         string admin = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1), "tsdb-admin");
         string token = $"{(await Response.OfAsync(await first.Client.PostAsync($"/api/v1/admin/cluster/token?p={admin}", null))).Data.GetProperty("token")}";
         await using ServerProcess second = await ServerProcess.StartAsync(

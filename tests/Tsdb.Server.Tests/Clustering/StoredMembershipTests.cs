@@ -192,14 +192,28 @@ public sealed class StoredMembershipTests : IDisposable
     }
 
     [Test]
-    public void WaitingFounder_RestartedWithOtherFlags_KeepsWaitingUnlessFoundedAgain()
+    public void WaitingFounder_RestartedWithOtherFlags_KeepsWaitingUnlessTheNumberIsLowered()
     {
         Store(("member", "1\n"));
         new StartupFile(Stored, "", IsWitness: false, MinCopies: null, InitialNodes: 2).Write(PhysicalFileSystem.Instance, _data.Path);
 
         Assert.That(Start().InitialNodes, Is.EqualTo(2));
         Assert.That(Start(("Cluster:Join", "second:9202")).InitialNodes, Is.EqualTo(2));
+        Assert.That(Start(("Cluster:Init", "true")).InitialNodes, Is.EqualTo(2));
+        Assert.That(Start(("Cluster:Init", "true"), ("Cluster:InitialNodes", "1")).InitialNodes, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void Founder_WithAnEmptyDirectory_WaitsForASecondNode() => Assert.That(Start(("Cluster:Init", "true")).InitialNodes, Is.EqualTo(2));
+
+    [Test]
+    public void ClusterOfOne_ThatHasServed_NeverWaitsAgain([Values] bool hasStartupFile)
+    {
+        Store(("member", "1\n"));
+        Store(hasStartupFile ? [("startup.json", Golden)] : []);
+
         Assert.That(Start(("Cluster:Init", "true")).InitialNodes, Is.EqualTo(1));
+        Assert.That(Start(("Cluster:Init", "true"), ("Cluster:InitialNodes", "2")).InitialNodes, Is.EqualTo(1));
     }
 
     private void Store(params (string Name, string Text)[] files) =>

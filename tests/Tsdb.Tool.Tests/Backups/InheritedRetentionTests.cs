@@ -125,7 +125,7 @@ public sealed class InheritedRetentionTests : IDisposable
         }
     }
 
-    private static string[] Founder() => ["--cluster-init", "--cluster-listen", PeerProcess.FreeClusterAddress()];
+    private static string[] Founder() => ["--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", PeerProcess.FreeClusterAddress()];
 
     // A cluster is ready a moment after its database.
     private static async Task<JsonElement> PostAsync(ServerProcess server, string command)

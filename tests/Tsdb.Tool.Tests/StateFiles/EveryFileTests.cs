@@ -47,7 +47,8 @@ public sealed partial class EveryFileTests
     [Test]
     public async Task ClusterNode_AnyFileDamaged_IsReportedOrHarmless([ValueSource(nameof(AreMembers))] bool isMember)
     {
-        using var node = new FullNode(["--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}", .. isMember ? (string[])["--cluster-init"] : []]);
+        string[] role = isMember ? ["--cluster-init", "--cluster-initial-nodes=1"] : [];
+        using var node = new FullNode(["--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}", .. role]);
         await node.CreateAsync();
 
         Func<string, bool> isWanted = isMember

@@ -23,7 +23,8 @@ public sealed class ShardVerbsTests
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess first =
-            await ServerProcess.StartAsync(directory["first"], "--cluster-init", "--cluster-listen", _first, "--cluster-move-rate", "64KiB");
+            await ServerProcess.StartAsync(
+                directory["first"], "--cluster-init", "--cluster-initial-nodes=1", "--cluster-listen", _first, "--cluster-move-rate", "64KiB");
         _server = $"{first.Client.BaseAddress}";
         Assert.That(await first.WriteAsync(IncompressibleLines()), Is.EqualTo(204));
         Assert.That(await CallAsync("cluster status"), Does.Contain("#|node|role|data|").And.Not.Contain("|ranges"));

@@ -63,7 +63,7 @@ public sealed class UnmountedVolumeTests : IDisposable
         string path = Unmount("cluster");
 
         (int exitCode, string output) = await ServerProcess.RunAsync(
-            "--data-dir", Data, "--listen", "http://127.0.0.1:0", "--otlp-listen", "none", "--cluster-init",
+            "--data-dir", Data, "--listen", "http://127.0.0.1:0", "--otlp-listen", "none", "--cluster-init", "--cluster-initial-nodes=1",
             "--cluster-listen", $"127.0.0.1:{PeerProcess.FreePortPair()}");
 
         Assert.That(exitCode, Is.EqualTo(1));

@@ -73,7 +73,7 @@ internal static class RestoreVerb
             {
                 console.WriteLine(
                     $"This is shard group {owned.Group}, with the virtual shards {ShardRanges.Shorten(owned.Shards.ToString())}. Restore the other groups too. "
-                    + "Start one with --cluster-init --cluster-initial-nodes 2, and the others with --cluster-join and --cluster-group.");
+                    + "Start one with --cluster-init, and the others with --cluster-join and --cluster-group.");
             }
 
             return 0;

@@ -49,7 +49,8 @@ start() {
 
     # The image may be older than this script.
     if [[ -n ${GROUP:-} && $(Tsdb.Server --help) == *--cluster-advertise* ]]; then
-        set -- "$@" --cluster-initial-nodes 2
+        # Two pods that have lost their volumes must not form a new cluster while the third, which has the data, is down.
+        [ -e "$cluster/member" ] || set -- "$@" --cluster-initial-nodes 3
         # A member keeps its stored addresses, because the quorum would not survive a change on all nodes at once.
         if [[ -n ${ADVERTISE:-} && ! -e $cluster/member ]]; then
             set -- "$@" --cluster-advertise "$ADVERTISE"

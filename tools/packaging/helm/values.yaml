@@ -9,7 +9,7 @@ cluster:
   groups: 0
   # What the nodes of a group must not share: zone (Kubernetes 1.35 or later), host, or none (for evaluation).
   spread: host
-  # Whether the first pod creates a cluster if its volume is empty and it finds no member. Turn it off once the cluster exists.
+  # Whether the first pod creates a cluster if its volume is empty and it finds no member. That cluster serves once three pods have joined.
   create: true
   # How long a pod waits until the cluster can do without it. Kubernetes then stops it anyway.
   drainTimeoutSeconds: 3600

@@ -39,7 +39,7 @@ public sealed class ApiExampleTests
             scrape_configs: [{job_name: node, static_configs: [{targets: [dropped.invalid]}], relabel_configs: [{action: drop}]}]
             """);
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init",
+            directory["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-initial-nodes=1",
             "--cluster-listen", PeerProcess.FreeClusterAddress(), "--prometheus-config", directory["prometheus.yml"], "--storage-tier-url", directory["tier"]);
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);

@@ -74,7 +74,7 @@ const Standalone = () => (
   <Card title="Standalone server" description="A 3-node cluster stays available if one node fails. This server keeps its data when it becomes the first node.">
     <Snippet
       title="1. Restart this server as the first node, keeping its other flags. It accepts writes again when a second node has joined"
-      text="Tsdb.Server --cluster-init --cluster-initial-nodes 2"
+      text="Tsdb.Server --cluster-init"
     />
     <Snippet title="2. Create a join token for each additional node" text="tsdb cluster token" />
     <Snippet title="3. Start each additional node" text="Tsdb.Server --cluster-join FIRST:9202 --cluster-token TOKEN" />
