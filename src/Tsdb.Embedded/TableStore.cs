@@ -25,7 +25,7 @@ internal sealed class TableStore(OpenDatabase open) : ITableStore
 
     public bool ListsWrittenDatabases => open.Options.ListsWrittenDatabases;
 
-    public bool EnforcesDurations => open.Options.Storage.EnforceRetentionPolicies;
+    public PolicyEnforcement PolicyEnforcement => open.Options.Storage.PolicyEnforcement;
 
     public DatabaseResolver Databases { get; private init; } = open.Databases;
 

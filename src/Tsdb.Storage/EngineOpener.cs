@@ -105,7 +105,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var sequence = new SequenceCounter();
         var logged = new LoggedRetention(_state, sequence, history, new RollupHold(options.RollupRules));
         var tenantRetention = new TenantRetention(history, _changes);
-        var policies = new PolicyRetention(options.EnforceRetentionPolicies, history, _changes, _log);
+        var policies = new PolicyRetention(options.PolicyEnforcement, history, _changes, _log);
         PublishedBlocks published = Own(
             OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies]), new SampleMasks([deleted, logged.WithRollups])));
         RequireTierFor(published.Samples);

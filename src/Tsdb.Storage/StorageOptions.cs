@@ -1,4 +1,5 @@
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Packing;
@@ -84,9 +85,16 @@ public sealed record StorageOptions
     /// </remarks>
     public IReadOnlyList<RetentionRule> RetentionRules { get; init; } = [];
 
-    /// <summary>Whether the duration of an InfluxQL retention policy expires its samples and rollups. It never extends a retention. Default false.</summary>
+    /// <summary>
+    /// True lets the durations of all InfluxQL retention policies expire their samples and rollups, and false lets none. If it is not set, which reads as
+    /// false, every duration applies unless a release before 0.7.0 stored it. A duration never extends a retention.
+    /// </summary>
     /// <remarks>May change between runs; enabling it deletes data after <see cref="RetentionGrace"/>.</remarks>
-    public bool EnforceRetentionPolicies { get; init; }
+    public bool EnforceRetentionPolicies
+    {
+        get => PolicyEnforcement == PolicyEnforcement.All;
+        init => PolicyEnforcement = value ? PolicyEnforcement.All : PolicyEnforcement.None;
+    }
 
     /// <summary>
     /// The series to roll up, with resolution and retention. Functions over long windows read rollups when the result is the same, or when the raw samples have
@@ -165,7 +173,10 @@ public sealed record StorageOptions
         RollupSet.PeriodsOf(RollupRules).Select(kept => ((RetentionScope)new RollupScope(kept.Key), new RetentionLimit(kept.Value)))
             .Prepend((new SamplesScope(), new RetentionLimit(Retention, RetentionRules))).ToDictionary(),
         RetentionBytes ?? long.MaxValue,
-        EnforceRetentionPolicies);
+        PolicyEnforcement);
+
+    /// <inheritdoc cref="Model.Schema.PolicyEnforcement"/>
+    internal PolicyEnforcement PolicyEnforcement { get; private init; } = PolicyEnforcement.Confirmed;
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
     internal MemtableBudget Budget { get; init; } = MemtableBudget.Of(MemoryBudget.Guest);
@@ -180,6 +191,10 @@ public sealed record StorageOptions
         bool isSimilar = ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2;
         return _shardCount is null && (isNode || isSimilar) ? this with { ShardCount = shardCount } : this;
     }
+
+    /// <summary>Returns these settings with <see cref="EnforceRetentionPolicies"/> set; for null, not set.</summary>
+    internal StorageOptions EnforcingPolicies(bool? enforces) =>
+        enforces is { } stated ? this with { EnforceRetentionPolicies = stated } : this with { PolicyEnforcement = PolicyEnforcement.Confirmed };
 
     /// <summary>Returns true if these settings delete nothing that others keep, and nothing sooner.</summary>
     internal bool KeepsAllOf(StorageOptions other) => RetentionSettings.Covers(other.RetentionSettings)

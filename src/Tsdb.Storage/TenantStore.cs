@@ -98,6 +98,9 @@ public sealed class TenantStore : ITenantData
     /// <inheritdoc cref="ITenantData.Schema"/>
     internal ISchemaCatalog Schema { get; }
 
+    /// <summary>Knows which durations of retention policies apply.</summary>
+    internal Retention.PolicyRetention Policies => _engine.Stored.Policies;
+
     IAppender ITenantData.FieldAppender => _appender.Fields;
 
     IAppender ITenantData.TypedAppender => TypedAppender;

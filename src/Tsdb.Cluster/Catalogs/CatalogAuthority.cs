@@ -63,7 +63,8 @@ internal sealed class CatalogAuthority(GroupContext context)
     {
         lock (stored.State.Gate)
         {
-            ulong hash = (ulong)(stored.State.TableOf(StateKind.Schema).Hash + stored.State.TableOf(StateKind.Database).Hash);
+            ulong hash = (ulong)(stored.State.TableOf(StateKind.Schema).Hash + stored.State.TableOf(StateKind.Database).Hash
+                + stored.State.TableOf(StateKind.ConfirmedDuration).Hash);
             byte[] revision = wantsRevision ? PolicyRevisions.Advance(stored.State, stored.Schema.State) : PolicyRevisions.Of(stored.State);
             return new Replicated(term, Catalog.Of(stored), hash | 1, ByteString.CopyFrom(revision));
         }

@@ -61,7 +61,7 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     }
 
     /// <inheritdoc/>
-    public override long OldestKeptNs(string database, string policyLabel) => tenant.Schema.OldestKeptNs(database, policyLabel);
+    public override long OldestKeptNs(string database, string policyLabel) => tenant.Policies.OldestKeptNs(ReadCached(database), database, policyLabel);
 
     /// <inheritdoc/>
     public override ValueTask SaveAsync(CancellationToken cancellationToken) => cache.ConfirmAsync(cancellationToken);
@@ -113,7 +113,7 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     {
         tenant.Writer.ThrowIfClosed();
         bool affectsWriters = Array.Exists(edits, edit => edit.Change.Entry is not (ContinuousQueryEntry or DashboardEntry or MappingEntry));
-        return cache.ChangeAsync(Catalog.Encode(edits).Select(bytes => new CatalogPart { Edits = bytes }), affectsWriters, cancellationToken);
+        return cache.ChangeAsync(Catalog.PartsOf(edits), affectsWriters, cancellationToken);
     }
 
     private Catalog Fetch() => Fixed ?? client.ExchangeAsync(new CatalogRequest(), CancellationToken.None).GetAwaiter().GetResult();

@@ -255,7 +255,8 @@ public sealed partial class ClusterMember : IClusterRole
 
     // A node that has started without a quorum knows no committed settings yet.
     private IEnumerable<string> ListPendingSettings() => _member.Node.Settings.Map is { Settings.IsEmpty: false } committed
-        ? Settings.Where(used => _member.Options.StartupSettings.Contains(used.Name) && !committed.HasValues(used)).Select(used => used.Name)
+        ? _member.Options.StartupSettings.Order(StringComparer.Ordinal)
+            .Where(name => !committed.HasValues(Settings.FirstOrDefault(used => used.Name == name) ?? new ClusterSetting(name, [])))
         : [];
 
     // A member without data forwards to the data nodes that are up.

@@ -200,7 +200,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     {
         var usage = new UsageReporter(_context, _board);
         var policies = new PolicyFollower(_catalog, storage.Stored, _context.Log);
-        storage.Compaction.Decider.RefreshPolicies = storage.Stored.Policies.IsEnforced ? policies.RefreshAsync : null;
+        storage.Compaction.Decider.RefreshPolicies = storage.Stored.Policies.MayEnforce ? policies.RefreshAsync : null;
         ShardPurge reclaimed = storage.LastPurge;
         using (ExecutionContext.SuppressFlow()) // the caller may be a request
         {
@@ -209,7 +209,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
                 Repeat("shard_file", _ => Snapshots.DescribeDirectoryAsync(), MoveInterval),
                 Repeat("shard_usage", stop => usage.ExchangeAsync(storage, stop), UsageInterval),
                 Repeat("shard_reclaim", ReclaimAsync, UsageInterval),
-                storage.Stored.Policies.IsEnforced ? Repeat("shard_policies", policies.RefreshAsync, UsageInterval) : Task.CompletedTask,
+                storage.Stored.Policies.MayEnforce ? Repeat("shard_policies", policies.RefreshAsync, UsageInterval) : Task.CompletedTask,
                 Repeat("shard_routes", ExpireAsync, ExpiryInterval));
         }
 

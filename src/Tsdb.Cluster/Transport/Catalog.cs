@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
@@ -32,6 +33,19 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
     public static List<SchemaEdit> Decode(ByteString edits) =>
         SchemaCodec.Decode(edits.Span) ?? throw new CorruptionException("A message of another node", 0, "the edits of the schema are invalid");
 
+    /// <summary>Returns the parts that make edits.</summary>
+    public static IEnumerable<CatalogPart> PartsOf(SchemaEdit[] edits)
+    {
+        int start = 0;
+        foreach (ByteString payload in Encode(edits))
+        {
+            int count = Decode(payload).Count;
+            IEnumerable<int> confirmed = Enumerable.Range(0, count).Where(index => edits[start + index].Change.Entry is PolicyEntry { IsConfirmed: true });
+            yield return new CatalogPart { Edits = payload, Confirmed = { confirmed } };
+            start += count;
+        }
+    }
+
     /// <summary>Returns the parts that turn another catalog into this one: none if they are equal, and at least one without a catalog.</summary>
     public List<CatalogPart> PartsSince(Catalog? known)
     {
@@ -43,7 +57,7 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
         Catalog start = known ?? Empty;
         List<CatalogPart> parts =
         [
-            .. Encode(start.Schema.EditsTo(Schema)).Select(edits => new CatalogPart { Edits = edits }),
+            .. PartsOf([.. start.Schema.EditsTo(Schema)]),
             .. start.Databases.Except(Databases).Chunk(NamesPerPart).Select(names => new CatalogPart { RemovedDatabases = { names } }),
             .. Databases.Except(start.Databases).Chunk(NamesPerPart).Select(names => new CatalogPart { Databases = { names } }),
         ];
@@ -60,10 +74,25 @@ internal sealed record Catalog(SchemaState Schema, ImmutableHashSet<string> Data
     public Catalog With(CatalogPart part)
     {
         Catalog start = part.IsReset ? Empty : this;
-        return new Catalog(start.Schema.With(Decode(part.Edits)), start.Databases.Except(part.RemovedDatabases).Union(part.Databases));
+        return new Catalog(start.Schema.With(EditsOf(part)), start.Databases.Except(part.RemovedDatabases).Union(part.Databases));
     }
 
     /// <summary>Returns the state records that make the changes of a part. The state log enumerates them under its lock.</summary>
-    public static IEnumerable<StateRecord> RecordsOf(CatalogPart part, StoredData stored) => Decode(part.Edits).Select(SchemaFile.RecordOf)
-        .Concat(part.RemovedDatabases.Select(name => DatabaseFile.RecordOf(name).AsRemoval())).Concat(stored.Databases.Additions(part.Databases));
+    public static IEnumerable<StateRecord> RecordsOf(CatalogPart part, StoredData stored)
+    {
+        List<SchemaEdit> edits = EditsOf(part);
+        return edits.Select(SchemaFile.RecordOf).Concat(ConfirmedDurations.RecordsOf(edits))
+            .Concat(part.RemovedDatabases.Select(name => DatabaseFile.RecordOf(name).AsRemoval())).Concat(stored.Databases.Additions(part.Databases));
+    }
+
+    private static List<SchemaEdit> EditsOf(CatalogPart part)
+    {
+        List<SchemaEdit> edits = Decode(part.Edits);
+        foreach (int index in part.Confirmed)
+        {
+            edits[index] = ConfirmedDurations.Confirm(edits[index]);
+        }
+
+        return edits;
+    }
 }

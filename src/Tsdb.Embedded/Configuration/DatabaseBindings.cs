@@ -13,7 +13,7 @@ internal static class DatabaseBindings
         Bind(StorageSettings.DataDirectory, (o, value) => o.DataDirectory = value);
         Bind(StorageSettings.Retention, (o, value) => o.Storage = o.Storage with { Retention = value });
         Bind(StorageSettings.RetentionGrace, (o, value) => o.Storage = o.Storage with { RetentionGrace = value });
-        Bind(StorageSettings.EnforceRetentionPolicies, (o, value) => o.Storage = o.Storage with { EnforceRetentionPolicies = value });
+        Bind(StorageSettings.EnforceRetentionPolicies, (o, value) => o.Storage = o.Storage.EnforcingPolicies(value));
         Bind(StorageSettings.MemtableBytes, (o, value) => o.Storage = o.Storage with { MemtableBytes = value });
         Bind(StorageSettings.MemtableAge, (o, value) => o.Storage = o.Storage with { MemtableAge = value });
         Bind(StorageSettings.ScrubInterval, (o, value) => o.Storage = o.Storage with { ScrubInterval = value });

@@ -87,9 +87,9 @@ internal static class StorageSettings
         "Storage:RetentionBytes", MinRetentionBytes,
         "Maximum disk space of the database. It includes the WAL and the room for flushes and compactions. The oldest blocks are deleted first.");
 
-    public static Setting<bool> EnforceRetentionPolicies { get; } = SettingTypes.Flag(
-        "Storage:EnforceRetentionPolicies", false,
-        "Expire data by the durations of InfluxQL retention policies. A policy can only shorten the retention that the other settings give its series.");
+    public static Setting<bool?> EnforceRetentionPolicies { get; } = SettingTypes.FlagOrAuto(
+        "Storage:EnforceRetentionPolicies",
+        "Expire data by the durations of InfluxQL retention policies. `auto` applies all except those that a release before 0.7.0 stored.");
 
     public static Setting<long> MaxExemplars { get; } = SettingTypes.Count(
         "Storage:MaxExemplars", "exemplars", Defaults.MaxExemplars, 0, 10_000_000,

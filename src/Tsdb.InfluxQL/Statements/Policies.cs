@@ -169,24 +169,30 @@ internal sealed class Policies(StatementContext context)
             changed = changed with { IsBase = true, Data = BaseData.Unassigned }; // the series of the database's clients continue
         }
 
-        bool isEnforced = context.Store.EnforcesDurations;
-        if (changed == before && policies.Contains(before) && isEnforced)
+        PolicyEnforcement enforcement = context.Store.PolicyEnforcement;
+        if (changed == before && policies.Contains(before) && before.IsEnforcedBy(enforcement))
         {
             return; // a repeated statement must not suspend an expiry that is in force
         }
 
         bool movesDefault = changed.IsDefault && !before.IsDefault && (changed.Data != BaseData.Unassigned || former?.Label is not "")
-            && (_schema.HasSeries(scope) || (isEnforced && scope.Schema.DeclaresPolicies(scope.Owner)));
-        bool changesExpiry = changed.DurationNs != before.DurationNs
-            && (isEnforced || (changed.Data != BaseData.Unassigned && _policies.HasData(scope, changed)));
-        if (adopts || movesDefault || changesExpiry)
+            && (_schema.HasSeries(scope) || (enforcement == PolicyEnforcement.All && scope.Schema.DeclaresPolicies(scope.Owner)));
+        bool changesDuration = changed.DurationNs != before.DurationNs;
+        if (adopts || movesDefault || (changesDuration && NeedsAdminForDuration(scope, before, changed)))
         {
             context.RequireAdmin();
         }
 
-        if (changed is { Data: BaseData.Unassigned, DurationNs: > 0 })
+        // A script that repeats the definition of an earlier release changes neither, and so starts no deletion.
+        bool assignsData = changed.Data == BaseData.Adopted && before.Data != BaseData.Adopted;
+        if (changesDuration || assignsData)
         {
-            context.Notes.Warn($"the duration of {changed.Name} expires nothing, because {PolicyReader.UnassignedNote(scope)}");
+            changed = changed with { IsConfirmed = changed is { DurationNs: > 0, Data: not BaseData.Unassigned } };
+        }
+
+        if (changed.DurationNs > 0 && WhyDurationIsIgnored(scope, changed) is { } reason)
+        {
+            context.Notes.Warn($"the duration of {changed.Name} expires nothing, because {reason}");
         }
 
         bool takesBase = changed.IsBase && changed.Data != BaseData.Unassigned;
@@ -198,6 +204,36 @@ internal sealed class Policies(StatementContext context)
         {
             context.ChangeSchema([.. entries.Select(policy => new SchemaChange(scope.CatalogName, policy))]);
         }
+    }
+
+    // A writer may give a duration to a policy that it creates, or to the autogen of a new database. It may not change one on which others rely.
+    private bool NeedsAdminForDuration(Scope scope, PolicyEntry before, PolicyEntry changed)
+    {
+        PolicyEnforcement enforcement = context.Store.PolicyEnforcement;
+        if (before.IsEnforcedBy(enforcement))
+        {
+            return true;
+        }
+
+        if (changed.Data == BaseData.Unassigned)
+        {
+            return false;
+        }
+
+        bool isUntouchedAutogen = before.Name == PolicyEntry.Autogen.Name && before.DurationNs == 0;
+        bool isDefined = scope.Schema.DeclaredPolicies.ContainsKey(before.Key) && !isUntouchedAutogen;
+        return (isDefined && enforcement != PolicyEnforcement.None) || _policies.HasData(scope, changed);
+    }
+
+    private string? WhyDurationIsIgnored(Scope scope, PolicyEntry policy)
+    {
+        if (policy.Data == BaseData.Unassigned)
+        {
+            return PolicyReader.UnassignedNote(scope);
+        }
+
+        bool awaitsConfirmation = !policy.IsConfirmed && context.Store.PolicyEnforcement == PolicyEnforcement.Confirmed;
+        return awaitsConfirmation ? "an earlier release stored it: change it, or set Storage:EnforceRetentionPolicies to true" : null;
     }
 
     private PolicyEntry Adopt(Scope scope, PolicyEntry[] policies, PolicyEntry policy) =>

@@ -24,6 +24,9 @@ internal sealed record PolicyEntry(string Name, long DurationNs, long ShardDurat
 
     public BaseData Data { get; init; }
 
+    /// <summary>True if the duration was set to be enforced. Releases before 0.7.0 ignored durations by default, so theirs may be wrong.</summary>
+    public bool IsConfirmed { get; init; }
+
     /// <summary>Identifies the policy in its schema.</summary>
     public string Key => IsQualified ? $"{Owner}/{Name}" : Name;
 
@@ -32,6 +35,9 @@ internal sealed record PolicyEntry(string Name, long DurationNs, long ShardDurat
 
     /// <summary>Returns the policy that a write names without declaring it: it has its own series, and keeps them forever.</summary>
     public static PolicyEntry Undeclared(string owner, string name) => (Autogen with { Name = name, IsDefault = false, IsBase = false }).OwnedBy(owner);
+
+    /// <summary>Returns true if a setting lets the duration apply.</summary>
+    public bool IsEnforcedBy(PolicyEnforcement enforcement) => enforcement >= (IsConfirmed ? PolicyEnforcement.Confirmed : PolicyEnforcement.All);
 
     public PolicyEntry OwnedBy(string owner) => this with { Owner = owner, IsQualified = owner.Length > 0 };
 }

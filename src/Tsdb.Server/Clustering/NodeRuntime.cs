@@ -7,6 +7,7 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Nodes;
+using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
@@ -218,6 +219,10 @@ internal sealed partial class NodeRuntime(
     [LoggerMessage(2, LogLevel.Information, "The primary has a longer retention: restarting to apply it")]
     private static partial void LogRetentionExtended(ILogger logger);
 
+    // The cluster takes each setting that it lacks from the first member that offers it. One without values must leave that to a member that has some.
+    private ClusterSetting[] OfferSettings() =>
+        [.. SettingPairs.ToSettings(SharedSettings.Of(stored.Preview(options)).Concat(registry.Current.ToSettings())).Where(own => own.Values.Count > 0)];
+
     private IClusterRole CreateRole(ClusterNode node) => options.Cluster.IsMember
         ? new ClusterMember(
             node,
@@ -232,9 +237,8 @@ internal sealed partial class NodeRuntime(
                 Zone = options.Cluster.Zone,
                 MinCopies = options.Cluster.MinCopies,
                 InitialNodes = options.Cluster.InitialNodes,
-                Settings = SettingPairs.ToSettings(
-                    SharedSettings.Of(stored.Preview(options)).Concat(registry.Current.ToSettings().Where(own => own.Values.Count > 0))),
-                StartupSettings = SharedSettings.All.Select(setting => setting.Key).ToHashSet(),
+                Settings = OfferSettings(),
+                StartupSettings = SharedSettings.All.Select(setting => setting.Key).Append(StoredPolicySetting.OffKey).ToHashSet(),
                 Version = ProductVersion.Text,
             },
             files,

@@ -1,4 +1,6 @@
 using Tsdb.Cluster.Placement;
+using Tsdb.Embedded.Configuration;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Clustering;
 
@@ -6,8 +8,8 @@ namespace Tsdb.Server.Clustering;
 internal static class SettingPairs
 {
     public static ClusterSetting[] ToSettings(IEnumerable<(string Key, IReadOnlyList<string> Values)> pairs) =>
-        [.. pairs.Select(pair => new ClusterSetting(pair.Key, pair.Values))];
+        [.. StoredPolicySetting.Write(pairs.Select(pair => new StoredSetting(pair.Key, pair.Values, []))).Select(one => new ClusterSetting(one.Key, one.Values))];
 
     public static (string Key, IReadOnlyList<string> Values)[] Of(IEnumerable<ClusterSetting> settings) =>
-        [.. settings.Select(setting => (setting.Name, setting.Values))];
+        [.. StoredPolicySetting.Read([.. settings.Select(one => new StoredSetting(one.Name, one.Values, []))]).Select(one => (one.Key, one.Values))];
 }

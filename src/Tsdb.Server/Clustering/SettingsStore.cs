@@ -90,7 +90,7 @@ internal sealed partial class SettingsStore(ServerOptions options, IFileSystem f
     {
         lock (_gate)
         {
-            byte[] content = Current.Encode();
+            byte[] content = StoredPolicySetting.Encode(Current);
             if (!content.AsSpan().SequenceEqual(files.TryReadWhole(_path)))
             {
                 StateFileTable.Settings.Replace(files, _own.DataDirectory, content);
@@ -136,7 +136,7 @@ internal sealed partial class SettingsStore(ServerOptions options, IFileSystem f
     {
         try
         {
-            return files.TryReadWhole(_path) is { } bytes ? SettingsFile.Decode(bytes, _path) : new SettingsFile([]);
+            return files.TryReadWhole(_path) is { } bytes ? StoredPolicySetting.Decode(bytes, _path) : new SettingsFile([]);
         }
         catch (CorruptionException)
         {

@@ -45,7 +45,7 @@ internal static class Settings
 
     public static Setting<long> ClusterInitialNodes { get; } = SettingTypes.Count(
         "Cluster:InitialNodes", "nodes", 2, 1, 1000,
-        "Nodes that a new cluster needs before it serves, so that a first node with a new disk accepts no writes alone. Set 1 for a cluster of one node.");
+        "Nodes that a new cluster needs before it serves. So a first node with a new disk accepts no writes alone. Set 1 for a cluster of one node.");
 
     public static Setting<bool> ClusterInit { get; } = SettingTypes.Flag(
         "Cluster:Init", false,

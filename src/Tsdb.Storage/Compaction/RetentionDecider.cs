@@ -134,7 +134,10 @@ internal sealed class RetentionDecider(
     private RetentionDecision Draft(RemovalPolicy policy, bool hasPolicies)
     {
         RetentionSettings settings = _refreshed ?? _own;
-        IEnumerable<RetentionScope> omitted = hasPolicies && settings.EnforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
+
+        // The limits are those of this node's own setting. If the cluster has since chosen to enforce fewer policies, none expires until the restart.
+        bool enforcesPolicies = hasPolicies && settings.Policies >= _own.Policies;
+        IEnumerable<RetentionScope> omitted = enforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
         long maxBytes = space.BlockLimit(settings.MaxBytes, IsOutOfSpace);
         long oversizeNs = Oversize(maxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.Last.OversizeThroughNs).Max();
         return new RetentionDecision(

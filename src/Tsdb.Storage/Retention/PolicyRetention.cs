@@ -14,11 +14,11 @@ namespace Tsdb.Storage.Retention;
 
 /// <summary>Expires samples and rollups by the durations of InfluxQL's retention policies, as rules that change at runtime. Safe for concurrent use.</summary>
 /// <remarks>A policy can only shorten the retention that the settings give its series.</remarks>
-/// <param name="isEnforced">False to only log that a duration has no effect.</param>
+/// <param name="enforcement">Which durations apply. The first of the others is logged.</param>
 /// <param name="history">Decides when the expired data is removed.</param>
 /// <param name="changes">Records each change of a duration.</param>
 /// <param name="log">The server log.</param>
-internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history, ChangeJournal changes, ILogger log) : IMaskOrigin
+internal sealed class PolicyRetention(PolicyEnforcement enforcement, RetentionHistory history, ChangeJournal changes, ILogger log) : IMaskOrigin
 {
     private readonly Lock _gate = new(); // guards changes
     private volatile HashSet<Limit> _limits = [];
@@ -26,7 +26,8 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
     private HashSet<Limit> _local = [];
     private bool _hasWarned;
 
-    public bool IsEnforced => isEnforced;
+    /// <summary>False if the settings turn all durations off.</summary>
+    public bool MayEnforce => enforcement != PolicyEnforcement.None;
 
     /// <summary>Returns the policies that have a duration.</summary>
     public static IEnumerable<Limit> FiniteIn(SchemaState state) =>
@@ -45,7 +46,8 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
             if (!_hasWarned && Array.Find(finite, limit => !Applies(limit)) is { } ignored)
             {
                 _hasWarned = true;
-                string reason = !isEnforced ? "EnforceRetentionPolicies is off"
+                string reason = !MayEnforce ? "EnforceRetentionPolicies is off"
+                    : !ignored.Policy.IsEnforcedBy(enforcement) ? "an earlier release stored it. To confirm it, set EnforceRetentionPolicies to true"
                     : ignored.Database.Length == 0 ? "its series have no label db to tell them from the others"
                     : "its series hold data of unknown policy, which ALTER RETENTION POLICY ... ADOPT assigns";
                 StorageLog.PolicyNotEnforced(log, ignored.Policy.Name, ignored.Database, reason);
@@ -67,7 +69,7 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
 
     /// <summary>The oldest timestamp that one policy of a database keeps now.</summary>
     public long OldestKeptNs(DatabaseSchema schema, string database, string label) =>
-        isEnforced && schema.DeclaredPolicies.Values.FirstOrDefault(policy => policy.Label == label) is { DurationNs: > 0 } found && Applies(database, found)
+        schema.DeclaredPolicies.Values.FirstOrDefault(policy => policy.Label == label) is { DurationNs: > 0 } found && Applies(database, found)
             ? OldestKeptNs(found)
             : long.MinValue;
 
@@ -100,7 +102,8 @@ internal sealed class PolicyRetention(bool isEnforced, RetentionHistory history,
     }
 
     // Without either label, the rule would also expire all that was written by other protocols.
-    private bool Applies(string database, PolicyEntry policy) => isEnforced && policy.Data != BaseData.Unassigned && (database.Length > 0 || !policy.IsBase);
+    private bool Applies(string database, PolicyEntry policy) =>
+        policy.IsEnforcedBy(enforcement) && policy.Data != BaseData.Unassigned && (database.Length > 0 || !policy.IsBase);
 
     private bool Applies(Limit limit) => Applies(limit.Database, limit.Policy);
 

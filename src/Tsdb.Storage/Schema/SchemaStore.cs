@@ -14,15 +14,19 @@ internal sealed class SchemaStore
     public SchemaStore(StateLog log, FieldRegistrar registrar, Action<SchemaState> onPoliciesChanged)
     {
         Registrar = registrar;
-        log.Observe(StateKind.Schema, records =>
+        log.Observe(StateKind.Schema, Apply);
+        log.Observe(StateKind.ConfirmedDuration, confirmations =>
+            Apply(confirmations.Select(confirmation => log.TableOf(StateKind.Schema).Find(confirmation.Tenant, confirmation.Key)).OfType<StateRecord>()));
+
+        void Apply(IEnumerable<StateRecord> records)
         {
-            SchemaEdit[] edits = [.. records.Select(SchemaFile.Read)];
+            SchemaEdit[] edits = [.. records.Select(record => ConfirmedDurations.Read(record, log))];
             _state = _state.With(edits);
             if (Array.Exists(edits, edit => edit.Change.Entry is PolicyEntry)) // the observer reads all tenants, which is too slow for each new field
             {
                 onPoliciesChanged(_state);
             }
-        });
+        }
     }
 
     public SchemaState State => _state;

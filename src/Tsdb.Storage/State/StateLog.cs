@@ -183,9 +183,11 @@ internal sealed class StateLog
         }
     }
 
+    // The observers run last, so that each finds the whole batch in the tables: that of a policy also reads its confirmation.
     private void Publish(IEnumerable<StateRecord> changes)
     {
-        foreach (IGrouping<StateKind, StateRecord> alike in changes.GroupBy(record => record.Kind))
+        ILookup<StateKind, StateRecord> byKind = changes.ToLookup(record => record.Kind);
+        foreach (IGrouping<StateKind, StateRecord> alike in byKind)
         {
             Tracked tracked = Track(alike.Key);
             Volatile.Write(ref tracked.Position, _position); // set first, so that a reader of the change waits for its durability
@@ -193,8 +195,11 @@ internal sealed class StateLog
             {
                 tracked.Table.Apply(record);
             }
+        }
 
-            tracked.Observers?.Invoke(alike);
+        foreach (IGrouping<StateKind, StateRecord> alike in byKind)
+        {
+            Track(alike.Key).Observers?.Invoke(alike);
         }
     }
 

@@ -66,7 +66,8 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender appender, I
     /// <inheritdoc/>
     protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
     {
-        IEnumerable<StateRecord> records = IfOpen(edits.Select(SchemaFile.RecordOf).Concat(SeparationMarkers.CopiesOf(edits)));
+        IEnumerable<StateRecord> records =
+            IfOpen(edits.Select(SchemaFile.RecordOf).Concat(ConfirmedDurations.RecordsOf(edits)).Concat(SeparationMarkers.CopiesOf(edits)));
         if (Array.Exists(edits, edit => edit.Change is { IsRemoval: true } or { Entry: PolicyEntry or FieldEntry }))
         {
             return stored.State.CommitAsync(records, cancellationToken); // a deletion or a retention

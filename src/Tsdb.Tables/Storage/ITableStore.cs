@@ -22,8 +22,8 @@ internal interface ITableStore
     /// <summary>True if <see cref="DatabaseResolver.Listed"/> includes each database that has written to shared series.</summary>
     bool ListsWrittenDatabases { get; }
 
-    /// <summary>Whether the durations of retention policies expire data.</summary>
-    bool EnforcesDurations { get; }
+    /// <summary>Which durations of retention policies expire data.</summary>
+    PolicyEnforcement PolicyEnforcement { get; }
 
     /// <summary>Resolves the names of databases.</summary>
     DatabaseResolver Databases { get; }

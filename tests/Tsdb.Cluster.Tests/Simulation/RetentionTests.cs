@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Tests.Following;
+using Tsdb.Cluster.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Time;
@@ -6,6 +7,7 @@ using Tsdb.Storage;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.State;
+using Tsdb.Storage.Tenants;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
@@ -58,6 +60,24 @@ public sealed class RetentionTests
         }
 
         static StateRecord Policy(int days) => SchemaFile.RecordOf(new(TenantId.Default, TypedData.Policy("raw", days * 86_400_000_000_000)));
+    }
+
+    [Test]
+    public void Policies_WithDefaultSettings_ApplyInAnotherGroupOnceConfirmed()
+    {
+        using var cluster = new SimulatedCluster(4, seed: 1, isSharded: true);
+        (StoredData home, StorageEngine other) = (StorageOf(cluster.Primary).Stored, StorageOf(cluster.Servers[3]));
+        var edit = new SchemaEdit(TenantId.Default, TypedData.Policy("raw", 86_400_000_000_000));
+
+        Assert.That(DaysAfter(edit), Is.Null);
+        Assert.That(DaysAfter(ConfirmedDurations.Confirm(edit)), Is.EqualTo(1));
+
+        int? DaysAfter(SchemaEdit change)
+        {
+            home.State.Write(Catalog.RecordsOf(Catalog.PartsOf([change]).Single(), home));
+            cluster.Run(TimeSpan.FromSeconds(3));
+            return other.Stored.Policies.ShortestOf(TenantId.Default)?.Days;
+        }
     }
 
     private static StorageEngine StorageOf(SimulatedServer server) => server.Running!.Database!.Storage;

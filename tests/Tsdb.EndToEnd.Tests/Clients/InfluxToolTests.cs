@@ -10,7 +10,7 @@ public sealed class InfluxToolTests
     {
         using var directory = new TemporaryDirectory();
         const string select = "SELECT * FROM gate GROUP BY *; SELECT * FROM week.gate; SHOW FIELD KEYS";
-        await PostAsync("/query?q=CREATE DATABASE tool; CREATE RETENTION POLICY week ON tool DURATION 7d REPLICATION 1", "");
+        await PostAsync("/query?q=CREATE DATABASE tool; CREATE RETENTION POLICY week ON tool DURATION INF REPLICATION 1", "");
         await PostAsync("/write?db=tool", "gate,side=[red]west state=\"two\nlines\",id=9007199254740993i,open=true 1700000000000000001");
         await PostAsync("/write?db=tool&rp=week", "gate level=2 1700000000000000001");
         string before = await PostAsync($"/query?db=tool&q={select}", "");

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Tsdb.Cluster.Placement;
 using Tsdb.Model.Errors;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
@@ -34,6 +35,8 @@ public sealed class SettingsStoreTests
         new("Storage:RetentionBytes", "1TiB", "1GiB"),
         new("Storage:RetentionGrace", "7d", "0s"),
         new("Storage:EnforceRetentionPolicies", "false", "true"),
+        new("Storage:EnforceRetentionPolicies", "false", "auto"),
+        new("Storage:EnforceRetentionPolicies", "auto", "true"),
         new("Storage:TierGrace", "7d", "10s"),
     ];
 
@@ -147,6 +150,17 @@ public sealed class SettingsStoreTests
         Store(Flags((Retention, "30d"))).Adopt([(Retention, ["1y"]), ("Access:Tokens", ["secret"])]);
 
         Assert.That(System.Text.Encoding.UTF8.GetString(_disk.ReadAllBytes(FilePath)), Is.EqualTo(FormatDocument.Fenced("```json SETTINGS\n")));
+    }
+
+    [TestCase("auto", "Storage:EnforceRetentionPolicies=false Storage:EnforceRetentionPolicies:Off=")]
+    [TestCase("true", "Storage:EnforceRetentionPolicies=true Storage:EnforceRetentionPolicies:Off=")]
+    [TestCase("false", "Storage:EnforceRetentionPolicies=false Storage:EnforceRetentionPolicies:Off=true")]
+    public void EnforceRetentionPolicies_InTheShardMap_HasAFormThatThePreviousReleaseReads(string value, string expected)
+    {
+        ClusterSetting[] stored = SettingPairs.ToSettings([("Storage:EnforceRetentionPolicies", [value])]);
+
+        Assert.That(string.Join(' ', stored.Select(setting => $"{setting.Name}={string.Concat(setting.Values)}")), Is.EqualTo(expected));
+        Assert.That(SettingPairs.Of(stored).Single().Values, Is.EqualTo(new[] { value }));
     }
 
     [Test]

@@ -73,7 +73,8 @@ public sealed class StoredMembershipTests : IDisposable
     {
         Store(("member", "2\n"), ("role.json", StandbyRole), ("startup.json", Golden));
 
-        Assert.That(Start(), Is.EqualTo(new ClusterOptions(Stored, Follow: null, Token: null) { IsMember = true, Zone = "rack-1", MinCopies = 3 }));
+        var expected = new ClusterOptions(Stored, Follow: null, Token: null) { IsMember = true, Zone = "rack-1", MinCopies = 3, InitialNodes = 1 };
+        Assert.That(Start(), Is.EqualTo(expected));
     }
 
     [TestCase("First.example.org", "first.example.org", 0)]

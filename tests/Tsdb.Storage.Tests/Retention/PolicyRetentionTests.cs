@@ -4,6 +4,8 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Schema;
+using Tsdb.Storage.State;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Storage.Tests.Schema;
 using Tsdb.Testing.Files;
@@ -49,17 +51,39 @@ public sealed class PolicyRetentionTests
         AssertCounts(unenforced, expected); // compaction has dropped the others
     }
 
-    [Test]
-    public async Task NotEnforced_KeepsEverythingAndLogsOnce()
+    [TestCase(true, "EnforceRetentionPolicies is off")]
+    [TestCase(false, "an earlier release stored it")]
+    public async Task Unconfirmed_KeepsEverythingAndLogsOnce(bool isOff, string reason)
     {
         using var log = new ListLoggerFactory();
-        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), time: Clock, logging: log);
+        StorageOptions options = isOff ? new() { EnforceRetentionPolicies = false } : new();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), options: options, time: Clock, logging: log);
         await DeclareAsync(harness);
         await WriteAsync(harness);
         await harness.Engine.CompactAsync(CancellationToken.None);
 
         AssertCounts(harness, [100, 100, 100, 100]);
-        Assert.That(log.Logger.Messages.Count(entry => entry.Message.Contains("EnforceRetentionPolicies is off", StringComparison.Ordinal)), Is.EqualTo(1));
+        Assert.That(log.Logger.Messages.Count(entry => entry.Message.Contains(reason, StringComparison.Ordinal)), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Confirmed_AppliesByDefaultAcrossRestarts_UntilAnEarlierReleaseChangesTheDuration()
+    {
+        var disk = new InMemoryFileSystem();
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, time: Clock))
+        {
+            await WriteAsync(harness);
+            await DeclareAsync(harness);
+            await harness.Engine.Tenant(TenantId.Default).Schema.ChangeAsync([Policy("a", "short", 5, isConfirmed: true)], CancellationToken.None);
+            AssertCounts(harness, [100, 6, 100, 100]);
+            byte[] record = StateCodec.Encode(harness.Engine.Stored.State.List(StateKind.ConfirmedDuration)).Single();
+            Assert.That(record, Is.EqualTo(FormatDocument.Bytes("hex confirmed duration")));
+        }
+
+        await using EngineHarness reopened = await EngineHarness.OpenAsync(disk, time: Clock);
+        AssertCounts(reopened, [100, 6, 100, 100]);
+        reopened.Engine.Stored.State.Write(SchemaFile.RecordOf(new SchemaEdit(TenantId.Default, Policy("a", "short", 2))));
+        AssertCounts(reopened, [100, 100, 100, 100]);
     }
 
     [Test]
@@ -75,8 +99,8 @@ public sealed class PolicyRetentionTests
         Assert.That((changes.RetentionHorizonNs(TenantId.Default), changes.RetentionHorizonNs(new TenantId(7))), Is.EqualTo((95 * HourNs, long.MinValue)));
     }
 
-    private static SchemaChange Policy(string database, string name, int hours) =>
-        new(database, PolicyEntry.Autogen with { Name = name, DurationNs = hours * HourNs, IsBase = name == "autogen" });
+    private static SchemaChange Policy(string database, string name, int hours, bool isConfirmed = false) =>
+        new(database, PolicyEntry.Autogen with { Name = name, DurationNs = hours * HourNs, IsBase = name == "autogen", IsConfirmed = isConfirmed });
 
     private static ValueTask DeclareAsync(EngineHarness harness) => harness.Engine.Tenant(TenantId.Default).Schema.ChangeAsync(
         [Policy("a", "autogen", 20), Policy("a", "short", 5), Policy("b", "autogen", 0), Policy("", "autogen", 1)], CancellationToken.None);

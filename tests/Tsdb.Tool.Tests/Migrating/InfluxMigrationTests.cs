@@ -105,6 +105,19 @@ public sealed class InfluxMigrationTests
     }
 
     [Test]
+    public async Task Import_PointsBeyondTheirDuration_AreKept()
+    {
+        await QueryAsync(Source, "", "CREATE DATABASE late WITH SHARD DURATION 1h NAME day");
+        await WriteAsync(Source, "late", "m v=1 1");
+        await QueryAsync(Source, "", "ALTER RETENTION POLICY day ON late DURATION 1d"); // InfluxDB deletes the shard up to 30 min later
+
+        string output = await _servers.ImportAsync(0, "");
+
+        Assert.That(output, Does.Contain("all counts are equal").And.Contain("stays unlimited"));
+        Assert.That((await QueryAsync(Target, "late", "SELECT v FROM m")).Text, Does.Contain("[1,1]"));
+    }
+
+    [Test]
     public async Task Import_OverlappingShardsWithOtherTypes_KeepsEachValue()
     {
         await QueryAsync(Source, "", "CREATE DATABASE overlap WITH SHARD DURATION 1h NAME p");

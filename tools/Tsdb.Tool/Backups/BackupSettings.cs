@@ -1,7 +1,7 @@
+using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Backups;
 
@@ -18,7 +18,7 @@ internal static class BackupSettings
         }
 
         IEnumerable<string> lines =
-            from setting in SettingsFile.Decode(content, path).Settings
+            from setting in StoredPolicySetting.Decode(content, path).Settings
             where setting.Key.StartsWith("Storage:", StringComparison.Ordinal)
             from value in setting.Values
             select $"  {setting.Key} = {value}";

@@ -5,7 +5,10 @@ namespace Tsdb.Tool.Migrating;
 /// <summary>Creates the source's databases, retention policies and continuous queries in the target.</summary>
 internal sealed class DefinitionCopier(QueryClient source, QueryClient target, MigrationLog log)
 {
+    private readonly List<Policy> _awaitingDurations = [];
+
     /// <summary>Creates a database and the policies that it lacks. Never changes a duration or the default of a database that has data.</summary>
+    /// <remarks>New policies are unlimited until <see cref="CopyDurationsAsync"/>: InfluxDB keeps points beyond a duration, which the target rejects.</remarks>
     public async Task CopyDatabaseAsync(string database, CancellationToken cancellationToken)
     {
         string name = QueryClient.Quote(database);
@@ -13,7 +16,7 @@ internal sealed class DefinitionCopier(QueryClient source, QueryClient target, M
         if (!(await target.QueryAsync("SHOW DATABASES", cancellationToken)).Any(row => database.Equals(row.Values[0])))
         {
             // The first default policy gets the series without a policy label, and no autogen is created beside it.
-            string first = policies is [var policy, ..] ? $" WITH {policy.Options} NAME {QueryClient.Quote(policy.Name)}" : "";
+            string first = policies is [var policy, ..] ? $" WITH {policy.ToUnlimited().Options} NAME {QueryClient.Quote(policy.Name)}" : "";
             await target.QueryAsync($"CREATE DATABASE {name}{first}", cancellationToken);
         }
 
@@ -28,22 +31,49 @@ internal sealed class DefinitionCopier(QueryClient source, QueryClient target, M
         {
             if (existing.FirstOrDefault(other => other.Name == policy.Name) is not { } present)
             {
-                present = policy with { IsDefault = policy.IsDefault && isEmpty };
+                present = policy.ToUnlimited() with { IsDefault = policy.IsDefault && isEmpty };
                 await target.QueryAsync($"CREATE {present.Definition}", cancellationToken);
             }
 
-            if (present.Duration == policy.Duration && (present.IsDefault || !policy.IsDefault))
+            bool hasOtherDuration = !present.IsUnlimited && present.Duration != policy.Duration;
+            if (hasOtherDuration || (policy.IsDefault && !present.IsDefault))
             {
-                continue;
+                if (!isEmpty)
+                {
+                    log.Fail($"{name} has data in the target, and another duration or default policy. To match the source, run: ALTER {policy.Definition}");
+                    continue;
+                }
+
+                present = policy.ToUnlimited();
+                await target.QueryAsync($"ALTER {present.Definition}", cancellationToken);
             }
 
-            if (isEmpty)
+            if (present.IsUnlimited && !policy.IsUnlimited)
             {
-                await target.QueryAsync($"ALTER {policy.Definition}", cancellationToken);
+                _awaitingDurations.Add(policy);
+            }
+        }
+    }
+
+    /// <summary>Sets each duration that expires none of the target's points, and lists the statements for the others.</summary>
+    /// <param name="hasAllPoints">If false, all are only listed: the next run would find its old points rejected.</param>
+    /// <param name="cancellationToken">Cancels the requests.</param>
+    public async Task CopyDurationsAsync(bool hasAllPoints, CancellationToken cancellationToken)
+    {
+        foreach (Policy policy in _awaitingDurations)
+        {
+            string statement = $"ALTER {policy.Definition}";
+            if (!hasAllPoints)
+            {
+                log.Warn($"Left for a run without --until and without errors: {statement}");
+            }
+            else if ((await target.QueryAsync($"SELECT * FROM {policy.Path}./.*/ WHERE time < now() - {policy.Duration} LIMIT 1", cancellationToken)).Count > 0)
+            {
+                log.Warn($"{policy.Path} stays unlimited, because it has points older than its duration. To delete them, run: {statement}");
             }
             else
             {
-                log.Fail($"{name} has data in the target, and another duration or default policy. To match the source, run: ALTER {policy.Definition}");
+                await TryRunAsync(statement, cancellationToken);
             }
         }
     }
@@ -64,17 +94,24 @@ internal sealed class DefinitionCopier(QueryClient source, QueryClient target, M
                 continue;
             }
 
-            try
-            {
-                await target.QueryAsync(statement, cancellationToken);
-                created++;
-            }
-            catch (HttpRequestException rejection) when (rejection.StatusCode is HttpStatusCode.OK or HttpStatusCode.BadRequest)
-            {
-                log.Fail(rejection.Message);
-            }
+            created += await TryRunAsync(statement, cancellationToken) ? 1 : 0;
         }
 
         return created;
+    }
+
+    // A rejected statement is an error of the migration, but does not keep the others from running.
+    private async Task<bool> TryRunAsync(string statement, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await target.QueryAsync(statement, cancellationToken);
+            return true;
+        }
+        catch (HttpRequestException rejection) when (rejection.StatusCode is HttpStatusCode.OK or HttpStatusCode.BadRequest or HttpStatusCode.Forbidden)
+        {
+            log.Fail(rejection.Message);
+            return false;
+        }
     }
 }

@@ -5,7 +5,7 @@ using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Migrating;
 
-/// <summary>Copies a running InfluxDB 1 or 2: databases and policies, then points, and after a comparison the continuous queries.</summary>
+/// <summary>Copies a running InfluxDB 1 or 2: databases and policies, then points, and after a comparison the continuous queries and durations.</summary>
 /// <param name="source">InfluxDB.</param>
 /// <param name="target">This server.</param>
 /// <param name="connect">Opens the target's write endpoint for a policy.</param>
@@ -36,7 +36,9 @@ internal sealed class InfluxMigration(
         string compared = comparison.Report(log, options.AllowsExtra);
         copied.Clear();
 
-        int queries = await definitions.CopyContinuousQueriesAsync(databases, options.Until is null && log.ErrorCount == 0, cancellationToken);
+        bool hasAllPoints = options.Until is null && log.ErrorCount == 0;
+        int queries = await definitions.CopyContinuousQueriesAsync(databases, hasAllPoints, cancellationToken);
+        await definitions.CopyDurationsAsync(hasAllPoints, cancellationToken);
         return $"{databases.Length} databases, {queries} continuous queries, {compared}; {log.ErrorCount} errors";
     }
 

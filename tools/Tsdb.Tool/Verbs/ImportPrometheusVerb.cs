@@ -67,7 +67,9 @@ internal static class ImportPrometheusVerb
         {
             TimeSeriesDatabaseOptions options = UnlockedDirectoryOption.ToDatabaseOptions(allowsUnlocked);
             ServerOption.RejectTenantForDirectory();
-            return new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(LocalDirectory.Parse(dataDirectory!), options, cancellationToken), stats);
+            string directory = LocalDirectory.Parse(dataDirectory!);
+            options.Storage = DirectorySettings.Apply(options.Storage, directory);
+            return new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(directory, options, cancellationToken), stats);
         }
 
         return new HttpMessageTarget(ServerConnection.Open(server, SendOptions.WriteTimeout), server, stats);
