@@ -28,7 +28,7 @@ internal static class Application
     {
         builder.Services.AddTimeSeriesDatabase(options => options.DataDirectory = Path.Combine(dataDirectory, "data")).AddTsdbMetrics();
         WebApplication app = builder.Build();
-        app.MapTsdb();
+        app.MapTsdb().AllowAnonymous();
         return app;
     }
 

@@ -11,8 +11,8 @@ namespace Microsoft.AspNetCore.Builder;
 public static class TsdbEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Serves the web UI and the read API (PromQL, InfluxQL, live queries, exports) under a path. Outside the Development environment only direct requests
-    /// from loopback are served, until <c>RequireAuthorization</c> or <c>AllowAnonymous</c> is called on the result or on an enclosing group.
+    /// Serves the web UI and the read API (PromQL, InfluxQL, live queries, exports) under a path. Call <c>RequireAuthorization</c> or
+    /// <c>AllowAnonymous</c> on the result or on an enclosing group. Without either, the routes serve only this machine, and only in Development.
     /// </summary>
     /// <param name="endpoints">The application, or a route group.</param>
     /// <param name="path">The path of the web UI, and the base URL of a Prometheus data source.</param>

@@ -17,7 +17,7 @@ public sealed class ApplicationTests : WebPageTest
     public async Task Application_WithItsOwnMetrics_HasWorkingPagesAndDashboards()
     {
         using var directory = new TemporaryDirectory();
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Development" });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRouting()
             .AddTimeSeriesDatabase(options => options.DataDirectory = directory.Path)

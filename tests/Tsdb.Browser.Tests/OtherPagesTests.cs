@@ -113,11 +113,11 @@ public sealed class OtherPagesTests : WebPageTest
         await Field("Tenant").SelectOptionAsync("shop");
         await Expect(Page.Locator(".example")).ToContainTextAsync("orders");
         await NavigateAsync("?page=server&tab=tokens");
-        string adminSecret = await CreateTokenAsync("boss", tenant: null);
+        string adminSecret = await CreateFirstTokenAsync("boss", directory["data/BOOTSTRAP_SECRET"]);
         string tenantSecret = await CreateTokenAsync("clerk", "shop");
         await CheckAppearanceAsync("tokens");
 
-        ExpectConsoleErrors("status of 401");
+        ExpectConsoleErrors("status of 401", "status of 403");
         await OpenAsync(address + "?query=orders");
         await SignInAsync("wrong");
         await Expect(Notice).ToContainTextAsync("The token is unknown or has been revoked.");
@@ -218,16 +218,31 @@ public sealed class OtherPagesTests : WebPageTest
         await Button("Sign in").ClickAsync();
     }
 
-    private async Task<string> CreateTokenAsync(string name, string? tenant)
+    private async Task<string> CreateFirstTokenAsync(string name, string secretFile)
+    {
+        await Button("New token").ClickAsync();
+        await Expect(Dialog.Locator("pre")).ToHaveTextAsync(Path.GetFullPath(secretFile));
+        await Field("Name").FillAsync(name);
+        await Field("Bootstrap secret").FillAsync("a guess…");
+        await Button("Create token").ClickAsync();
+        await Expect(Dialog).ToContainTextAsync("The bootstrap secret is wrong.");
+        await CheckAppearanceAsync("first-token");
+        await Field("Bootstrap secret").FillAsync((await File.ReadAllTextAsync(secretFile)).Trim());
+        return await SubmitTokenAsync(name);
+    }
+
+    private async Task<string> CreateTokenAsync(string name, string tenant)
     {
         await Button("New token").ClickAsync();
         await Field("Name").FillAsync(name);
-        if (tenant is not null)
-        {
-            await Dialog.Locator("[name=tenant]").FillAsync(tenant);
-        }
+        await Dialog.Locator("[name=tenant]").FillAsync(tenant);
+        return await SubmitTokenAsync(name);
+    }
 
+    private async Task<string> SubmitTokenAsync(string name)
+    {
         await Button("Create token").ClickAsync();
+        await Expect(Dialog).ToContainTextAsync("Token secret.");
         string secret = await Dialog.Locator("pre").InnerTextAsync();
         await Button("Close").ClickAsync();
         await Expect(Page.Locator("tbody")).ToContainTextAsync(name);

@@ -12,6 +12,9 @@ public abstract class WebPageTest : BrowserTest
     protected const string CpuQuery = "?query=rate(node_cpu_seconds_total[1m])" + HalfHour;
     protected const string RangeQueries = "**/api/v1/query_range";
 
+    /// <summary>The name of a website, which the browser resolves to 127.0.0.1.</summary>
+    protected const string ForeignName = "news.example";
+
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentQueue<string> _errors = [];
@@ -40,8 +43,11 @@ public abstract class WebPageTest : BrowserTest
 
     protected ILocator TimeRange => Field("Time range");
 
-    public override Task<BrowserTypeLaunchOptions?> LaunchOptionsAsync() =>
-        Task.FromResult<BrowserTypeLaunchOptions?>(new() { ExecutablePath = SampleServer.Chromium, Args = ["--disable-gpu", "--disable-quic"] });
+    public override Task<BrowserTypeLaunchOptions?> LaunchOptionsAsync() => Task.FromResult<BrowserTypeLaunchOptions?>(new()
+    {
+        ExecutablePath = SampleServer.Chromium,
+        Args = ["--disable-gpu", "--disable-quic", $"--host-resolver-rules=MAP {ForeignName} 127.0.0.1"],
+    });
 
     [TearDown]
     public async Task CheckConsoleAsync()

@@ -20,6 +20,7 @@ public sealed class ClusterAccessTests
     {
         await using var cluster = new ClusterHarness();
         ServerProcess first = await cluster.StartAsync(1);
+        first.AllowFirstToken();
         string adminToken = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
         first.Client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", adminToken); // needed to create a join token
         ServerProcess second = await cluster.StartAsync(2);
@@ -52,6 +53,7 @@ public sealed class ClusterAccessTests
         using var directory = new TemporaryDirectory();
         string address = $"127.0.0.1:{PeerProcess.FreePort()}";
         await using ServerProcess first = await ServerProcess.StartAsync(directory["1"], "--cluster-listen", address);
+        first.AllowFirstToken();
         string adminToken = await CreateAsync(first, null, "name=boss&allow=read,write,admin");
         string token = DataMember(await SendAsync(first, adminToken, "POST /api/v1/admin/cluster/token"), "token");
         await using ServerProcess standby = await ServerProcess.StartAsync(

@@ -36,7 +36,7 @@ public sealed class GuestApplicationTests
         app.MapGet("/promql", (ITsdb db, string q) => Try(() => db.QueryAsync(q)));
         app.MapGet("/influxql", (ITsdb db, string q) => Try(() => db.QueryInfluxQLAsync(q)));
         app.MapHealthChecks("/health");
-        app.MapTsdb();
+        app.MapTsdb().AllowAnonymous();
         await app.StartAsync();
         Console.Error.WriteLine(app.Urls.Single());
         await Console.In.ReadToEndAsync();

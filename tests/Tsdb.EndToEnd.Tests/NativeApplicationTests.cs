@@ -15,7 +15,7 @@ public sealed class NativeApplicationTests
         builder.Services.AddTimeSeriesDatabase(o => o.DataDirectory = "data")
             .AddTsdbMetrics(o => (o.Interval, o.ConfigureProvider) = (TimeSpan.FromMilliseconds(100), _ => { }));
         await using var app = builder.Build();
-        app.MapTsdb("/tsdb");
+        app.MapTsdb("/tsdb").AllowAnonymous();
         await app.StartAsync();
         app.Services.GetRequiredService<Tsdb.Embedded.TimeSeriesDatabase>().WriteLineProtocol("room value=21.5 1700000000000000000"u8);
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(app.Urls.First() + "/tsdb/") };

@@ -37,6 +37,7 @@ public sealed class TwoLineTests
         using Process app = Process.Start(new ProcessStartInfo("dotnet", ["bin/Debug/net10.0/shop.dll", "--urls", $"{client.BaseAddress}"])
         {
             WorkingDirectory = user.WorkingDirectory,
+            Environment = { ["ASPNETCORE_ENVIRONMENT"] = "Development" }, // as the launch profile of dotnet run sets it
         })!;
         try
         {

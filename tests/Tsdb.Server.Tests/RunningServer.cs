@@ -70,6 +70,9 @@ internal sealed class RunningServer : IAsyncDisposable
         services.Remove(opener);
     }, settings);
 
+    /// <summary>Lets <see cref="Client"/> create the first access token.</summary>
+    public void AllowFirstToken() => Testing.Processes.FirstToken.Allow(Client, DataDirectory);
+
     /// <summary>Posts line protocol.</summary>
     public async Task<Response> WriteAsync(string path, string lines, string? encoding = null) =>
         await WriteAsync(path, System.Text.Encoding.UTF8.GetBytes(lines), encoding);

@@ -46,16 +46,19 @@ internal sealed class ServerProcess : IDisposable
     public string AddTenant(string name, string limits = "")
     {
         using var connection = new Connection(Address);
-        _admin ??= Create("name=admin&allow=admin");
+        _admin ??= Create(new RequestHead(new Uri(Address, "/api/v1/admin/tokens?name=admin&allow=admin"), BootstrapHeaders()));
         if (limits.Length > 0)
         {
             connection.Expect(204, HeadOf($"/api/v1/admin/tenants?name={name}&{limits}", _admin), []);
         }
 
-        return Create($"name={name}&allow=read,write&tenant={name}");
+        return Create(HeadOf($"/api/v1/admin/tokens?name={name}&allow=read,write&tenant={name}", _admin));
 
-        string Create(string parameters) => connection.Expect(200, HeadOf($"/api/v1/admin/tokens?{parameters}", _admin), []).Split('"')
-            .First(text => text.StartsWith("tsdb_", StringComparison.Ordinal));
+        string Create(RequestHead head) => connection.Expect(200, head, []).Split('"').First(text => text.StartsWith("tsdb_", StringComparison.Ordinal));
+
+        // An earlier release, which is measured for comparison, has no such file.
+        string[] BootstrapHeaders() =>
+            [.. _directory.GetFiles("BOOTSTRAP_SECRET").Select(file => $"X-Tsdb-Bootstrap-Secret: {File.ReadAllText(file.FullName).Trim()}")];
     }
 
     /// <summary>Builds the request headers for a path, with a bearer token unless <paramref name="secret"/> is null.</summary>

@@ -41,7 +41,7 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
     /// <summary>Administers this node or its cluster.</summary>
     public static RoutePolicy ServerAdmin { get; } = new(AccessRights.Admin, RouteScope.Server, RouteForwarding.Never);
 
-    /// <summary>True for the route that creates access tokens, which a local caller may use without credentials while there are none.</summary>
+    /// <summary>True for the route that creates access tokens, which takes the bootstrap secret instead of credentials while there are none.</summary>
     public bool CreatesTokens { get; init; }
 
     /// <summary>True if a caller on this machine needs no credentials.</summary>

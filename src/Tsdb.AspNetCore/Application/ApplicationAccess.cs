@@ -2,14 +2,17 @@ using Microsoft.AspNetCore.Authorization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Application;
 
 /// <summary>Authorization in an application, which decides who may call. The <see cref="TsdbEndpointOptions"/> of a route decide what. Immutable.</summary>
-internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessPolicy
+internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousGuard anonymous, CsrfGuard csrf) : IAccessPolicy
 {
+    private const string Remedy = "Call RequireAuthorization or AllowAnonymous on the result of MapTsdb.";
+
     /// <summary>Returns the options of the <c>MapTsdb</c> call that a request's route belongs to.</summary>
     public static TsdbEndpointOptions OptionsOf(HttpContext context) => context.GetEndpoint()!.Metadata.GetRequiredMetadata<TsdbEndpointOptions>();
 
@@ -17,11 +20,9 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
     /// <exception cref="RequestException">The request is rejected.</exception>
     public void Check(HttpContext context)
     {
-        if (!environment.IsDevelopment() && !HasAuthorization(context.GetEndpoint()!.Metadata) && LocalRequests.WhyNotLocal(context) is { } reason)
+        if (!HasAuthorization(context.GetEndpoint()!.Metadata))
         {
-            throw new RequestException(
-                StatusCodes.Status403Forbidden,
-                $"Only local requests are served, and this one is not: {reason}. Call RequireAuthorization or AllowAnonymous on the result of MapTsdb.");
+            CheckWithoutPolicy(context);
         }
 
         var policy = RoutePolicy.Of(context);
@@ -62,4 +63,31 @@ internal sealed class ApplicationAccess(IHostEnvironment environment) : IAccessP
     // A fallback policy is no decision about these routes: it usually admits every customer who has signed in.
     private static bool HasAuthorization(EndpointMetadataCollection metadata) =>
         metadata.Any(item => item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData or IAllowAnonymous);
+
+    // In production even a request that looks local may be a visitor's: nginx with proxy_http_version 1.1 leaves no trace.
+    private void CheckWithoutPolicy(HttpContext context)
+    {
+        if (!environment.IsDevelopment())
+        {
+            throw AnonymousGuard.Rejection(context, $"Outside the Development environment, these routes need an authorization policy. {Remedy}");
+        }
+
+        if (RoutePolicy.Of(context).Permission == AccessRights.None) // a health endpoint
+        {
+            return;
+        }
+
+        if (LocalRequests.RemotePeerOf(context) is { } peer)
+        {
+            throw AnonymousGuard.Rejection(context, $"Without an authorization policy only this machine is served, and the request is from {peer}. {Remedy}");
+        }
+
+        anonymous.CheckUnstated(context, Remedy);
+
+        // Applications often allow any origin in development, and their CORS middleware would hand the response to the page.
+        if (context.Request.Headers.Origin.Count > 0)
+        {
+            csrf.Check(context.Request, "use these routes");
+        }
+    }
 }

@@ -34,13 +34,14 @@ internal sealed class ApplicationEndpoints
         ConfigurationReader reader = application.GetService<ConfigurationReader>() ?? new(application.GetService<IConfiguration>());
         EndpointOptions options = ApplicationSettings.Read(reader, engine);
         var host = new ApplicationDatabase(database, options);
-        var access = new ApplicationAccess(application.GetRequiredService<IHostEnvironment>());
         IHostApplicationLifetime lifetime = application.GetRequiredService<IHostApplicationLifetime>();
 
         var services = new ServiceCollection();
         services.AddSingleton(application.GetRequiredService<ILoggerFactory>()).TryAddSingleton(typeof(ILogger<>), typeof(Logger<>));
         services.AddSingleton(lifetime).AddSingleton(engine.TimeProvider).AddSingleton(engine.FileSystem).AddSingleton(engine.Query.Memory);
-        services.AddSingleton<IDatabaseHost>(host).AddSingleton<IClusterView>(host).AddSingleton<IAccessPolicy>(access).AddSingleton(access);
+        services.AddSingleton<IDatabaseHost>(host).AddSingleton<IClusterView>(host);
+        services.AddSingleton(application.GetRequiredService<IHostEnvironment>()).AddSingleton<ApplicationAccess>();
+        services.AddSingleton<IAccessPolicy>(provider => provider.GetRequiredService<ApplicationAccess>());
         services.AddSingleton<IEndpoint, ApplicationStatusEndpoints>();
         services.AddEndpoints(options);
         _services = services.BuildServiceProvider();

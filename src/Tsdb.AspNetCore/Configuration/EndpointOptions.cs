@@ -24,4 +24,7 @@ internal record EndpointOptions
 
     /// <summary>True if the ruler API is served.</summary>
     public virtual bool HasRulesApi => false;
+
+    /// <summary>The URL under which users reach the server; null unless it is configured.</summary>
+    public virtual Uri? ExternalUrl => null;
 }

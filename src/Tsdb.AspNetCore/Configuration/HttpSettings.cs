@@ -16,13 +16,13 @@ internal static class HttpSettings
         "Http:ShutdownTimeout", TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), "How long shutdown waits for requests in flight.");
 
     public static Setting<string> AllowedOrigin { get; } = SettingTypes.Text(
-        "Http:AllowedOrigin", "ORIGIN", "an origin such as https://grafana.example, * or none", "*",
-        "Origin that may call the query API from a browser (CORS). `*` allows any origin; `none` disables CORS.");
+        "Http:AllowedOrigin", "ORIGIN", "an origin such as https://grafana.example, * or none", "none",
+        "Origin whose pages may read through the query API (CORS). With `*`, any website that a user opens can read whatever needs no token.");
 
     public static Setting<string?> TrustedOrigins { get; } = new(
         "Http:TrustedOrigins", "ORIGIN", "an origin such as https://tsdb.example or a host name such as tsdb.example, or none", "none",
-        "Origin that may write and delete from a browser. Also list the host names under which a reverse proxy publishes this server. The web UI is always " +
-        "trusted at an IP address, `localhost` or the machine's name. Clients other than browsers are not affected.")
+        "Origin whose pages may read, write and delete. Also list the host names of this server, such as that of a reverse proxy. IP addresses, " +
+        "`localhost` and the machine's name need no entry.")
     {
         Default = null,
         Parse = WebOrigin.TryParse,

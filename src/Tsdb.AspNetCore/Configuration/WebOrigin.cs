@@ -24,4 +24,7 @@ internal static class WebOrigin
         origin = hasScheme ? url.GetLeftPart(UriPartial.Authority) : url.Authority;
         return true;
     }
+
+    /// <summary>Returns the host of a parsed origin: tsdb.example for <c>https://tsdb.example:8443</c>.</summary>
+    public static string HostOf(string origin) => new Uri(origin.Contains(SchemeEnd, StringComparison.Ordinal) ? origin : "http" + SchemeEnd + origin).Host;
 }

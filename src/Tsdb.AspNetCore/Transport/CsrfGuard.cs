@@ -7,8 +7,8 @@ namespace Tsdb.AspNetCore.Transport;
 /// <summary>CSRF protection: distinguishes cross-origin browser requests from those of the server's own pages and of non-browser clients. Immutable.</summary>
 /// <remarks>
 /// Browsers send <c>Origin</c> with every state-changing request, and pages cannot forge it. Matching the request's <c>Host</c> is not enough, because of DNS
-/// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, or one from
-/// <see cref="HttpSettings.TrustedOrigins"/>.
+/// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, that of its external URL, or one
+/// from <see cref="HttpSettings.TrustedOrigins"/>.
 /// </remarks>
 internal sealed class CsrfGuard
 {
@@ -23,7 +23,12 @@ internal sealed class CsrfGuard
     {
         _trusted = new HashSet<string>(options.Http.TrustedOrigins, StringComparer.OrdinalIgnoreCase);
         _isApplication = options.IsApplication;
-        _names.UnionWith(_trusted);
+        _names.UnionWith(_trusted.Select(WebOrigin.HostOf));
+        if (options.ExternalUrl is { } external)
+        {
+            _names.Add(external.Host);
+        }
+
         foreach (string name in new[] { Environment.MachineName, Dns.GetHostName() })
         {
             _names.Add(name);
@@ -35,12 +40,21 @@ internal sealed class CsrfGuard
     public bool IsTrusted(string origin) =>
         _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
 
+    /// <summary>Returns true for an IP address, and for a host name of this server.</summary>
+    public bool IsOwnName(string host) =>
+        _names.Contains(host) || IPAddress.TryParse(host, out _) || host.EndsWith("." + Localhost, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Throws unless the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
     /// <param name="request">The request.</param>
     /// <param name="action">The action to name in the error message.</param>
-    /// <exception cref="RequestException">The request is cross-origin.</exception>
+    /// <exception cref="RequestException">The request is cross-origin, or has the <see cref="ReadOnlyFeature"/>.</exception>
     public void Check(HttpRequest request, string action = "modify server state")
     {
+        if (request.HttpContext.Features.Get<ReadOnlyFeature>() is { } readOnly)
+        {
+            throw Rejection(readOnly.Reason);
+        }
+
         string origin = request.Headers.Origin.ToString();
         string site = request.Headers["Sec-Fetch-Site"].ToString(); // the relation between the page's origin and the target
         if (origin.Length == 0)
@@ -91,7 +105,4 @@ internal sealed class CsrfGuard
     private static bool IsAddressOf(HostString host, Uri page) =>
         host.HasValue && string.Equals(host.Host, page.Host, StringComparison.OrdinalIgnoreCase)
         && (host.Port ?? (page.IsDefaultPort ? page.Port : -1)) == page.Port;
-
-    private bool IsOwnName(string host) =>
-        _names.Contains(host) || IPAddress.TryParse(host, out _) || host.EndsWith("." + Localhost, StringComparison.OrdinalIgnoreCase);
 }

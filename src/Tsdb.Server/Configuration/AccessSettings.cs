@@ -11,8 +11,8 @@ internal static class AccessSettings
 
     public static Setting<AccessRights?> Anonymous { get; } = new(
         nameof(Anonymous), "NAME", "none, read, write or auto", "auto",
-        "Permissions without a token: `none`, `read`, `write` or `auto`. `write` includes `read`. `auto` allows everything until a token exists or OIDC is " +
-        "configured, or always with `AllowAnonymous`. Any other value also allows non-loopback addresses.")
+        "Permissions without a token: `none`, `read`, `write` or `auto`. `write` includes `read`. `auto` allows everything to direct requests from this " +
+        "machine, until a token exists or OIDC is configured. Any other value also allows non-loopback addresses.")
     {
         Default = null,
         Parse = (string text, out AccessRights? value) =>

@@ -12,6 +12,9 @@ internal sealed record ProviderOptions(Uri Authority, string Audience, string Ri
     /// <summary>The claim that contains the tenants.</summary>
     public required string TenantsClaim { get; init; }
 
+    /// <summary>True if the values for writing and administration also grant read permission.</summary>
+    public bool AllRolesRead { get; init; }
+
     /// <summary>The OAuth client ID; null if browser sign-in is disabled.</summary>
     public string? ClientId { get; init; }
 
@@ -32,6 +35,7 @@ internal sealed record ProviderOptions(Uri Authority, string Audience, string Ri
             reader.Get(ProviderSettings.AdminValue))
         {
             TenantsClaim = reader.Get(ProviderSettings.TenantsClaim),
+            AllRolesRead = !reader.IsSet(ProviderSettings.ReadValue), // an operator who names the readers means only them
             ClientId = reader.Get(ProviderSettings.ClientId),
             ClientSecret = reader.Get(ProviderSettings.ClientSecret),
             Scopes = reader.Get(ProviderSettings.Scopes),

@@ -25,7 +25,8 @@ internal static class ProviderSettings
         "Claim that holds a user's permissions. Examples are `roles`, `groups`, `scope` and `realm_access.roles`.");
 
     public static Setting<string> ReadValue { get; } = SettingTypes.Text(
-        "Oidc:Read", "VALUE", "a claim value, or *", "*", "Claim value that grants `read`. `*` grants it to every valid token.");
+        "Oidc:Read", "VALUE", "a claim value, or *", "tsdb-read",
+        "Claim value that grants `read`; `*` grants it to every valid token. Unless this is set, the values of `Oidc:Write` and `Oidc:Admin` grant it too.");
 
     public static Setting<string> WriteValue { get; } = SettingTypes.Text(
         "Oidc:Write", "VALUE", "a claim value", "tsdb-write", "Claim value that grants `write`.");

@@ -90,6 +90,9 @@ internal sealed record ServerOptions : EndpointOptions
     /// <inheritdoc/>
     public override bool HasRulesApi => Monitoring.HasRulesApi;
 
+    /// <inheritdoc/>
+    public override Uri? ExternalUrl => Monitoring.ExternalUrl;
+
     /// <summary>Reads and validates all settings.</summary>
     /// <exception cref="SettingException">A setting is invalid, unknown, or conflicts with another.</exception>
     public static ServerOptions Read(IReadOnlyList<SettingLayer> layers)

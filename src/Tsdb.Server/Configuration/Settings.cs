@@ -21,7 +21,7 @@ internal static class Settings
     };
 
     public static Setting<bool> AllowAnonymous { get; } = SettingTypes.Flag(
-        nameof(AllowAnonymous), false, "Allow listening on non-loopback addresses without authentication.");
+        nameof(AllowAnonymous), false, "Allow everything without a token, also on non-loopback addresses and through a proxy.");
 
     public static Setting<bool> InheritSettings { get; } = SettingTypes.Flag(
         "Storage:InheritSettings", true,

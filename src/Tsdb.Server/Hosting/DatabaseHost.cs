@@ -8,6 +8,7 @@ using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Query;
+using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Reads;
@@ -24,6 +25,7 @@ internal sealed partial class DatabaseHost(
     IClusterHost cluster,
     SettingsStore settings,
     TenantTable tenants,
+    BootstrapSecretFile bootstrapSecret,
     IFileSystem files,
     QueryMemory queryMemory,
     ActiveQueries activeQueries,
@@ -148,6 +150,7 @@ internal sealed partial class DatabaseHost(
             await cluster.PrepareAsync(_stopping.Token);
             if (!cluster.HasSamples)
             {
+                bootstrapSecret.Start();
                 await WaitForListenersAsync();
                 _opened.SetResult();
                 LogForwarding(logger);
@@ -164,6 +167,7 @@ internal sealed partial class DatabaseHost(
             _opening = database;
             await database.StartAsync(_stopping.Token);
             settings.TrySave(); // only now, since another server may have had the directory open
+            bootstrapSecret.Start(); // before the server is ready, at which a script reads the file
             await WaitForListenersAsync();
             activeQueries.OpenJournal(options.DataDirectory);
             tenants.Open(database);

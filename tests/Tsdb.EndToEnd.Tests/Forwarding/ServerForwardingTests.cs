@@ -142,6 +142,7 @@ public sealed class ServerForwardingTests
         await cluster.WaitUntilInSyncAsync();
         int primary = await cluster.FindPrimaryAsync();
         ServerProcess target = cluster.Servers[(primary % 3) + 1];
+        target.AllowFirstToken();
         target.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(target, "boss", "read,write,admin"));
         string token = await CreateTokenAsync(target, "first", "write");
         Task<ServerProcess> StartAsync() => ServerProcess.StartAsync(
@@ -222,7 +223,8 @@ public sealed class ServerForwardingTests
         await Site.UntilFailsAsync(source, "HTTP status 204, but not from a TsdbServer");
         File.Delete(_directory["sink"]);
         await Site.UntilFailsAsync(source, "HTTP status 502");
-        await using ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--listen", $"http://127.0.0.1:{targetPort}");
+        await using ServerProcess target = await ServerProcess.StartAsync(
+            _directory["target"], "--listen", $"http://127.0.0.1:{targetPort}", "--anonymous", "write");
         await Site.UntilSentAsync(source);
 
         await Exports.AssertEqualAsync(source, target, atLeast: 2000);

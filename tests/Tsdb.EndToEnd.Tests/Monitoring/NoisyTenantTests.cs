@@ -32,6 +32,7 @@ public sealed class NoisyTenantTests
         await using ServerProcess server = await ServerProcess.StartAsync(
             new ServerEnvironment(["env", $"DOTNET_GCHeapHardLimit={512_000_000:x}"], directory["socket"]), directory["data"], "--rules-api",
             "--anonymous", "write", "--prometheus-config", directory["prometheus.yml"], "--alertmanager-url", $"http://{receiver.Address}");
+        server.AllowFirstToken();
         string admin = await TokenAsync(null, "name=boss&allow=read,write,admin,rules");
         string lab = await TokenAsync(admin, "name=lab&allow=read,write,rules&tenant=lab");
         await SendAsync(lab, "/write", string.Concat(Enumerable.Range(0, 100_000).Select(pod => $"pod,name=checkout-worker-6d5f7c9b8-{pod:000000} ready=0\n")));

@@ -96,6 +96,7 @@ public sealed class MqttFaultTests
         string admin, shop;
         await using (ServerProcess denied = await Subscriber.StartAsync(_directory["data"], broker, [Topic], "--mqtt-token", "hunter2"))
         {
+            denied.AllowFirstToken();
             admin = await CreateTokenAsync(denied, "name=boss&allow=read,write,admin");
             denied.Client.DefaultRequestHeaders.Authorization = new("Bearer", admin);
             (await denied.Client.PostAsync("/api/v1/admin/tenants?name=shop", null)).EnsureSuccessStatusCode();

@@ -54,6 +54,7 @@ public sealed partial class RecordReleasedServer
         // The first run writes blocks, and its clean shutdown saves exemplars and usage.
         await using (ServerProcess server = await release.StartAsync(directory["data"]))
         {
+            server.AllowFirstToken();
             foreach ((string name, string grant) in ((string, string)[])
                 [("boss", "read,write,admin"), ("shop", "read,write,admin&tenant=shop"), ("ruler", "read,rules"), ("revoked", "read")])
             {

@@ -11,6 +11,7 @@ public sealed class AuditLogTests
     {
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
+        server.AllowFirstToken();
         using HttpResponseMessage first = await server.Client.PostAsync("/api/v1/admin/tokens?name=root&allow=read,write,admin", null);
         Assert.That(first.IsSuccessStatusCode, Is.True);
 
@@ -26,6 +27,7 @@ public sealed class AuditLogTests
         using var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
         await server.PostFormAsync("/api/v1/admin/tenants", ("name", "shop"));
+        server.AllowFirstToken();
         string secret = (await server.PostFormAsync("/api/v1/admin/tokens", ("name", "root"), ("allow", "admin"))).Data.GetProperty("secret").GetString()!;
 
         await server.PostFormAsync($"/api/v1/admin/tsdb/delete_series?tenant=shop&p={secret}", ("match[]", "up"));

@@ -31,7 +31,7 @@ public sealed class ProviderTokenTests
     public async Task Request_ProviderToken_HasPermissionsOfItsRoles()
     {
         DateTimeOffset later = DateTimeOffset.UtcNow.AddHours(1);
-        string reader = _provider.Issue("tsdb", later);
+        string reader = _provider.Issue("tsdb", later, "tsdb-read");
         string writer = _provider.Issue("tsdb", later, "tsdb-write");
         string admin = _provider.Issue("tsdb", later, "tsdb-admin");
 
@@ -41,6 +41,27 @@ public sealed class ProviderTokenTests
         Assert.That(await GetStatusAsync(HttpMethod.Post, "/write", writer), Is.EqualTo(204));
         Assert.That(await GetStatusAsync(HttpMethod.Post, Snapshot, writer), Is.EqualTo(403));
         Assert.That(await GetStatusAsync(HttpMethod.Post, Snapshot, admin), Is.EqualTo(200));
+    }
+
+    [TestCase(null, "", 403)]
+    [TestCase(null, "customer", 403)]
+    [TestCase(null, "tsdb-write", 200)]
+    [TestCase(null, "tsdb-admin", 200)]
+    [TestCase("*", "", 200)]
+    [TestCase("analyst", "analyst", 200)]
+    [TestCase("analyst", "tsdb-write", 403)]
+    public async Task Read_ProviderAccount_NeedsARole(string? readValue, string role, int status)
+    {
+        if (readValue is not null)
+        {
+            await _server.DisposeAsync();
+            _server = await RunningServer.StartAsync(("Oidc:Authority", _provider.Address), ("Oidc:Read", readValue));
+        }
+
+        Response response = await SendAsync(HttpMethod.Get, Query, IssueWith("{}", role.Length > 0 ? [role] : []));
+
+        Assert.That(response.Status, Is.EqualTo(status));
+        Assert.That(response.Text, Does.Contain(status == 200 ? "success" : $"granted by the value {readValue ?? "tsdb-read"} in the claim roles"));
     }
 
     [Test]
@@ -66,7 +87,7 @@ public sealed class ProviderTokenTests
     [Test]
     public async Task Request_KeyRotatedAndProviderUnreachable_Returns503()
     {
-        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1))), Is.EqualTo(200));
+        Assert.That(await GetStatusAsync(HttpMethod.Get, Query, IssueWith("{}", "tsdb-read")), Is.EqualTo(200));
         _provider.KeyId = "two";
         string token = _provider.Issue("tsdb", DateTimeOffset.UtcNow.AddHours(1));
         await _provider.DisposeAsync();

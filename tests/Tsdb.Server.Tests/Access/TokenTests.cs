@@ -16,6 +16,7 @@ public sealed class TokenTests
     {
         _server = await RunningServer.StartAsync();
         _client = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _server.Client.BaseAddress };
+        FirstToken.Allow(_client, _server.DataDirectory);
         _admin = await CreateAsync("root", "read,write,admin", token: null);
     }
 

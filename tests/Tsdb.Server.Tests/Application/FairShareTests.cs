@@ -32,7 +32,7 @@ public sealed class FairShareTests
 
         _app = await TestApplication.StartAsync(_ => { }, app =>
         {
-            app.MapTsdb("/tsdb", options => options.AllowWrites = true);
+            app.MapTsdb("/tsdb", options => options.AllowWrites = true).AllowAnonymous();
             app.MapGet("/work", () => Work(TimeSpan.FromMilliseconds(5)));
         });
         var random = new Random(TestSize.Seed);

@@ -38,7 +38,8 @@ public sealed class MapTsdbTests
                 app.MapTsdb("/open", options => options.AllowDashboardChanges = true).AllowAnonymous();
                 app.MapGroup("/ops").RequireAuthorization("ops").MapTsdb("/tsdb", options => options.AllowWrites = options.AllowAdmin = true);
                 app.MapFallback(() => "the application's page");
-            });
+            },
+            "Development");
         Assert.That(await _app.SendAsync("POST /ops/tsdb/write?db=home", "room,name=attic temperature=21.5", Operator), Is.EqualTo("204 "));
     }
 
@@ -78,13 +79,15 @@ public sealed class MapTsdbTests
     public async Task Request_OtherPaths_AreRedirectedOrRejected(string request, string expected) =>
         Assert.That(await _app.SendAsync(request), Does.StartWith(expected));
 
-    [TestCase(Remote)]
-    [TestCase("X-Forwarded-For: 203.0.113.7")]
-    [TestCase("Host: shop.example")]
-    public async Task Read_NotLocal_NeedsAPolicyOtherThanTheFallback(string header)
+    [TestCase(Remote, "RequireAuthorization")]
+    [TestCase("X-Forwarded-For: 203.0.113.7", "RequireAuthorization")]
+    [TestCase("Host: shop.example", "Http:TrustedOrigins")]
+    [TestCase("Origin: https://news.example", "Http:TrustedOrigins")]
+    public async Task Read_StrangerInDevelopment_NeedsAPolicyOtherThanTheFallback(string header, string remedy)
     {
-        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/labels", null, header), Does.StartWith("403").And.Contain("RequireAuthorization"));
+        Assert.That(await _app.SendAsync("GET /tsdb/api/v1/labels", null, header), Does.StartWith("403").And.Contain(remedy));
         Assert.That(await _app.SendAsync("GET /tsdb/", null, header), Does.StartWith("403"));
+        Assert.That(await _app.SendAsync("GET /tsdb/-/healthy", null, header), Does.StartWith("200"));
         Assert.That(await _app.SendAsync("GET /open/api/v1/labels", null, header), Does.StartWith("200"));
         Assert.That(await _app.SendAsync("GET /ops/tsdb/api/v1/labels", null, header), Does.StartWith("302").And.Contain("Login"));
         Assert.That(await _app.SendAsync("GET /ops/tsdb/api/v1/labels", null, header, Operator), Does.StartWith("200"));
@@ -93,7 +96,8 @@ public sealed class MapTsdbTests
     [Test]
     public async Task Write_ToDatabasesThatShareTheirSeries_SeparatesOnRequestAndIsOtherwiseLogged()
     {
-        await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true));
+        await using TestApplication app = await TestApplication.StartAsync(
+            _ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true).AllowAnonymous());
 
         Assert.That(await app.SendAsync("POST /tsdb/write?db=a&separate=true", "m v=7,s=\"own\" 1"), Is.EqualTo("204 "));
         Assert.That(await app.SendAsync("POST /tsdb/api/v2/write?bucket=a/autogen", "m v=8 2"), Is.EqualTo("204 "));
@@ -114,17 +118,20 @@ public sealed class MapTsdbTests
     public async Task RangeQuery_ConfiguredResolution_HasTheLimitOfTheServer()
     {
         await using TestApplication app = await TestApplication.StartAsync(
-            builder => builder.Configuration["Tsdb:Query:MaxPointsPerSeries"] = "10", host => host.MapTsdb());
+            builder => builder.Configuration["Tsdb:Query:MaxPointsPerSeries"] = "10", host => host.MapTsdb().AllowAnonymous());
 
         Assert.That(await app.SendAsync("GET /tsdb/api/v1/query_range?query=1&start=0&end=10&step=1"), Does.StartWith("200"));
         Assert.That(await app.SendAsync("GET /tsdb/api/v1/query_range?query=1&start=0&end=11&step=1"), Does.StartWith("400").And.Contain("of 10 points"));
     }
 
     [Test]
-    public async Task Read_NotLocalInDevelopment_IsServed()
+    public async Task Request_LocalOutsideDevelopment_NeedsAPolicy()
     {
-        await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb(), "Development");
-        Assert.That(await app.SendAsync("GET /tsdb/api/v1/labels", null, "X-Forwarded-For: 203.0.113.7"), Does.StartWith("200"));
+        await using TestApplication app = await TestApplication.StartAsync(_ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true));
+
+        Assert.That(await app.SendAsync("GET /tsdb/api/v1/labels"), Does.StartWith("403").And.Contain("RequireAuthorization or AllowAnonymous"));
+        Assert.That(await app.SendAsync("GET /tsdb/"), Does.StartWith("403"));
+        Assert.That(await app.SendAsync("POST /tsdb/write", "m v=1"), Does.StartWith("503"), "a sender keeps its samples");
     }
 
     [TestCase("POST /tsdb/write", "a b=1", "AllowWrites")]

@@ -23,7 +23,8 @@ public sealed class TsdbMetricsTests
     public async Task Export_EveryKindOfInstrumentAndTag_EqualsARealOtlpExport()
     {
         using var meter = new Meter("Shop.Compared", "1.2");
-        await using TestApplication receiver = await TestApplication.StartAsync(_ => { }, app => app.MapTsdb("/tsdb", options => options.AllowWrites = true));
+        await using TestApplication receiver = await TestApplication.StartAsync(
+            _ => { }, app => app.MapTsdb("/tsdb", options => options.AllowWrites = true).AllowAnonymous());
         await using TestApplication app = await StartAsync(meter, options => options.ConfigureProvider = Configure);
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder().AddMeter(meter.Name).AddOtlpExporter(otlp =>
             (otlp.Endpoint, otlp.Protocol) = (new Uri(receiver.Client.BaseAddress!, "/tsdb/v1/metrics"), OtlpExportProtocol.HttpProtobuf));
@@ -57,7 +58,7 @@ public sealed class TsdbMetricsTests
             host =>
             {
                 host.MapGet("/orders", () => "none");
-                host.MapTsdb();
+                host.MapTsdb().AllowAnonymous();
             });
         meter.CreateCounter<int>("shop.visits").Add(1);
         await app.SendAsync("GET /tsdb/api/v1/labels");
@@ -114,7 +115,7 @@ public sealed class TsdbMetricsTests
             (options.Interval, options.Meters[0]) = (Often, meter.Name);
             configure(options);
         }),
-        app => app.MapTsdb());
+        app => app.MapTsdb().AllowAnonymous());
 
     private static void Record(Meter meter)
     {

@@ -162,6 +162,6 @@ public sealed class UnusableDirectoryTests
         {
             app.MapGet("/", context => context.Response.WriteAsync("ok"));
             app.MapHealthChecks("/health");
-            app.MapTsdb();
+            app.MapTsdb().AllowAnonymous();
         });
 }

@@ -239,6 +239,21 @@ public sealed class ForwardingTests
         Assert.That(response.StatusCode, Is.EqualTo(status));
     }
 
+    [TestCase("SHOW+DATABASES", "curl/8.5.0", HttpStatusCode.Forbidden)]
+    [TestCase("SHOW+DATABASES", "Grafana/12.1.0", HttpStatusCode.OK)]
+    [TestCase("CREATE+DATABASE+relayed", "Grafana/12.1.0", HttpStatusCode.Forbidden)]
+    public async Task InfluxQl_ProxiedViaGateway_IsCheckedAsOnOneServer(string statement, string agent, HttpStatusCode status)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"/query?q={statement}")
+        {
+            Headers = { { "X-Forwarded-For", "192.0.2.7" }, { "User-Agent", agent } },
+        };
+
+        using HttpResponseMessage response = await _gateway.Server.Client.SendAsync(request);
+
+        Assert.That(response.StatusCode, Is.EqualTo(status));
+    }
+
     [Test]
     public async Task Write_NodesWithDifferentPathPrefixes_KeepsItsRoute()
     {

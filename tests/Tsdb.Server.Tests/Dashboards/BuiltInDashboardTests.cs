@@ -22,7 +22,7 @@ public sealed class BuiltInDashboardTests
             host =>
             {
                 host.MapGet("/once", () => "");
-                host.MapTsdb("/tsdb");
+                host.MapTsdb("/tsdb").AllowAnonymous();
             });
         await app.SendAsync("GET /once");
 
@@ -47,7 +47,7 @@ public sealed class BuiltInDashboardTests
             host =>
             {
                 host.MapGet("/failing", () => Results.StatusCode(500));
-                host.MapTsdb("/tsdb");
+                host.MapTsdb("/tsdb").AllowAnonymous();
             });
         Assert.That(() => throw new InvalidOperationException("counted by the runtime"), Throws.Exception);
         GC.Collect();

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Server.Hosting;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Tenants;
 
@@ -25,6 +26,7 @@ internal sealed class TenantHarness : IAsyncDisposable
     {
         var harness = new TenantHarness();
         await harness.OpenAsync(settings);
+        FirstToken.Allow(harness._client, harness.Server.DataDirectory);
         harness.Admin = await harness.TokenAsync("root", "read,write,admin");
         return harness;
     }

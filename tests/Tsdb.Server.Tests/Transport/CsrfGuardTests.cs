@@ -3,7 +3,7 @@ using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Tests.Transport;
 
-/// <summary>CSRF protection: cross-origin pages can read but not modify data. Same-origin pages and non-browser clients can do both.</summary>
+/// <summary>CSRF protection: pages of an allowed origin can read but not modify data. Same-origin pages and non-browser clients can do both.</summary>
 public sealed class CsrfGuardTests
 {
     private const string Evil = "http://evil.example";
@@ -18,8 +18,8 @@ public sealed class CsrfGuardTests
     private RunningServer _server = null!;
 
     [OneTimeSetUp]
-    public async Task StartAsync() =>
-        _server = await RunningServer.StartAsync(("Http:TrustedOrigins", "https://app.example"), ("Http:PathPrefix", "/tsdb"));
+    public async Task StartAsync() => _server = await RunningServer.StartAsync(
+        ("Http:TrustedOrigins", "https://app.example"), ("Http:AllowedOrigin", "*"), ("Http:PathPrefix", "/tsdb"), ("AllowAnonymous", "true"));
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();

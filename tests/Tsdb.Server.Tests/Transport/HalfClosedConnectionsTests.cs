@@ -8,7 +8,7 @@ public sealed class HalfClosedConnectionsTests
     private RunningServer _server = null!;
 
     [OneTimeSetUp]
-    public async Task StartAsync() => _server = await RunningServer.StartAsync();
+    public async Task StartAsync() => _server = await RunningServer.StartAsync(("AllowAnonymous", "true")); // or HTTP/1.0 would mean a proxy
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();

@@ -15,10 +15,12 @@ public sealed partial class ServerProcess : IAsyncDisposable
     private readonly TaskCompletionSource _errorsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Uri> _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly string? _dataDirectory;
     private IDisposable? _machine; // until the process has exited
 
     private ServerProcess(IEnumerable<string> arguments, ServerEnvironment? environment = null, string? dataDirectory = null)
     {
+        _dataDirectory = dataDirectory;
         string[] machine = [];
         if (dataDirectory is not null && environment?.ProgramDirectory is null) // earlier releases do not run on every machine
         {
@@ -121,6 +123,9 @@ public sealed partial class ServerProcess : IAsyncDisposable
 
     /// <summary>The peak resident memory of the process, in bytes.</summary>
     public long PeakMemoryBytes => HostOs.PeakMemoryBytes(_process);
+
+    /// <summary>Lets <see cref="Client"/> create the first access token.</summary>
+    public void AllowFirstToken() => FirstToken.Allow(Client, _dataDirectory!);
 
     /// <summary>Posts line protocol with nanosecond timestamps, without retries; returns the status code.</summary>
     public async Task<int> WriteOnceAsync(string lines)

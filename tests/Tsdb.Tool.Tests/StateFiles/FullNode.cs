@@ -92,6 +92,7 @@ internal sealed class FullNode(params string[] clusterFlags) : IDisposable
 
     private async Task UseEveryFeatureAsync(ServerProcess server)
     {
+        server.AllowFirstToken();
         string token = await SendAsync(server, "/api/v1/admin/tokens?name=boss&allow=read,write,admin,rules");
         _secret = JsonElement.Parse(token).GetProperty("data").GetProperty("secret").GetString();
         await SendAsync(server, "/api/v1/admin/tokens?name=till&allow=write&tenant=shop");

@@ -10,10 +10,10 @@ public sealed class TokenVerbTests
     private const string Create = "api/v1/admin/tokens?name=boss&allow=read,write,admin";
 
     [Test]
-    public async Task Create_ServerBehindAProxy_ReadsTheBootstrapSecret()
+    public async Task Create_FirstToken_ReadsTheBootstrapSecret()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess server = await ServerProcess.StartAsync(directory["dätä 1"], "--http-trusted-origins", "tsdb.example.org");
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["dätä 1"]);
 
         int exitCode = await TokenVerb.Create().Parse(["create", "boss", "--allow", "read,write,admin", "--server", $"{server.Client.BaseAddress}"])
             .InvokeAsync();

@@ -43,7 +43,7 @@ internal static class TokenResetVerb
         using LockedDirectory locked = DirectoryLock.TryAcquire(files, directory, allowsUnlocked, NullLogger.Instance) ?? throw inUse;
         using IDisposable? nodeLock = files.FileExists(nodeLockFile) ? files.TryLock(nodeLockFile) ?? throw inUse : null;
         new StateFileRepairer(locked, directory, console.WriteLine).Remove(StateFileTable.Tokens);
-        console.WriteLine("The access tokens are removed. Start the server with --anonymous none, or every client has full access until it has a token.");
+        console.WriteLine("The access tokens are removed. Start the server with --anonymous none, or any local user has full access until it has a token.");
         console.WriteLine(nodeLock is null ? "Then run tsdb token create." : "A cluster member or a standby gets the tokens of its cluster again.");
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.AspNetCore.Access.Guarding;
@@ -18,15 +19,59 @@ internal static class LocalRequests
     {
         HttpRequest request = context.Request;
         return context.Features.Get<ForwardedFeature>() is not null ? "another node forwarded it"
-            : context.Connection.RemoteIpAddress is { } peer && !IPAddress.IsLoopback(peer) ? $"it comes from {peer}"
+            : RemotePeerOf(context) is { } peer ? $"it comes from {peer}"
             : !IsLoopback(request.Host.Host) ? $"its Host is {request.Host}"
-            : request.Headers.Keys.FirstOrDefault(IsProxyHeader) is { } header ? $"it has the proxy header {header}"
-            : HttpProtocol.IsHttp10(request.Protocol) ? "it uses HTTP/1.0, as nginx does when it proxies" // by default it adds no header at all
-            : null;
+            : FindProxyTrace(request);
+    }
+
+    /// <summary>Returns the address of the peer if it is on another machine; otherwise null.</summary>
+    public static IPAddress? RemotePeerOf(HttpContext context) => context.Connection.RemoteIpAddress is { } peer && !IPAddress.IsLoopback(peer) ? peer : null;
+
+    /// <summary>Returns what shows that a request came through a proxy; null if nothing does.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="ignoredHeader">A proxy header that does not count.</param>
+    public static string? FindProxyTrace(HttpRequest request, string? ignoredHeader = null)
+    {
+        foreach ((string name, StringValues _) in request.Headers)
+        {
+            if (IsProxyHeader(name) && !name.Equals(ignoredHeader, StringComparison.OrdinalIgnoreCase))
+            {
+                return $"it has the proxy header {name}";
+            }
+        }
+
+        // With nothing but proxy_pass, nginx adds no header at all. Before release 1.29.7 it uses HTTP/1.0.
+        if (HttpProtocol.IsHttp10(request.Protocol))
+        {
+            return "it uses HTTP/1.0, as nginx does when it proxies";
+        }
+
+        // Later releases only remove the Connection header. Browsers always send one, so an operator who opens the published page learns of the problem.
+        bool isFromBrowser = request.Headers.AcceptLanguage.Count > 0 && HasBrowserAgent(request);
+        bool lacksConnection = HttpProtocol.IsHttp11(request.Protocol) && request.Headers.Connection.Count == 0;
+        return isFromBrowser && lacksConnection ? "it is a browser's request whose Connection header has been removed" : null;
+    }
+
+    /// <summary>Returns true if the User-Agent is a browser's. The web commands of PowerShell call themselves Mozilla too, and do not count.</summary>
+    public static bool HasBrowserAgent(HttpRequest request)
+    {
+        string agent = request.Headers.UserAgent.ToString();
+        return agent.StartsWith("Mozilla/", StringComparison.Ordinal) && !agent.Contains("PowerShell", StringComparison.Ordinal);
     }
 
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
-    private static bool IsProxyHeader(string name) => ProxyHeaders.Any(prefix => name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+    private static bool IsProxyHeader(string name)
+    {
+        foreach (string prefix in ProxyHeaders)
+        {
+            if (name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

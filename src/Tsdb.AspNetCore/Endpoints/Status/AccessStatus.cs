@@ -12,4 +12,6 @@ internal sealed record AccessStatus(
     [property: Description("False if the caller is restricted to specific tenants.")] bool WholeServer,
     [property: Description("True for a browser that signed in at the identity provider.")] bool SignedIn,
     [property: Description("True if browsers can sign in at /login.")] bool CanSignIn,
-    [property: Description("True if an access token can change the caller's permissions.")] bool AcceptsTokens);
+    [property: Description("True if an access token can change the caller's permissions.")] bool AcceptsTokens,
+    [property: Description("The file whose content the first token needs. Only for an administrator, and only while no token exists.")]
+    string? BootstrapSecretFile = null);

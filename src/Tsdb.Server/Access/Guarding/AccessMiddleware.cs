@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Server.Configuration;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
@@ -9,8 +10,12 @@ namespace Tsdb.Server.Access.Guarding;
 /// <summary>Authenticates a request and enforces the <see cref="RoutePolicy"/> of its route, before any of its body is read.</summary>
 internal sealed class AccessMiddleware(
     RequestDelegate next, AccessPolicy access, Authenticator authenticator, FirstTokenGuard firstToken, BrowserSignIn browsers,
-    AnonymousClients anonymousClients)
+    AnonymousClients anonymousClients, AnonymousGuard anonymous)
 {
+    private static readonly string ProxyRemedy =
+        $"Create a token on the server's machine (tsdb token create), or state what anonymous clients may do ({AccessSettings.Anonymous.Option} read or " +
+        $"write, or {Settings.AllowAnonymous.Option}).";
+
     /// <summary>Serves a request, whose endpoint is known.</summary>
     public Task InvokeAsync(HttpContext context)
     {
@@ -22,12 +27,31 @@ internal sealed class AccessMiddleware(
             return next(context);
         }
 
+        // A token can be created at any moment, and the request must be checked either as an anonymous one or for its credentials.
+        bool isEnforced = access.IsEnforced;
+        if (!isEnforced)
+        {
+            CheckOpenAccess(context);
+        }
+
         if (!access.HasTokens && !policy.CreatesTokens)
         {
             anonymousClients.Record(context);
         }
 
-        return access.IsEnforced || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
+        return isEnforced || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
+    }
+
+    private void CheckOpenAccess(HttpContext context)
+    {
+        if (access.IgnoreTokens)
+        {
+            anonymous.CheckStated(context);
+        }
+        else
+        {
+            anonymous.CheckUnstated(context, ProxyRemedy);
+        }
     }
 
     private async Task AuthorizeAsync(HttpContext context, RoutePolicy policy)
@@ -51,6 +75,10 @@ internal sealed class AccessMiddleware(
         {
             await RejectAsync(context, caller, policy);
             return;
+        }
+        else if (caller is null)
+        {
+            anonymous.CheckStated(context);
         }
 
         await next(context);

@@ -22,8 +22,7 @@ internal static class AccessSetup
         services.AddSingleton<IAccessPolicy>(provider => provider.GetRequiredService<AccessPolicy>());
         services.AddSingleton<AnonymousClients>();
         services.AddSingleton<FailedAuthThrottle>();
-        services.AddSingleton<FirstTokenGuard>();
-        services.AddHostedService(provider => provider.GetRequiredService<FirstTokenGuard>());
+        services.AddSingleton<BootstrapSecretFile>().AddSingleton<FirstTokenGuard>();
         services.AddSingleton<RegistryChanges>();
         services.AddHostedService(provider => provider.GetRequiredService<RegistryChanges>());
         if (options.Web is not null)

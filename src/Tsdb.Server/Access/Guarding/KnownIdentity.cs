@@ -41,6 +41,10 @@ internal sealed class KnownIdentity : ClaimsIdentity
 
         Rights = RightIfGranted(provider.ReadValue, AccessRights.Read) | RightIfGranted(provider.WriteValue, AccessRights.Write) | RightIfGranted(
             provider.AdminValue, AccessRights.Admin | AccessRights.Rules);
+        if (provider.AllRolesRead && Rights != AccessRights.None)
+        {
+            Rights |= AccessRights.Read;
+        }
 
         // A claim can go missing by accident, as when a user leaves their last team. Once tenants exist, that must not grant access to all of them.
         Scope = tenantsExist && tenants.Length == 0 ? TenantScope.Default : TenantScope.Of(tenants, Rights);

@@ -38,7 +38,7 @@ internal static class RequestHead
 
         // Only this node knows its own origins, so it makes the cross-origin check. The primary needs the result for routes whose parameters decide whether
         // they change data.
-        if (IsCrossOrigin(context))
+        if (MayOnlyRead(context))
         {
             headers.Add(new(FetchSite, "cross-site"));
         }
@@ -81,9 +81,10 @@ internal static class RequestHead
         return features;
     }
 
-    private static bool IsCrossOrigin(HttpContext context)
+    private static bool MayOnlyRead(HttpContext context)
     {
-        if (context.Request.Headers.Origin.Count == 0 && !context.Request.Headers.ContainsKey(FetchSite))
+        bool isFromBrowser = context.Request.Headers.Origin.Count > 0 || context.Request.Headers.ContainsKey(FetchSite);
+        if (!isFromBrowser && context.Features.Get<ReadOnlyFeature>() is null)
         {
             return false;
         }

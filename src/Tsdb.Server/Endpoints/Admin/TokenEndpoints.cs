@@ -29,8 +29,7 @@ internal sealed class TokenEndpoints(RegistryStore registry, RegistryChanges cha
         routes.MapAdmin(Path, CreateAsync, policy: RoutePolicy.ServerAdmin with { CreatesTokens = true }).Documented(
             "Administration",
             "Creates a token",
-            "The secret is returned only once. The first token must be requested from the server's own host, needs no credentials, and enables " +
-            "authentication for all clients. If an identity provider or a proxy is configured, that request must also send the content of the file " +
+            "The secret is returned only once. The first token enables authentication for all clients. Its request needs the content of the file " +
             $"{BootstrapSecret.FileName} in the data directory, in the header {BootstrapSecret.Header}.",
             name,
             new DocumentedParameter("allow", "Comma-separated permissions: read, write, admin, rules.") { IsRequired = true },

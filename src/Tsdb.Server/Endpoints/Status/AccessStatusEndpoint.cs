@@ -6,13 +6,14 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Access.Guarding;
+using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Endpoints.Status;
 
 /// <summary><c>/api/v1/status/access</c>: the caller's identity, permissions and tenants.</summary>
-internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tenants, BrowserSignIn browsers) : IEndpoint
+internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tenants, BrowserSignIn browsers, BootstrapSecretFile bootstrapSecret) : IEndpoint
 {
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes) => routes
@@ -24,15 +25,18 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
     {
         TenantScope scope = access.ScopeOf(context);
         string[] names = [.. from tenant in tenants.All where !tenant.IsBeingDeleted && scope.Includes(tenant.Name) select tenant.Name];
+        AccessRights rights = access.RightsOf(context);
+        bool canCreateFirstToken = !access.HasTokens && rights.HasFlag(AccessRights.Admin) && scope.IsAll;
         var status = new AccessStatus(
             context.User.Identity?.Name,
-            AccessRightsText.Of(access.RightsOf(context)),
+            AccessRightsText.Of(rights),
             context.Request.NamedTenant() is { } named && names.Contains(named) ? named : names.FirstOrDefault(scope.Names[0]),
             names,
             access.CanReadServerStatus(context),
             context.User.Identity?.AuthenticationType == BrowserSignIn.CookieScheme,
             browsers.IsEnabled,
-            access.IsEnforced && access.HasTokens);
+            access.IsEnforced && access.HasTokens,
+            canCreateFirstToken ? bootstrapSecret.FullPath : null);
         return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);
     }
 }

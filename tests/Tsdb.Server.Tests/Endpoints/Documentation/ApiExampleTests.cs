@@ -41,6 +41,7 @@ public sealed class ApiExampleTests
         await using ServerProcess server = await ServerProcess.StartAsync(
             directory["data"], "--otlp-listen", "none", "--allow-anonymous", "--query-timeout", "1h", "--cluster-init", "--cluster-initial-nodes=1",
             "--cluster-listen", PeerProcess.FreeClusterAddress(), "--prometheus-config", directory["prometheus.yml"], "--storage-tier-url", directory["tier"]);
+        server.AllowFirstToken();
         Client = server.Client;
         Document = await ApiDocument.OfAsync(Client);
 

@@ -200,6 +200,7 @@ public sealed class TableCorrectionTests
     {
         await using RunningServer server = await RunningServer.StartAsync();
         await server.WriteAsync($"/api/v1/import/table?{Table}&timezone=UTC", First);
+        server.AllowFirstToken();
         await UseTokenAsync("name=root&allow=read,write,admin");
         await UseTokenAsync("name=device&allow=write");
 

@@ -48,6 +48,7 @@ public sealed class UdpTests
         string secret;
         await using (RunningServer anonymous = await RunningServer.StartLoggedAsync(logging, Listen, data))
         {
+            anonymous.AllowFirstToken();
             secret = (await anonymous.PostFormAsync("/api/v1/admin/tokens?name=root&allow=read,write,admin")).Data.GetProperty("secret").GetString()!;
             anonymous.Client.DefaultRequestHeaders.Authorization = new("Bearer", secret);
             await SendAsync(anonymous, "m value=1 1", "m value=2 2");

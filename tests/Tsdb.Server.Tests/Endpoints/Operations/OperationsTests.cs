@@ -75,13 +75,13 @@ public sealed class OperationsTests
     }
 
     [Test]
-    public async Task Options_QueryApi_ReturnsCorsHeaders()
+    public async Task Options_QueryApi_AllowsNoOriginByDefault()
     {
         using var request = new HttpRequestMessage(HttpMethod.Options, "/api/v1/query");
         request.Headers.Add("Origin", "https://grafana.example");
         Response response = await Response.OfAsync(await _server.Client.SendAsync(request));
         Assert.That(response.Status, Is.EqualTo(204));
-        Assert.That(response.Header("Access-Control-Allow-Origin"), Is.EqualTo("*"));
+        Assert.That(response.Header("Access-Control-Allow-Origin"), Is.Null);
     }
 
     [Test]

@@ -27,6 +27,7 @@ public sealed class StreamAccessTests
     public async Task Stream_TokenRevokedOrExpired_EndsWithoutFurtherResults([Values] StreamTransport transport, [Values] bool expires)
     {
         await using StreamHarness harness = await StreamHarness.StartAsync();
+        harness.Server.AllowFirstToken();
         harness.Server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(harness, "name=root&allow=read,write,admin"));
         using HttpClient reader = harness.ClientWith("Authorization", $"Bearer {await CreateTokenAsync(harness, "name=reader&allow=read&expires=1h")}");
         await using LiveClient client = harness.Watch(transport, "1", client: reader);

@@ -40,10 +40,16 @@ export function requestHeaders(secret: string | undefined): Headers {
   return headers;
 }
 
-export async function send(method: string, path: string, parameters: Parameters | Blob = {}, signal?: AbortSignal, secret = token.peek()): Promise<Response> {
+export async function send(
+  method: string,
+  path: string,
+  parameters: Parameters | Blob = {},
+  signal?: AbortSignal,
+  secret = token.peek(),
+  headers = requestHeaders(secret),
+): Promise<Response> {
   const form = new URLSearchParams(Object.entries(parameters).flatMap(([name, values]) => [values ?? []].flat().map((value) => [name, String(value)])));
   const hasBody = method === "POST" || method === "PUT";
-  const headers = requestHeaders(secret);
   const url = `${serverUrl}/${path}${hasBody || !form.size ? "" : `?${form}`}`;
   const response = await fetch(url, { method, headers, signal, body: parameters instanceof Blob ? parameters : hasBody ? form : undefined }).catch(() => {
     throw serverUnreachable();

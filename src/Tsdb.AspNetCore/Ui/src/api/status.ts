@@ -12,6 +12,7 @@ export interface Access {
   signedIn: boolean;
   canSignIn: boolean;
   acceptsTokens: boolean;
+  bootstrapSecretFile?: string;
 }
 
 export interface Tenant {

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { call, get } from "../../api/client";
+import { call, get, requestHeaders, send } from "../../api/client";
 import { access, readAccess } from "../../api/status";
 import { setToken } from "../../api/token";
 import { utc } from "../../state/url";
@@ -83,15 +83,19 @@ export function Tokens() {
   );
 }
 
+async function createFirstToken(name: string, bootstrapSecret: string): Promise<CreatedToken> {
+  const headers = requestHeaders(undefined);
+  headers.set("X-Tsdb-Bootstrap-Secret", encodeURIComponent(bootstrapSecret)); // a header cannot hold all that a user may paste
+  const response = await send("POST", `api/v1/${path}`, { name, allow: permissions.join() }, undefined, undefined, headers);
+  return (await response.json()).data;
+}
+
 function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => void }) {
   const [newToken, setNewToken] = useState<CreatedToken>();
-  const create = async ({ name, allow, expires, tenant }: Record<string, string>) => {
-    const response = await call<CreatedToken>("POST", path, {
-      name,
-      allow: isFirst ? permissions.join() : allow,
-      expires: expires || undefined,
-      tenant: tenant?.replaceAll(" ", "") || undefined,
-    });
+  const create = async ({ name, allow, expires, tenant, bootstrapSecret }: Record<string, string>) => {
+    const response = isFirst
+      ? await createFirstToken(name!, bootstrapSecret!)
+      : await call<CreatedToken>("POST", path, { name, allow, expires: expires || undefined, tenant: tenant?.replaceAll(" ", "") || undefined });
     setNewToken(response);
 
     // Otherwise the sign-in form would replace the secret before the user could copy it.
@@ -114,7 +118,14 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
     <Form action="Create token" onSubmit={create}>
       <Field label="Name" name="name" required />
       {isFirst ? (
-        <Notice kind="warning">The first token is your admin token and has all permissions. Creating it enables authentication for all clients.</Notice>
+        <>
+          <Field label="Bootstrap secret" name="bootstrapSecret" placeholder="tsdb_bootstrap_…" required />
+          <Snippet
+            title="The secret is in this file on the server. Read it as root or as the server's user."
+            text={access.value?.bootstrapSecretFile ?? "BOOTSTRAP_SECRET in the data directory"}
+          />
+          <Notice kind="warning">The first token is your admin token and has all permissions. Creating it enables authentication for all clients.</Notice>
+        </>
       ) : (
         <>
           <fieldset class="row">

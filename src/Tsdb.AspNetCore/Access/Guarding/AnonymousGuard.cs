@@ -1,0 +1,91 @@
+using Microsoft.AspNetCore.Http.Features;
+using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport;
+using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Storage.StateFiles.Formats;
+
+namespace Tsdb.AspNetCore.Access.Guarding;
+
+/// <summary>Keeps the visitors of a proxy, and pages under a foreign host name, from using anonymous access. Immutable.</summary>
+/// <remarks>
+/// The page of news.example can let that name resolve to 127.0.0.1 (DNS rebinding). Its requests are then of the same origin, so only their Host gives them
+/// away. A request that another node forwards has neither a Host nor proxy headers, and passes: the node that the client called has checked it.
+/// </remarks>
+internal sealed class AnonymousGuard(CsrfGuard csrf)
+{
+    private const string ForwardedFor = "X-Forwarded-For";
+
+    private static readonly TimeSpan SenderRetryDelay = TimeSpan.FromSeconds(10);
+
+    // Nobody can register a name with one of these endings.
+    private static readonly string[] PrivateDomains = [".internal", ".local", ".localdomain", ".home.arpa"];
+
+    /// <summary>Checks a request where nobody has said who may call, so that access is meant for this machine.</summary>
+    /// <param name="context">The request.</param>
+    /// <param name="remedy">A sentence that says how to admit the clients of a proxy.</param>
+    /// <exception cref="RequestException">The request shows a proxy, or has a foreign host name.</exception>
+    public void CheckUnstated(HttpContext context, string remedy)
+    {
+        HttpRequest request = context.Request;
+        AccessRights needed = RoutePolicy.Of(context).Permission;
+
+        // Grafana's data source proxy adds the address of its user. It gets what its data sources need: reading, and the ruler API where that is turned on.
+        bool isRelayedByGrafana = needed is AccessRights.Read or AccessRights.Rules && request.Headers.ContainsKey(ForwardedFor) && IsGrafana(request);
+        if (LocalRequests.FindProxyTrace(request, isRelayedByGrafana ? ForwardedFor : null) is { } trace)
+        {
+            throw Rejection(context, $"Anonymous requests through a proxy are not served, and this is one: {trace}. {remedy}");
+        }
+
+        CheckHost(context);
+        if (isRelayedByGrafana && needed == AccessRights.Read)
+        {
+            context.Features.Set(new ReadOnlyFeature($"An anonymous request that Grafana relays may only read. {remedy}"));
+        }
+    }
+
+    /// <summary>Checks a request where anonymous access is stated. Other clients than browsers may use any name, such as that of a container.</summary>
+    /// <exception cref="RequestException">A browser uses a foreign host name.</exception>
+    public void CheckStated(HttpContext context)
+    {
+        bool isBrowser = LocalRequests.HasBrowserAgent(context.Request) || context.Request.Headers.Origin.Count > 0;
+
+        // Under a rebound name, the browser would not have accepted the server's certificate.
+        bool isEncrypted = context.Features.Get<ITlsConnectionFeature>() is not null;
+
+        // A page writes with an Origin header, which CsrfGuard checks. A device that merely calls itself Mozilla must not lose its samples.
+        bool isWrite = RoutePolicy.Of(context).Permission == AccessRights.Write;
+        if (isBrowser && !isEncrypted && !isWrite)
+        {
+            CheckHost(context);
+        }
+    }
+
+    /// <summary>Returns the error for a caller that only a setting can admit. A sender gets 503, because Prometheus drops its samples after a 403.</summary>
+    public static RequestException Rejection(HttpContext context, string message) =>
+        RoutePolicy.Of(context).Permission == AccessRights.Write && context.Request.Headers.Origin.Count == 0
+            ? new(StatusCodes.Status503ServiceUnavailable, message, SenderRetryDelay)
+            : new(StatusCodes.Status403Forbidden, message);
+
+    // A visitor of a proxy can send Grafana's headers too, but cannot remove the "Connection: close" that many proxies add. Grafana sends no such header.
+    private static bool IsGrafana(HttpRequest request)
+    {
+        bool namesGrafana = request.Headers.UserAgent.ToString().StartsWith("Grafana/", StringComparison.Ordinal)
+            || request.Headers.ContainsKey("X-Grafana-Referer"); // its user agent is a setting
+        return namesGrafana && request.Headers.Connection.Count == 0;
+    }
+
+    private static bool CanBeWebsite(string host) =>
+        host.Contains('.', StringComparison.Ordinal) && !PrivateDomains.Any(domain => host.EndsWith(domain, StringComparison.OrdinalIgnoreCase));
+
+    private void CheckHost(HttpContext context)
+    {
+        string host = context.Request.Host.Host.TrimEnd('.');
+        if (!csrf.IsOwnName(host) && CanBeWebsite(host))
+        {
+            throw Rejection(
+                context,
+                $"Anonymous request rejected: {host} is not a known host name of this server. If it is one, add it to {HttpSettings.TrustedOrigins.Key} " +
+                $"({HttpSettings.TrustedOrigins.Option} {host}).");
+        }
+    }
+}
