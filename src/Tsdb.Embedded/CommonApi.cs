@@ -5,7 +5,6 @@ using Tsdb.Model.Operations;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query;
-using Tsdb.Query.Errors;
 using Tsdb.Query.Results;
 
 namespace Tsdb.Embedded;
@@ -49,11 +48,6 @@ internal static class CommonApi
         SharedNames.Advise(database, name);
         using MemoryAccount memory = OpenCopyAccount(database);
         memory.Take(result.Statements.SelectMany(statement => statement.Series).Sum(series => series.RowCount * (series.Columns.Count + 1L)) * CopyBytes);
-        if (result.Statements.FirstOrDefault(statement => statement.Error is not null) is { } failed)
-        {
-            throw new QueryExecutionException(failed.Error!);
-        }
-
         TsdbTable[] tables = [.. result.Statements.SelectMany((statement, index) => statement.Series.Select(series => TableOf(index, series)))];
         string[] warnings = [.. result.Statements.SelectMany(statement => statement.Warnings)];
         string[] hints = [.. result.Statements.SelectMany(statement => statement.Hints)];

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Statements;
 using Tsdb.Model.Schema;
+using Tsdb.Query.Errors;
 
 namespace Tsdb.Embedded;
 
@@ -14,8 +15,9 @@ public static class InfluxQLExtensions
     /// <param name="query">One or more statements, separated by semicolons.</param>
     /// <param name="parameters">The bound parameters and other options. The database defaults to <c>tsdb</c>, which holds what the library writes.</param>
     /// <param name="cancellationToken">Cancels the statements.</param>
-    /// <returns>One result per statement; the caller disposes it. A statement that fails has an <see cref="InfluxStatementResult.Error"/>.</returns>
+    /// <returns>One result per statement; the caller disposes it.</returns>
     /// <exception cref="Query.Syntax.QuerySyntaxException">The text is not valid InfluxQL; nothing was executed.</exception>
+    /// <exception cref="QueryExecutionException">A statement failed. Those before it have been executed.</exception>
     /// <exception cref="Model.Errors.UnavailableException">The storage, or the memory that all queries share, is unavailable.</exception>
     public static Task<InfluxResult> QueryInfluxQLAsync(
         this TimeSeriesDatabase database, string query, InfluxQueryParameters? parameters = null, CancellationToken cancellationToken = default)
@@ -24,7 +26,7 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        return Task.Run(() => engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken), cancellationToken);
+        return Task.Run(() => Succeeded(engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken)), cancellationToken);
     }
 
     /// <inheritdoc cref="ITsdb.QueryInfluxQLAsync(string, IReadOnlyDictionary{string, object}, string, CancellationToken)"/>
@@ -82,5 +84,16 @@ public static class InfluxQLExtensions
 
         IReadOnlyList<string> Run() =>
             [.. from run in engine.RunContinuousQueries(schedule, new(), cancellationToken) where run.Error is not null select $"{run.Name}: {run.Error}"];
+    }
+
+    private static InfluxResult Succeeded(InfluxResult result)
+    {
+        if (result.Statements.FirstOrDefault(statement => statement.Error is not null) is not { Error: { } error })
+        {
+            return result;
+        }
+
+        result.Dispose();
+        throw new QueryExecutionException(error);
     }
 }

@@ -46,8 +46,10 @@ internal sealed partial class RejectedLines(TimeSeriesDatabaseOptions options)
         }
     }
 
-    /// <summary>Returns the report, or throws it if the application has chosen that.</summary>
+    /// <summary>Throws the report of a write with rejected lines, unless the application has chosen to check it.</summary>
     public WriteReport Deliver(WriteReport report) => options.ThrowOnRejectedLines && !report.IsComplete ? throw new RejectedLinesException(report) : report;
+
+    public async ValueTask<WriteReport> DeliverAsync(ValueTask<WriteReport> writing) => Deliver(await writing.ConfigureAwait(false));
 
     [LoggerMessage(1, LogLevel.Warning, "Line protocol was rejected: {Reason}. Rejected lines so far: {Count}. Logged at most once per minute")]
     private static partial void LogRejected(ILogger logger, string reason, long count);

@@ -3,11 +3,13 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Embedded;
 
-/// <summary>Lines were rejected, and <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/> is set. The valid lines were written.</summary>
+/// <summary>Lines were rejected. The valid lines of the call were written.</summary>
 public sealed class RejectedLinesException : TsdbException
 {
     internal RejectedLinesException(WriteReport report)
-        : base($"Line protocol was rejected: {report.Message}") => Report = report;
+        : base(
+            $"Lines were rejected, and the others were written: {report.Message}. " +
+            $"To get the report instead of this exception, set {nameof(TimeSeriesDatabaseOptions.ThrowOnRejectedLines)} to false.") => Report = report;
 
     /// <summary>The report of the write.</summary>
     public WriteReport Report { get; }

@@ -192,7 +192,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// </summary>
     /// <param name="text">Whole lines, UTF-8; lines without a timestamp get the time of the call.</param>
     /// <param name="precision">The unit of the timestamps.</param>
-    /// <returns>A report of the written and rejected lines. Check it, or set <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</returns>
+    /// <exception cref="RejectedLinesException">Lines were rejected; see <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public WriteReport WriteLineProtocol(ReadOnlySpan<byte> text, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds) =>
         Open.Rejections.Deliver(Open.WriteLines(text, precision));
@@ -201,7 +201,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <param name="stream">The text, UTF-8; not disposed.</param>
     /// <param name="precision">The unit of the timestamps.</param>
     /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
-    /// <returns>A report of the written and rejected lines. Check it, or set <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</returns>
+    /// <exception cref="RejectedLinesException">Lines were rejected; see <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public async ValueTask<WriteReport> WriteLineProtocolAsync(
         Stream stream, LineProtocolPrecision precision = LineProtocolPrecision.Nanoseconds, CancellationToken cancellationToken = default) =>
@@ -214,7 +214,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<WriteReport> WriteLineProtocolAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken = default) =>
-        Open.WriteLinesAsync(body, request, cancellationToken);
+        Open.Rejections.DeliverAsync(Open.WriteLinesAsync(body, request, cancellationToken));
 
     /// <summary>Writes the valid series of a Prometheus remote-write message and waits for the requested durability.</summary>
     /// <param name="message">The message, decompressed; borrowed until this completes.</param>
@@ -242,11 +242,11 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <param name="body">The text, decompressed; read to its end, not completed.</param>
     /// <param name="request">Format, durability, limits.</param>
     /// <param name="cancellationToken">Cancels reading or waiting; appended samples are kept.</param>
-    /// <returns>A report of the written and rejected lines.</returns>
+    /// <exception cref="RejectedLinesException">Lines were rejected; see <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</exception>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
     public ValueTask<WriteReport> ImportAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken = default) =>
-        Open.Import.WriteAsync(body, request, cancellationToken);
+        Open.Rejections.DeliverAsync(Open.Import.WriteAsync(body, request, cancellationToken));
 
     /// <summary>Completes when every earlier write is on disk.</summary>
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>

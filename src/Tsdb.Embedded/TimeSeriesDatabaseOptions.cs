@@ -30,8 +30,11 @@ public sealed record TimeSeriesDatabaseOptions
     /// </summary>
     public bool RetryOpen { get; set; }
 
-    /// <summary>Whether writing line protocol from text or a stream throws <see cref="RejectedLinesException"/> if it rejects lines. Default false.</summary>
-    public bool ThrowOnRejectedLines { get; set; }
+    /// <summary>
+    /// Whether writing line protocol or importing text throws <see cref="RejectedLinesException"/> if it rejects lines. Default true. Without it, the caller
+    /// must check the report.
+    /// </summary>
+    public bool ThrowOnRejectedLines { get; set; } = true;
 
     /// <summary>
     /// Whether closing does the flushes, compactions and retention that are due, which a program that runs for seconds would otherwise never get. Default true.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Pipelines;
 using Tsdb.Ingest;
+using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
@@ -11,6 +12,27 @@ public sealed class RejectedLinesTests
 {
     private static readonly byte[] Lines =
         System.Text.Encoding.UTF8.GetBytes($"hall temp=20\ndoor temp={21.5.ToString(new NumberFormatInfo { NumberDecimalSeparator = "," })}");
+
+    [Test]
+    public async Task Write_RejectedLineUnderDefaults_ThrowsOnEveryRoute()
+    {
+        await using TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(
+            "data", new() { FileSystem = new InMemoryFileSystem(), LoggerFactory = new ListLoggerFactory() });
+        Func<Task>[] writes =
+        [
+            () => Task.FromResult(db.WriteLineProtocol(Lines)),
+            () => db.WriteLineProtocolAsync(new MemoryStream(Lines)).AsTask(),
+            () => db.WriteLineProtocolAsync(PipeReader.Create(new MemoryStream(Lines)), new LineProtocolRequest { ReceivedNs = 0 }).AsTask(),
+            () => db.ImportAsync(PipeReader.Create(new MemoryStream([.. "hall_temp 20\ndoor 21,5\n"u8])), new() { Format = ImportFormat.Prometheus }).AsTask(),
+        ];
+
+        foreach (Func<Task> write in writes)
+        {
+            await Assert.ThatAsync(write, Throws.TypeOf<RejectedLinesException>().With.Message.Contains("line 2").And.Message.Contains("ThrowOnRejectedLines"));
+        }
+
+        Assert.That(await db.LabelValuesAsync("__name__"), Is.EqualTo(new[] { "hall_temp" }));
+    }
 
     [Test]
     public async Task Write_RejectedLine_ReachesItsCallerAndTheLogButNoSync([Values] bool isStream, [Values] bool throws)
@@ -34,7 +56,8 @@ public sealed class RejectedLinesTests
     public async Task Write_WithoutALogger_ReportsTheFirstRejectionAndTheTotalOnStandardError()
     {
         using var errors = new CapturedStandardError();
-        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync("data", new() { FileSystem = new InMemoryFileSystem() }))
+        var options = new TimeSeriesDatabaseOptions { FileSystem = new InMemoryFileSystem(), ThrowOnRejectedLines = false };
+        await using (TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync("data", options))
         {
             db.WriteLineProtocol(Lines);
             Assert.That(errors.Text, Does.Match("^tsdb: Line protocol was rejected: .*line 2.* so far: 1"));

@@ -107,7 +107,7 @@ public sealed class TenantTests
         LabelMatcher[][] selectors = [[new(MatchType.Equal, Mark, "00000001")], [new(MatchType.Matches, $"{Mark}00000001job", ".+")], []];
 
         Assert.That(() => _db.Write(forged, Now, 2), Throws.ArgumentException.With.Message.Contains("reserved"));
-        Assert.That(_db.WriteLineProtocol("up,\U0010FFFE00000001job=a value=2"u8).Errors[0].Reason, Does.Contain("reserved"));
+        Assert.That(() => _db.WriteLineProtocol("up,\U0010FFFE00000001job=a value=2"u8), Throws.Exception.With.Message.Contains("reserved"));
         Assert.That(_db.SeriesSource.LabelValues(Mark, new SeriesSelection([], TimeRange.All), default), Is.Empty);
         Assert.That(await Task.WhenAll(selectors.Select(selector => DescribeAsync(_db, selector))), Has.All.Empty);
         await _db.DeleteAsync(selectors, TimeRange.All);
@@ -163,7 +163,7 @@ public sealed class TenantTests
         TimeSeriesDatabase db = _db.ForTenant(new TenantId(tenant));
         db.Tenant.MaxSeries = 2;
 
-        WriteReport report = db.WriteLineProtocol("a value=1\nb value=1\nc value=1\na value=2\n"u8);
+        WriteReport report = Assert.Throws<RejectedLinesException>(() => db.WriteLineProtocol("a value=1\nb value=1\nc value=1\na value=2\n"u8)).Report;
 
         Assert.That((report.WrittenSamples, report.Errors.Single().Line), Is.EqualTo((3L, 3L)));
         Assert.That(() => db.Write(Up, Now, 1), Throws.TypeOf<LimitExceededException>());
@@ -179,7 +179,7 @@ public sealed class TenantTests
         for (int release = 0; release < 6; release++)
         {
             string lines = string.Concat(Enumerable.Range(0, 3).Select(i => $"m,release={release},i={i} value=1\n"));
-            written.Add(db.WriteLineProtocol(System.Text.Encoding.UTF8.GetBytes(lines)).WrittenSamples);
+            written.Add(Assert.Throws<RejectedLinesException>(() => db.WriteLineProtocol(System.Text.Encoding.UTF8.GetBytes(lines))).Report.WrittenSamples);
             await db.Tenant.DeleteAsync([[new LabelMatcher(Model.Matching.MatchType.Equal, "__name__", "m")]], TimeRange.All, CancellationToken.None);
         }
 

@@ -81,7 +81,7 @@ public sealed class TimeSeriesDatabaseTests
     public async Task WriteLineProtocol_SpanAndStream_ReportWhatWasWritten()
     {
         await using TimeSeriesDatabase db = await OpenAsync();
-        WriteReport report = db.WriteLineProtocol("cpu,host=a value=1 1700000000000000000\nbad\n"u8);
+        WriteReport report = Assert.Throws<RejectedLinesException>(() => db.WriteLineProtocol("cpu,host=a value=1 1700000000000000000\nbad\n"u8)).Report;
         Assert.That((report.WrittenSamples, report.RefusedLines), Is.EqualTo((1, 1)));
         using var stream = new MemoryStream("cpu,host=a value=2 1700000010000000000\n"u8.ToArray());
         report = await db.WriteLineProtocolAsync(stream);

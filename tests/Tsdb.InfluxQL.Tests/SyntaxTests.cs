@@ -114,7 +114,7 @@ public sealed class SyntaxTests
         {
             try
             {
-                using InfluxResult result = await test.Database.QueryInfluxQLAsync(query, new InfluxQueryParameters { Database = "d" });
+                using InfluxResult result = await test.ExecuteAsync(query);
                 executed++;
             }
             catch (Exception error)

@@ -27,6 +27,7 @@ internal sealed class TestDatabase : IAsyncDisposable
         {
             FileSystem = new InMemoryFileSystem(),
             TimeProvider = clock,
+            ThrowOnRejectedLines = false,
             Storage = new() { LabelsDatabasesWhenNew = true },
         };
         var test = new TestDatabase(await TimeSeriesDatabase.OpenAsync("/data", configure?.Invoke(options) ?? options), clock);
@@ -65,16 +66,24 @@ internal sealed class TestDatabase : IAsyncDisposable
         Assert.That(new LineProtocolWriter(Database.Appender, new(), new IngestMetrics(meter)).Write(Text.UTF8.GetBytes(lines), request).Errors, Is.Empty);
     }
 
+    /// <summary>Executes statements as the server does: the error of one that fails is in its result.</summary>
+    public Task<InfluxResult> ExecuteAsync(string query, InfluxQueryParameters? parameters = null)
+    {
+        InfluxEngine engine = Database.Open.InfluxQL;
+        parameters = parameters is null ? new() { Database = "d" } : parameters with { Database = parameters.Database ?? "tsdb" };
+        return Task.Run(() => engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, CancellationToken.None));
+    }
+
     public async Task<IReadOnlyList<string>> WarningsAsync(string statement)
     {
-        using InfluxResult result = await Database.QueryInfluxQLAsync(statement, new InfluxQueryParameters { Database = "d" });
+        using InfluxResult result = await ExecuteAsync(statement);
         return result.Statements[0].Warnings;
     }
 
     /// <summary>Returns the hints of one statement.</summary>
     public async Task<IReadOnlyList<string>> HintsAsync(string statement)
     {
-        using InfluxResult result = await Database.QueryInfluxQLAsync(statement, new InfluxQueryParameters { Database = "d" });
+        using InfluxResult result = await ExecuteAsync(statement);
         return result.Statements[0].Hints;
     }
 
@@ -85,7 +94,7 @@ internal sealed class TestDatabase : IAsyncDisposable
     /// <summary>Returns the printed results of the statements, separated by semicolons.</summary>
     public async Task<string> RunAsync(string query, InfluxQueryParameters? parameters = null)
     {
-        using InfluxResult result = await Database.QueryInfluxQLAsync(query, parameters ?? new InfluxQueryParameters { Database = "d" });
+        using InfluxResult result = await ExecuteAsync(query, parameters);
         return string.Join("; ", result.Statements.Select(Print));
     }
 

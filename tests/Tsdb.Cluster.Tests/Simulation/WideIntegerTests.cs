@@ -166,8 +166,8 @@ public sealed class WideIntegerTests
         Assert.That(CountColocated(), Is.EqualTo(Hosts - 1));
     }
 
-    private static Task<WriteReport> SendAsync(TimeSeriesDatabase database, string line) => database.WriteLineProtocolAsync(
-        PipeReader.Create(new(System.Text.Encoding.UTF8.GetBytes(line))), new LineProtocolRequest { ReceivedNs = 1, DatabaseLabel = "db" }).AsTask();
+    private static Task<WriteReport> SendAsync(TimeSeriesDatabase database, string line) => database.Open.WriteLinesAsync(
+        PipeReader.Create(new(System.Text.Encoding.UTF8.GetBytes(line))), new LineProtocolRequest { ReceivedNs = 1, DatabaseLabel = "db" }, default).AsTask();
 
     private int CountColocated() => Route(allowsPartial: false, database => Task.Run(() =>
     {

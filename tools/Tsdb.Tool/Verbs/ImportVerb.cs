@@ -136,7 +136,7 @@ internal static class ImportVerb
         var silent = new NullLoggerFactory(); // by default, rejected lines go to standard error, where the import reports them itself
         var options = new TimeSeriesDatabaseOptions { Storage = storage, LoggerFactory = silent, MaintainOnClose = false }; // it lacks the server's retention
         options.Storage = DirectorySettings.Apply(options.Storage, directory);
-        return TimeSeriesDatabase.OpenAsync(directory, options, cancellationToken);
+        return TimeSeriesDatabase.OpenAsync(directory, options with { ThrowOnRejectedLines = false }, cancellationToken);
     }
 
     private static Task RunAsync(LineImport import, string[] files, List<ImportProgress> trackers, SendStats stats, CancellationToken cancellationToken)
