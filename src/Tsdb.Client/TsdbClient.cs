@@ -37,7 +37,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private readonly SampleBuffer _buffer;
     private readonly BatchSender _sender;
     private readonly Notices _notices;
-    private readonly SingleRecords _records;
+    private readonly DuplicateGuard _records = new();
+    private readonly ExitSync _exitSync;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sending; // started by the constructor, awaited by CloseAsync
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -68,8 +69,8 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _buffer = new SampleBuffer(_options, _connection);
         _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
-        _records = new SingleRecords(_clock, _notices);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
+        _exitSync = new ExitSync(_options.Endpoints[0].Authority, _buffer.DrainAtExitAsync);
 
         // Otherwise all batches would belong to the trace of the request that happened to create the client.
         using (ExecutionContext.SuppressFlow())
@@ -94,8 +95,11 @@ public sealed class TsdbClient : ITsdb, IDisposable
     }
 
     /// <inheritdoc/>
-    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
-        _records.Write(record, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line.Text));
+    public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
+    {
+        using RecordLine encoded = RecordEncoder<T>.Encode(record, _clock);
+        _records.Write(encoded, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line.Text));
+    }
 
     /// <inheritdoc/>
     [OverloadResolutionPriority(1)]
@@ -105,7 +109,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         string database = DatabaseOf(options?.Database);
         CancellationToken disposed = _stop.Token;
-        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), _clock, _notices, _options.MaxBatchBytes, SendAsync);
+        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), database, _clock, _records, _options.MaxBatchBytes, SendAsync);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disposed, cancellationToken);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
@@ -134,6 +138,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         if (await DrainAsync(reports: true, cancellationToken).ConfigureAwait(false) is { } rejected)
         {
+            _records.ReleaseAll(); // the caller may correct the records, and write them again
             throw rejected;
         }
     }
@@ -202,6 +207,11 @@ public sealed class TsdbClient : ITsdb, IDisposable
     {
         ArgumentNullException.ThrowIfNull(query);
         Dictionary<string, BoundValue>? values = ParameterValues.Bind(parameters);
+        if (InfluxStatements.MayDelete(query))
+        {
+            _records.ReleaseAll(); // beforehand, because a request that fails may have deleted too
+        }
+
         return ReadAsync(
             InfluxStatements.Request(query, values, database ?? _options.Database, isStreamed: false),
             (response, warnings) => _notices.ReportHintsOf(response.Read(body => InfluxStatements.Result(body, warnings))),
@@ -257,6 +267,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ApiArguments.CheckRange(start, end);
         ObjectDisposedException.ThrowIf(_isClosing, this);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
+        _records.ReleaseAll();
         var request = ApiRequest.Post(
             "delete", "api/v1/admin/tsdb/delete_series",
             ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())));
@@ -293,6 +304,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         await _sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         string? backlog = _buffer.DescribeBacklog();
         PartialWriteException? rejected = draining.IsCompletedSuccessfully ? await draining.ConfigureAwait(false) : _buffer.TakeUnreported();
+        _exitSync.Dispose();
         _buffer.Dispose();
         _connection.Dispose();
         _telemetry.Dispose();

@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using Tsdb.Model.Errors;
-using Tsdb.Model.Placement;
-using Tsdb.Model.Records;
+using Tsdb.Model.Operations;
 using Tsdb.Query;
 using Tsdb.Query.Results;
 using Tsdb.Storage;
@@ -18,11 +16,11 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
     private readonly CancellationTokenSource _disposing = new(); // cancels opening; has no timer or handle, so needs no disposal
     private readonly AsyncLocal<bool> _isInsideStart = new(); // a logger that uses the database must not wait for the open that it is logging
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ConcurrentDictionary<TenantId, SingleRecords> _records = [];
     private volatile OpeningDatabase _opening = new(options); // replaced after a failed attempt
     private volatile Exception? _failure; // of the last attempt to open
     private OpenDatabase? _closed; // set once by DisposeAsync
     private OpenDatabase? _open; // set once by StartAsync, cleared by DisposeAsync, both under _transition
+    private ExitSync? _exitSync; // set and disposed under _transition
     private volatile bool _isDisposed;
     private volatile bool _opensOnUse;
 
@@ -72,9 +70,6 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
     /// <summary>The failure that blocks writes until an operator intervenes; still set after closing. See <see cref="TimeSeriesDatabase.Outage"/>.</summary>
     public UnavailableException? Outage => (_open ?? _closed)?.Storage.Outage;
 
-    /// <summary>Returns the encoder of a tenant's single records, which all handles of the tenant share.</summary>
-    public SingleRecords RecordsOf(TenantId tenant) => _records.GetOrAdd(tenant, static (_, state) => new SingleRecords(state.Clock, state.Notices), this);
-
     /// <summary>Returns true if a failure to open is a state of the directory or its disk, which may change, and not a mistake of the caller.</summary>
     public static bool MayPass(Exception error) => error is not (ArgumentException or OperationCanceledException or ObjectDisposedException);
 
@@ -103,6 +98,8 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
             using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposing.Token);
             _isInsideStart.Value = true;
             _open ??= await OpenDatabase.OpenAsync(options, _opening.View, opening.Token).ConfigureAwait(false);
+            StorageEngine storage = _open.Storage;
+            _exitSync ??= DeletesDirectory ? null : new ExitSync(options.DataDirectory, () => storage.SyncAsync(CancellationToken.None).AsTask());
             _opened.TrySetResult();
         }
         catch (OperationCanceledException) when (_isDisposed && !cancellationToken.IsCancellationRequested)
@@ -145,6 +142,7 @@ internal sealed class DatabaseState(TimeSeriesDatabaseOptions options) : IAsyncD
         }
         finally
         {
+            _exitSync?.Dispose(); // only now, because the process may exit while it does not await the disposal
             _transition.Release();
         }
     }

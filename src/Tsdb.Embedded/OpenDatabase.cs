@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Tsdb.Embedded.Forwarding;
 using Tsdb.InfluxQL;
@@ -10,6 +11,7 @@ using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query;
@@ -26,6 +28,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     private readonly Lazy<RemoteWriter> _remoteWrite;
     private readonly Lazy<OtlpWriter> _otlp;
     private readonly Lazy<ImportWriter> _import;
+    private readonly ConcurrentDictionary<TenantId, DuplicateGuard> _guards; // shared with the views
 
     private OpenDatabase(StorageEngine storage, ITenantData data, QueryEngine queries, TimeSeriesDatabaseOptions options, DatabaseTelemetry telemetry)
     {
@@ -58,6 +61,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
         Rejections = new RejectedLines(options);
+        _guards = [];
         if (metrics.HasListener)
         {
             _ = (RemoteWrite, Otlp, Import); // their gauges exist from the start
@@ -72,7 +76,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public OpenDatabase(OpenDatabase root, TenantStore tenant, ITenantData data, QueryEngine queries)
     {
         (Storage, Options, Telemetry, Rejections) = (root.Storage, root.Options, root.Telemetry, root.Rejections);
-        (Tenant, Data, Queries) = (tenant, data, queries);
+        (Tenant, Data, Queries, _guards) = (tenant, data, queries, root._guards);
         Databases = CreateResolver();
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
@@ -120,6 +124,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public DatabaseTelemetry Telemetry { get; }
 
     public RejectedLines Rejections { get; }
+
+    /// <summary>The latest records of the tenant, through any of its handles.</summary>
+    public DuplicateGuard Records => field ??= _guards.GetOrAdd(Tenant.Id, static _ => new DuplicateGuard());
 
     /// <summary>Null if forwarding is off, and in a view.</summary>
     public Forwarder? Forwarder { get; private set; }
@@ -195,6 +202,13 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         await TryLearnTagsAsync(repeats: false, cancellationToken).ConfigureAwait(false);
         await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
+        Records.ReleaseAll();
+    }
+
+    public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
+    {
+        await Storage.DeleteTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
+        _guards.GetValueOrDefault(tenant)?.ReleaseAll();
     }
 
     /// <summary>Writes the rows of records to a database, which it creates if necessary. Does not wait for fsync.</summary>

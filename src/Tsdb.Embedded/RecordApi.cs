@@ -10,8 +10,10 @@ namespace Tsdb.Embedded;
 /// <summary>Implements the records of <see cref="ITsdb"/> with the validation of line protocol and with InfluxQL, as a server does for a client.</summary>
 internal static class RecordApi
 {
-    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database) =>
-        state.RecordsOf(open.Tenant.Id).Write(record, ApiArguments.Database(database), open, static (target, name, line) =>
+    public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database)
+    {
+        using RecordLine encoded = RecordEncoder<T>.Encode(record, state.Clock);
+        open.Records.Write(encoded, ApiArguments.Database(database), open, static (target, name, line) =>
         {
             WriteReport report = target.WriteRowsTo(name, line.Row);
             if (!report.IsComplete)
@@ -20,6 +22,7 @@ internal static class RecordApi
                 throw new TsdbRecordException($"The {subject} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
             }
         });
+    }
 
     public static IAsyncEnumerable<T> QueryAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         TimeSeriesDatabase database, string query, IReadOnlyDictionary<string, object>? values, string? name, Action<string>? onWarning,

@@ -16,7 +16,7 @@ internal static class RecordBatches
         TimeSeriesDatabase database, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
     {
         string name = ApiArguments.Database(options.Database);
-        var batcher = new RecordBatcher<T>(options, database.State.Clock, database.State.Notices, BatchBytes, StoreAsync) { SendsRows = true };
+        var batcher = new RecordBatcher<T>(options, name, database.State.Clock, database.Open.Records, BatchBytes, StoreAsync) { SendsRows = true };
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 

@@ -23,7 +23,7 @@ public sealed class RejectedLinesTests
             () => Task.FromResult(db.WriteLineProtocol(Lines)),
             () => db.WriteLineProtocolAsync(new MemoryStream(Lines)).AsTask(),
             () => db.WriteLineProtocolAsync(PipeReader.Create(new MemoryStream(Lines)), new LineProtocolRequest { ReceivedNs = 0 }).AsTask(),
-            () => db.ImportAsync(PipeReader.Create(new MemoryStream([.. "hall_temp 20\ndoor 21,5\n"u8])), new() { Format = ImportFormat.Prometheus }).AsTask(),
+            () => db.ImportAsync(PipeReader.Create(new MemoryStream([.. "hall_temp 2\nx 1,5\n"u8])), new() { Format = ImportFormat.PrometheusText }).AsTask(),
         ];
 
         foreach (Func<Task> write in writes)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Records;
@@ -8,7 +9,7 @@ using Map = System.Collections.Generic.Dictionary<string, object?>;
 namespace Tsdb.Client.Reading;
 
 /// <summary>The request and response of <c>/query</c>. The response is MessagePack, because in JSON the float 2 looks like an integer.</summary>
-internal static class InfluxStatements
+internal static partial class InfluxStatements
 {
     public static ApiRequest Request(string query, Dictionary<string, BoundValue>? values, string? database, bool isStreamed)
     {
@@ -19,6 +20,9 @@ internal static class InfluxStatements
             ("hints", "true"));
         return request with { Accept = "application/x-msgpack", IsInflux = true, IsStreamed = isStreamed };
     }
+
+    /// <summary>Returns true if a text has the first words of a deletion. The client has no parser, and the response does not tell.</summary>
+    public static bool MayDelete(string query) => Deletion().IsMatch(query);
 
     /// <summary>Reads a response body, and puts the client's own warnings first.</summary>
     /// <exception cref="TsdbRequestException">A statement failed.</exception>
@@ -42,6 +46,9 @@ internal static class InfluxStatements
             new RecordTable([.. Tags(series)], [.. Items<string>(series, "columns")], Items<object?[]>(series, "values")));
         return (new RecordPart([.. tables], Warnings(statements)) { Hints = Hints(statements) }, statements[^1].ContainsKey("partial"));
     }
+
+    [GeneratedRegex(@"\b(DELETE\s+(FROM|WHERE)|DROP\s+(SERIES|MEASUREMENT|DATABASE|RETENTION))\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Deletion();
 
     private static Map[] Statements(byte[] body)
     {

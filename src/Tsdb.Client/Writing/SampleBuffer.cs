@@ -130,6 +130,23 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         }
     }
 
+    /// <summary>Waits for the samples so far, but only briefly for a server that has stalled.</summary>
+    /// <exception cref="TsdbException">Samples are unacknowledged, or were rejected.</exception>
+    public async Task DrainAtExitAsync()
+    {
+        try
+        {
+            if (await DrainAsync(options.StallTimeout, options.StallTimeout, reports: true, CancellationToken.None).ConfigureAwait(false) is { } rejected)
+            {
+                throw rejected;
+            }
+        }
+        catch (UnavailableException stalled)
+        {
+            throw new UnavailableException($"{DescribeBacklog()}.", TimeSpan.Zero, stalled); // its message promises a retry
+        }
+    }
+
     /// <summary>Waits until a batch is due. The sender passes it to <see cref="Complete"/> before it takes the next.</summary>
     public async Task<Batch> TakeAsync(CancellationToken cancellationToken)
     {

@@ -39,6 +39,9 @@ internal static class ApiArguments
         ? time
         : throw new ArgumentException($"The DateTime of {name} has the kind Unspecified, so it may be UTC or local. Use DateTime.SpecifyKind.");
 
+    /// <summary>Returns the time of a row that has only a date.</summary>
+    public static DateTimeOffset Time(DateOnly date) => new(date, TimeOnly.MinValue, TimeSpan.Zero);
+
     public static void CheckRange(DateTimeOffset? start, DateTimeOffset? end)
     {
         if (end < start)

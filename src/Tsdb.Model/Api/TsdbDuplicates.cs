@@ -1,13 +1,15 @@
 namespace Tsdb;
 
-/// <summary>What happens to a record with the measurement, tags and time of an earlier one of the same call.</summary>
-/// <remarks>A record is compared with at least the 1,000,000 before it, but not with other calls or stored data.</remarks>
+/// <summary>What happens to a record with the measurement, tags and time of an earlier one.</summary>
+/// <remarks>
+/// A record is compared with at least the last 100,000 of its client or open database, and 1,000,000 of its call. It is not compared with stored data.
+/// </remarks>
 public enum TsdbDuplicates
 {
-    /// <summary>The call ends at that record with a <see cref="TsdbRecordException"/>.</summary>
+    /// <summary>The call ends at that record with a <see cref="TsdbRecordException"/>. A record that only repeats one of an earlier call is accepted.</summary>
     Reject,
 
-    /// <summary>It gets the next free nanosecond. The same records in the same order get the same times, so a call can be repeated.</summary>
+    /// <summary>It gets the next free nanosecond. A batch that is written again gets the same times, so it can be repeated.</summary>
     Keep,
 
     /// <summary>Its fields replace those of the earlier record.</summary>

@@ -51,6 +51,11 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
                     selection = wider; // such warnings come from the plan, and so precede the first row
                     continue;
                 }
+                catch (TsdbRecordException error) when (selection.NeedsEachType(error.Warning))
+                {
+                    selection = selection.WithEachType(await ShowFieldsAsync(cancellationToken).ConfigureAwait(false));
+                    continue;
+                }
                 catch (TsdbException error) when (error.ErrorCode == TsdbErrorCode.DatabaseNotFound)
                 {
                     hasRecord = false;
@@ -85,10 +90,13 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
             return null;
         }
 
-        TsdbTableResult fields = await _db.QueryInfluxQLAsync(selection.ShowFields, null, _database, cancellationToken).ConfigureAwait(false);
+        TsdbTableResult fields = await ShowFieldsAsync(cancellationToken).ConfigureAwait(false);
         return selection.TypedTags.Intersect(fields.Tables.SelectMany(table => table.Rows).Select(row => $"{row[0]}"))
             .Select(name => selection.Covering(ColumnWarnings.FieldAndTag(name))).FirstOrDefault(wider => wider is not null);
     }
+
+    private Task<TsdbTableResult> ShowFieldsAsync(CancellationToken cancellationToken) =>
+        _db.QueryInfluxQLAsync(_selection.ShowFields, null, _database, cancellationToken);
 
     private IAsyncEnumerable<T> Query(RecordSelection selection)
     {
@@ -97,7 +105,10 @@ internal sealed class FilteredRecords<[DynamicallyAccessedMembers(ApiArguments.R
             ? selector.SelectAsync<T>(plain, _database, onWarning, _stop)
             : _db.QueryRecordsAsync<T>(selection.Select + (_isLatest ? " ORDER BY time DESC LIMIT 1" : ""), selection.Parameters, _database, onWarning, _stop);
 
-        void Deliver(string warning) =>
-            _onWarning!(selection.Covering(warning) is null ? warning : throw new TsdbRecordException(warning) { Warning = warning });
+        void Deliver(string warning)
+        {
+            bool canBeAvoided = selection.Covering(warning) is not null || selection.NeedsEachType(warning);
+            _onWarning!(canBeAvoided ? throw new TsdbRecordException(warning) { Warning = warning } : warning);
+        }
     }
 }

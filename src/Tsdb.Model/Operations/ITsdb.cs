@@ -36,13 +36,14 @@ public interface ITsdb : IAsyncDisposable
     /// <param name="record">The record. Null values are omitted. Without a time, it gets the current one.</param>
     /// <param name="database">The database; null for the default one.</param>
     /// <exception cref="ArgumentException">The type cannot be mapped, or a value cannot be stored; the message names the property.</exception>
+    /// <exception cref="TsdbRecordException">The record would overwrite a different one; see <see cref="TsdbDuplicatesAttribute"/>.</exception>
     /// <exception cref="TsdbException">The record was not accepted. A client reports the rejections of its server in <see cref="SyncAsync"/>.</exception>
     /// <exception cref="NotSupportedException">The implementation has no records.</exception>
     void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecord)}.");
 
     /// <summary>Writes records in batches, and completes when they are durable. The sequence is read only as fast as they are stored.</summary>
-    /// <typeparam name="T">As for <see cref="WriteRecord"/>, or a dictionary or <c>JsonElement</c>, whose measurement and tags are options.</typeparam>
+    /// <typeparam name="T">As for <see cref="WriteRecord"/>, or a dictionary or JSON object, whose measurement and tags are options.</typeparam>
     /// <param name="records">The records. The sequence may be endless: whenever it waits, the records so far are written.</param>
     /// <param name="options">The database, the measurement, and what happens to records with equal tags and times.</param>
     /// <param name="cancellationToken">Cancels the call. Some records may have been written.</param>
@@ -162,11 +163,12 @@ public interface ITsdb : IAsyncDisposable
         new FilteredRecords<T>(this, filter, isLatest: true, onWarning, cancellationToken).LastAsync(cancellationToken);
 
     /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
-    /// <exception cref="ArgumentException">The filter names a tag that the type lacks.</exception>
+    /// <exception cref="ArgumentException">The filter names a tag that the type lacks, or would match all dictionaries because none has its tag.</exception>
     async Task DeleteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(TsdbFilter filter, CancellationToken cancellationToken = default)
     {
         var selection = new RecordSelection(typeof(T), filter);
         await SyncAsync(cancellationToken).ConfigureAwait(false); // a buffered record would survive the deletion
+        await selection.CheckTagsAsync(this, filter.Database, cancellationToken).ConfigureAwait(false);
         await QueryInfluxQLAsync(selection.Delete, selection.Parameters, filter.Database, cancellationToken).ConfigureAwait(false);
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Collections;
 using Tsdb.Model.Records;
 
 namespace Tsdb.Model.Operations;
@@ -9,17 +10,14 @@ internal delegate Task LineSink(ReadOnlyMemory<byte> lines, int count, Cancellat
 
 /// <summary>Writes one sequence of records in batches. It fills a batch while the one before is stored, and reads no further ahead.</summary>
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-    TsdbWriteOptions options, WriteClock clock, Notices notices, int maxBatchBytes, LineSink sink)
+    TsdbWriteOptions options, string database, WriteClock clock, DuplicateGuard guard, int maxBatchBytes, LineSink sink)
 {
     private const int ComparedRecords = 1_000_000;
 
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
-    private readonly TsdbDuplicates _duplicates =
-        DuplicateGuard.Checked(options.ChosenDuplicates ?? DuplicateGuard.OfType(typeof(T)) ?? TsdbDuplicates.Reject, nameof(options));
-
-    private readonly DuplicateGuard _guard = new(ComparedRecords);
+    private readonly RecentPoints _ownPoints = new(ComparedRecords); // of this call, whereas the guard also has those of other calls
     private readonly ArrayBufferWriter<byte> _line = new();
     private ArrayBufferWriter<byte> _open = new();
     private ArrayBufferWriter<byte> _inFlight = new();
@@ -34,6 +32,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     public async Task WriteAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(records);
+        DuplicateGuard.Checked(options.Duplicates, nameof(options));
         cancellationToken.ThrowIfCancellationRequested();
         using var grace = new CancellationTokenSource();
         using CancellationTokenRegistration onCancel = cancellationToken.Register(() => grace.CancelAfter(CancellationGrace));
@@ -103,6 +102,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
         catch
         {
+            guard.ReleaseAll(); // the caller may correct the records, and write them again
             await stop.CancelAsync().ConfigureAwait(false);
             throw;
         }
@@ -110,26 +110,39 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
 
     private void Encode(T record, long index)
     {
-        using RecordLine line = LineOf(record, index);
-        if (!_guard.TryAdmit(line, DuplicateGuard.SeriesOf(line), _duplicates))
-        {
-            throw DuplicateGuard.Rejection(line, StoppedAt(index));
-        }
-
-        _line.ResetWrittenCount();
-        _line.Write(SendsRows ? line.Row : line.Text);
-    }
-
-    private RecordLine LineOf(T record, long index)
-    {
         try
         {
-            return RecordEncoder<T>.Encode(record, clock, notices, options);
+            using RecordLine line = RecordEncoder<T>.Encode(record, clock, options);
+            if (!TryPlace(line))
+            {
+                throw DuplicateGuard.Rejection(line, StoppedAt(index));
+            }
+
+            _line.ResetWrittenCount();
+            _line.Write(SendsRows ? line.Row : line.Text);
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
             throw new ArgumentException($"{StoppedAt(index)} {error.Message}", error);
         }
+    }
+
+    // Two equal records of one call are two events. An equal record of an earlier call is the same one, so that a call can be repeated.
+    private bool TryPlace(RecordLine line)
+    {
+        (ulong series, long timeNs) = (DuplicateGuard.SeriesOf(line, database), line.TimestampNs);
+        if (line.Duplicates != TsdbDuplicates.Keep)
+        {
+            bool isFree = line.Duplicates == TsdbDuplicates.Overwrite || _ownPoints.Take(series, timeNs, PointUse.Whole) == timeNs;
+            return isFree && guard.TryClaim(line, database, series, out _);
+        }
+
+        do
+        {
+            line.MoveTo(_ownPoints.Take(series, timeNs, PointUse.Whole));
+        }
+        while (!guard.TryClaim(line, database, series, out _));
+        return true;
     }
 
     private static string StoppedAt(long index) => $"The record at index {index} was rejected, and only those before it were written.";

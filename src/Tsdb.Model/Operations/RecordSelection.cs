@@ -63,7 +63,7 @@ internal sealed record RecordSelection
         }
     }
 
-    public string Select => $"SELECT {string.Join(", ", Changed is [] ? PlainColumns() : _properties.SelectMany(FormsOf))} {Clauses}";
+    public string Select => $"SELECT {string.Join(", ", ListedColumns ?? (Changed is [] ? PlainColumns() : _properties.SelectMany(FormsOf)))} {Clauses}";
 
     public string Delete => $"DELETE {Clauses}";
 
@@ -71,6 +71,9 @@ internal sealed record RecordSelection
 
     /// <summary>The columns that rows have in several forms.</summary>
     private string[] Changed { get; init; } = [];
+
+    /// <summary>The columns of dictionaries, once <see cref="WithEachType"/> has listed them.</summary>
+    private string[]? ListedColumns { get; init; }
 
     private string Clauses => $"FROM {LineSyntax.Quote(_measurement)}{(_tags is [] && _times is [] ? "" : " WHERE ")}" +
         string.Join(" AND ", _tags.Select(TextOf).Concat(_times));
@@ -83,7 +86,7 @@ internal sealed record RecordSelection
     public string ShowFields => $"SHOW FIELD KEYS FROM {LineSyntax.Quote(_measurement)}";
 
     /// <summary>Returns <see cref="Select"/> without text; null unless each tag has one form and is compared with one value.</summary>
-    public PlainSelection? AsPlain(bool isLatest) => Changed is [] && _tags.TrueForAll(condition => condition.Operator == "=")
+    public PlainSelection? AsPlain(bool isLatest) => Changed is [] && ListedColumns is null && _tags.TrueForAll(condition => condition.Operator == "=")
         ? new PlainSelection(_measurement, TagAliases(), [.. _tags.Select(ValueOf)], _minTimeNs, _maxTimeNs, isLatest)
         : null;
 
@@ -112,6 +115,50 @@ internal sealed record RecordSelection
         }
 
         return this with { Changed = [.. Changed, changed.Column], Parameters = parameters };
+    }
+
+    /// <summary>Refuses a filter for dictionaries such as <c>["sitte"] = null</c>. No type vouches for the name, and every row lacks that tag.</summary>
+    /// <exception cref="ArgumentException">The measurement exists, and has no such tag.</exception>
+    public async Task CheckTagsAsync(ITsdb db, string? database, CancellationToken cancellationToken)
+    {
+        string[] names = _properties is [] ? [.. _tags.Where(MatchesAbsence).Select(condition => condition.Column)] : [];
+        if (names is [])
+        {
+            return;
+        }
+
+        string query = $"SHOW TAG KEYS FROM {LineSyntax.Quote(_measurement)}; {ShowFields}";
+        TsdbTableResult keys = await db.QueryInfluxQLAsync(query, null, database, cancellationToken).ConfigureAwait(false);
+        string[] tags = [.. keys.Tables.Where(table => table.Statement == 0).SelectMany(table => table.Rows).Select(row => $"{row[0]}")];
+        if (keys.Tables.Count > 0 && names.Except(tags).FirstOrDefault() is { } unknown)
+        {
+            throw new ArgumentException(
+                $"The measurement {_measurement} has no tag \"{unknown}\", so that condition would match every row. Nothing was deleted. " +
+                $"Its tags: {string.Join(", ", tags.DefaultIfEmpty("none"))}.");
+        }
+    }
+
+    /// <summary>Returns true if dictionaries lack values that <see cref="WithEachType"/> reads.</summary>
+    public bool NeedsEachType(string? warning) => _properties is [] && ListedColumns is null && ColumnWarnings.IsReadAs(warning);
+
+    /// <summary>Returns the selection that has a column for each type of a field, such as 21.5 and "unavailable".</summary>
+    /// <param name="fields">The result of <see cref="ShowFields"/>.</param>
+    public RecordSelection WithEachType(TsdbTableResult fields) => this with
+    {
+        ListedColumns =
+        [
+            "*::tag",
+            .. from field in fields.Tables.SelectMany(table => table.Rows).GroupBy(row => $"{row[0]}", row => $"{row[1]}")
+               from form in CastsOf([.. field])
+               select $"{LineSyntax.Quote(field.Key)}::{form} AS {LineSyntax.Quote(field.Key + RecordColumns.FormSeparator + form)}",
+        ],
+    };
+
+    // Booleans and numbers share a series, in which true is 1. No cast tells them apart, so such a field keeps its warning.
+    private static string[] CastsOf(string[] types)
+    {
+        bool hasBooleansAmongNumbers = types.Contains("boolean") && types.Any(type => type is not ("boolean" or "string"));
+        return types.Contains("string") && !hasBooleansAmongNumbers ? [.. DictionaryCells.Forms.Intersect(types)] : ["field"];
     }
 
     private static RecordProperty[] PropertiesOf([DynamicallyAccessedMembers(ApiArguments.RecordMembers)] Type type) =>
@@ -155,6 +202,13 @@ internal sealed record RecordSelection
     private IEnumerable<string> PlainColumns() => TagAliases().Select(tag => $"{LineSyntax.Quote(tag.Key)}::tag AS {LineSyntax.Quote(tag.Value)}").Prepend("*");
 
     private KeyValuePair<string, string> ValueOf(TagCondition condition) => new(condition.Column, (string)Parameters[condition.Parameter[1..]]);
+
+    private bool MatchesAbsence(TagCondition condition) => Parameters[condition.Parameter[1..]] switch
+    {
+        Regex pattern => pattern.IsMatch(""),
+        string[] texts => texts.Contains(""),
+        var text => text is "",
+    };
 
     private TagCondition ConditionOf(string name, RecordProperty? tag, object? value)
     {

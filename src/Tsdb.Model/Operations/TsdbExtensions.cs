@@ -8,8 +8,8 @@ public static class TsdbExtensions
 {
     /// <summary>Writes a dictionary or JSON object as one row of a measurement, like <see cref="ITsdb.WriteRecord"/>.</summary>
     /// <param name="db">The database.</param>
-    /// <param name="row">A dictionary with string keys, or a <c>JsonElement</c>. Null values are omitted. Without a time, it gets the current one.</param>
-    /// <param name="options">The measurement, the tags and the database.</param>
+    /// <param name="row">A dictionary with string keys, a <c>JsonElement</c>, <c>JsonObject</c> or <c>JsonDocument</c>. Null values are omitted.</param>
+    /// <param name="options">The measurement, the tags, the key of the time and the database.</param>
     /// <exception cref="ArgumentException">The options name no measurement, or a value cannot be stored; the message names its key.</exception>
     public static void WriteRow(this ITsdb db, object row, TsdbWriteOptions options)
     {

@@ -48,7 +48,7 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
                 _setters.Add((index, MethodInvoker.Create(setter), isOptional));
                 if (!setter.IsDefined(typeof(CompilerGeneratedAttribute)))
                 {
-                    _validated.Add(new RestoredProperty(property, index, backing: null, setter));
+                    _validated.Add(new RestoredProperty(property, index, backing, setter));
                 }
             }
             else if (backing is not null || hasOtherState)
@@ -120,7 +120,7 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
         {
             if (unreported[i].DiffersFromStored(record, columns, row))
             {
-                messages.Advise(unreported[i].DescribeDifference());
+                messages.Advise(QueryHint.Prefix + unreported[i].DescribeDifference());
                 unreported.RemoveAt(i);
             }
         }
@@ -133,16 +133,16 @@ internal sealed class RecordFactory<[DynamicallyAccessedMembers(ApiArguments.Rec
         {
             if (!property.Holds(record, arguments[position]) && !property.TryRestore(record, columns, row))
             {
-                messages.Advise(property.DescribeDifference());
+                messages.Warn(property.DescribeDifference(), error: property.DescribeDifference());
             }
         }
 
-        // A setter may have limited its value by a property that was set after it.
+        // A setter may convert its value too, or have limited it by a property that was set after it.
         foreach (RestoredProperty property in _validated)
         {
             if (property.DiffersFromStored(record, columns, row) && !property.TryRestore(record, columns, row))
             {
-                messages.Advise(property.DescribeDifference());
+                messages.Warn(property.DescribeDifference(), error: property.DescribeDifference());
             }
         }
     }

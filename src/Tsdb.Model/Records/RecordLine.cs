@@ -35,13 +35,23 @@ internal sealed class RecordLine : IDisposable
     /// <summary>The measurement and the sorted tags.</summary>
     public ReadOnlySpan<byte> SeriesKey => _bytes.AsSpan(RecordRow.HeaderBytes, _seriesKeyLength);
 
+    /// <summary>The keys and values of the fields. Equal fields have equal bytes.</summary>
+    public ReadOnlySpan<byte> Fields => Row[(RecordRow.HeaderBytes + _seriesKeyLength)..];
+
     public long TimestampNs { get; private set; }
 
+    /// <summary>What happens if an earlier record has its series and time.</summary>
+    public TsdbDuplicates Duplicates { get; private set; }
+
+    /// <summary>The type whose name is the measurement; null if the measurement is stated.</summary>
+    public Type? NamingType { get; private set; }
+
     /// <summary>Returns an empty line.</summary>
-    public static RecordLine Rent()
+    public static RecordLine Rent(TsdbDuplicates duplicates, Type? namingType)
     {
         RecordLine line = _idle ?? new RecordLine();
         (_idle, line._length) = (null, RecordRow.HeaderBytes); // a property's getter may write a record too
+        (line.Duplicates, line.NamingType) = (duplicates, namingType);
         return line;
     }
 

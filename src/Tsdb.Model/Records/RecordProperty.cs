@@ -26,7 +26,9 @@ internal sealed class RecordProperty
         OwnColumn = tag?.Name ?? field?.Name ?? JsonNamingPolicy.SnakeCaseLower.ConvertName(info.Name);
         IsTag = tag is not null;
         IsNullable = new NullabilityInfoContext().Create(info).ReadState != NullabilityState.NotNull;
-        CanBeTime = !IsTag && field?.Name is null or TimeColumn && (values.StoredType == typeof(DateTimeOffset) || values.StoredType == typeof(DateTime));
+        bool isInstant = field?.Name is null or TimeColumn && (values.StoredType == typeof(DateTimeOffset) || values.StoredType == typeof(DateTime));
+        bool isStatedDate = OwnColumn == TimeColumn && values.StoredType == typeof(DateOnly);
+        CanBeTime = !IsTag && (isInstant || isStatedDate);
     }
 
     public PropertyInfo Info { get; }
@@ -68,8 +70,13 @@ internal sealed class RecordProperty
         null or "" when IsTag => IsString && !IsNullable ? "" : null, // an empty tag is an absent one
         "" when Values.StoredType.IsValueType => null, // likewise, in a projection without attributes
         null => null,
+        _ when IsTime && Values.StoredType == typeof(DateOnly) && DateOf(cell) is { } date => Values.FromCell(date, Column),
         _ => Values.FromCell(cell, Column),
     };
 
     public override string ToString() => NameOf(Info);
+
+    // The rows of one date that were kept side by side are some nanoseconds after midnight. A later time is no date, and fails the read.
+    private static DateOnly? DateOf(object cell) =>
+        ((cell as TimeCell)?.Value ?? cell) is DateTimeOffset { TimeOfDay.TotalSeconds: < 1 } time ? DateOnly.FromDateTime(time.DateTime) : null;
 }

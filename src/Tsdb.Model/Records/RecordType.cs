@@ -31,7 +31,7 @@ internal static class RecordType
         if (properties.FirstOrDefault(property => property is { Column: RecordProperty.TimeColumn, CanBeTime: false }) is { } invalid)
         {
             throw new ArgumentException(
-                $"The property {invalid} is invalid: a DateTimeOffset or DateTime, and nothing else, maps to \"time\". Rename it in an attribute.");
+                $"The property {invalid} is invalid: only a DateTimeOffset, DateTime or DateOnly maps to \"time\". Rename it in an attribute.");
         }
 
         if (!properties.Any(property => property.IsTime) && properties.Where(property => property.CanBeTime) is var dates && dates.Any())

@@ -19,7 +19,8 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     private readonly Func<T, DateTimeOffset?> _time;
     private readonly RecordProperty? _timeProperty;
     private readonly Type _measurementType;
-    private readonly string[] _hints;
+    private readonly Type? _namingType;
+    private readonly TsdbDuplicates _duplicates;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
@@ -33,7 +34,10 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
 
         RecordProperty[] properties = RecordType.PropertiesOf(typeof(T), actual);
         _measurementType = typeof(T) == typeof(object) ? actual : typeof(T);
-        _hints = MappingHints.Of(actual, properties);
+        MappingChecks.Check(actual, properties);
+        _namingType = RecordAttributes.Find<TsdbMeasurementAttribute>(_measurementType) is null ? _measurementType : null;
+        TsdbDuplicatesAttribute? stated = RecordAttributes.Find<TsdbDuplicatesAttribute>(actual) ?? RecordAttributes.Find<TsdbDuplicatesAttribute>(typeof(T));
+        _duplicates = DuplicateGuard.Checked(stated?.Duplicates ?? TsdbDuplicates.Reject, "record");
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
         _fields = [.. properties.Where(property => property.IsField).Select(ColumnOf)];
         _timeProperty = properties.SingleOrDefault(property => property.IsTime);
@@ -49,31 +53,26 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     /// <summary>Returns the line of a record; the caller disposes it.</summary>
     /// <param name="record">The record.</param>
     /// <param name="clock">The time of a record that has none.</param>
-    /// <param name="notices">Receives the hints of the type.</param>
-    /// <param name="measurement">The measurement; null for that of the type.</param>
+    /// <param name="options">What replaces the attributes of the type; null for nothing.</param>
     /// <exception cref="ArgumentException">A line cannot hold the record.</exception>
-    public RecordLine Encode(T record, WriteClock clock, Notices notices, string? measurement)
+    public RecordLine Encode(T record, WriteClock clock, TsdbWriteOptions? options)
     {
-        foreach (string hint in _hints)
-        {
-            notices.Report(hint);
-        }
-
-        var line = RecordLine.Rent();
+        string? measurement = options?.Measurement;
+        var line = RecordLine.Rent(options?.ChosenDuplicates ?? _duplicates, measurement is null ? _namingType : null);
         if (measurement is null)
         {
             line.Append(_measurement ??= Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(RecordType.MeasurementOf(_measurementType))));
         }
         else if (!line.Measurement(measurement))
         {
-            throw new ArgumentException(RecordLine.MeasurementRule, nameof(measurement));
+            throw new ArgumentException(RecordLine.MeasurementRule, nameof(options));
         }
 
         Append(line, _tags, record, RecordLine.TagRule);
         line.StartFields();
         Append(line, _fields, record, RecordLine.FieldRule);
         line.EndFields(Name);
-        line.End(_time(record) is { } time ? TimestampOf(time) : clock.NextNs(), Name);
+        line.End(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock), Name);
         return line;
     }
 
@@ -133,12 +132,13 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     private static Func<T, DateTimeOffset?> TimeOf(RecordProperty property)
     {
         string name = $"{property}";
-        if (!IsDeclared(property) || property.Values.HasConverter)
+        if (!IsDeclared(property) || property.Values.HasConverter || property.Type == typeof(DateOnly))
         {
-            return record =>
+            return record => (property.GetValue(record!) is { } value ? property.Values.ToStored(value) : null) switch
             {
-                object? stored = property.GetValue(record!) is { } value ? property.Values.ToStored(value) : null;
-                return stored is DateTime time ? ApiArguments.Time(time, name) : (DateTimeOffset?)stored;
+                DateTime time => ApiArguments.Time(time, name),
+                DateOnly date => ApiArguments.Time(date),
+                var stored => (DateTimeOffset?)stored,
             };
         }
 
@@ -173,6 +173,13 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         StructGetter<TValue> get = property.Info.GetMethod!.CreateDelegate<StructGetter<TValue>>();
         return record => get(ref record);
     }
+
+    // A ticket whose only date is ClosedAt would read back as closed at the time of the write.
+    private long TimestampOfTheWrite(WriteClock clock) => _timeProperty is null or { OwnColumn: RecordProperty.TimeColumn or "timestamp" }
+        ? clock.NextNs()
+        : throw new ArgumentException(
+            $"The property {_timeProperty} is null. As the only date it is the time of its record, so it would read back as the time of the write. " +
+            $"If that is meant, give it [TsdbField(\"time\")]. If it is a field, give it [TsdbField(\"{_timeProperty.OwnColumn}\")].");
 
     private long TimestampOf(DateTimeOffset time)
     {

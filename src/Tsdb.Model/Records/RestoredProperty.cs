@@ -1,10 +1,9 @@
 using System.Collections;
 using System.Reflection;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
 
-/// <summary>A property whose getter may not return its stored value after construction. Reading never fails because of it. Immutable.</summary>
+/// <summary>A property whose getter may not return its stored value after construction. Immutable.</summary>
 /// <param name="property">The property.</param>
 /// <param name="index">Its index for <see cref="RecordColumns"/>.</param>
 /// <param name="backing">The field that has its name; null if there is none.</param>
@@ -47,17 +46,18 @@ internal sealed class RestoredProperty(RecordProperty property, int index, Field
             return true;
         }
 
-        SetBackingField(record, columns, row);
-        if (backing is null && setter is not null && TryRead(columns, row, out object? value))
+        // The setter comes first, because it may keep other state in step with the value.
+        if (setter is not null && TryRead(columns, row, out object? value))
         {
             MethodInvoker.Create(setter).Invoke(record, value);
         }
 
+        SetBackingField(record, columns, row);
         return !DiffersFromStored(record, columns, row);
     }
 
-    public string DescribeDifference() => $"{QueryHint.Prefix}The property {property} cannot be set to its stored value. " +
-        (setter is null ? "Give it a setter, which may be private, a constructor parameter, or [TsdbIgnore]." : "Its setter changes the value.") +
+    public string DescribeDifference() => $"The property {property} cannot be set to its stored value. " +
+        (setter is null ? "Give it a setter, which may be private, a constructor parameter, or [TsdbIgnore]." : "Its setter changes the value: give its field the name of the property.") +
         UndeclaredMembers.Advice(property.Info.ReflectedType!);
 
     private bool TryRead(RecordColumns columns, object?[] row, out object? value)

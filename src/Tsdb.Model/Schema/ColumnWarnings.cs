@@ -7,4 +7,8 @@ internal static class ColumnWarnings
 
     /// <summary>Returns the start of the warning that values of another type are omitted.</summary>
     public static string ReadAs(string name) => $"the field {name} is read as ";
+
+    /// <summary>Returns true for the warning of <see cref="ReadAs"/> on any field.</summary>
+    public static bool IsReadAs(string? warning) =>
+        warning is not null && warning.StartsWith("the field ", StringComparison.Ordinal) && warning.Contains(" is read as ", StringComparison.Ordinal);
 }

@@ -8,11 +8,22 @@ public sealed class RecordWriterTests
 {
     private static readonly DateTimeOffset Time = DateTimeOffset.UnixEpoch;
     private static readonly WriteClock Clock = new(TimeProvider.System);
-    private static readonly Notices Unexpected = new(Assert.Fail);
 
     public interface ILevel
     {
         int Level { get; }
+    }
+
+    internal interface IDevice
+    {
+        [TsdbTag]
+        string Serial { get; }
+    }
+
+    internal interface ISecret
+    {
+        [TsdbIgnore]
+        string Password { get; }
     }
 
     [Test]
@@ -33,29 +44,45 @@ public sealed class RecordWriterTests
         Rejects<object>(new ListingTank([]), "ListingTank.Remarks");
         Rejects<object>(new ExtendedTank<double>(double.NaN), "ExtendedTank`1.Extra");
         Assert.That(() => Line(new Tank()), Throws.InstanceOf<OverflowException>().With.Message.Contains("Tank.At"));
-
-        static void Rejects<T>(T record, string reason) => Assert.That(() => Line(record), Throws.ArgumentException.With.Message.Contains(reason));
     }
 
     [Test]
-    public void Encode_SubclassThatCannotBeStoredWhole_IsItsDeclaredTypeWithOneHint()
+    public void Encode_SubclassThatCannotBeStoredWhole_NamesTheProperty()
     {
-        FallsBack<Tank>(new HidingTank { At = Time }, "HidingTank.Level");
-        FallsBack<Tank>(new TimedTank(Time) { At = Time }, "TimedTank.Time");
-        FallsBack<Tank>(new ListingTank([]) { At = Time }, "ListingTank.Remarks");
-        FallsBack<Tank>(new ExtendedTank<double>(double.NaN) { At = Time }, ".Extra");
-        FallsBack<Tank>(new ExtendedTank<decimal>(1m / 3) { At = Time }, ".Extra");
-        FallsBack<Tank>(new FailingTank { At = Time }, "divide by zero");
-        FallsBack<ILevel>(new TaggedLevel(0, 2), "TaggedLevel.Level");
+        Rejects<Tank>(new HidingTank { At = Time }, "HidingTank.Level");
+        Rejects<Tank>(new TimedTank(Time) { At = Time }, "TimedTank.Time");
+        Rejects<Tank>(new ListingTank([]) { At = Time }, "ListingTank.Remarks");
+        Rejects<Tank>(new ExtendedTank<double>(double.NaN) { At = Time }, ".Extra");
+        Rejects<Tank>(new ExtendedTank<decimal>(1m / 3) { At = Time }, ".Extra");
+        Assert.That(() => Line<Tank>(new FailingTank { At = Time }), Throws.TypeOf<DivideByZeroException>());
+        Rejects<ILevel>(new TaggedLevel(0, 2), "TaggedLevel.Level");
         Assert.That(Line<Tank>(new ExtendedTank<double>(1.5) { At = Time }), Is.EqualTo("m level=0i,extra=1.5 0\n"), "the values decide for each record");
+    }
 
-        static void FallsBack<T>(T record, string reason)
-        {
-            List<string> hints = [];
-            var notices = new Notices(hints.Add);
-            Assert.That(new[] { Line(record, notices), Line(record, notices) }, Is.All.StartWith("m level=0i "));
-            Assert.That(hints.Single(), Does.Contain($"was stored as a {typeof(T).Name}").And.Contain(reason));
-        }
+    [Test]
+    public void Encode_AttributeOfAnInterfaceThatWouldNotApply_NamesTheProperty()
+    {
+        Rejects(new Valve("v1", 1), "IDevice.Serial do not apply to Valve.Serial");
+        Rejects<object>(new Valve("v1", 1), "IDevice.Serial do not apply to Valve.Serial");
+        Rejects(new HiddenValve(1), "IDevice.Serial would not be stored");
+        Rejects(new Login("secret", 1), "ISecret.Password do not apply to Login.Password");
+
+        Assert.That(Line<IDevice>(new Valve("v1", 1)), Does.StartWith("m,serial=v1 percent=1i "));
+        Assert.That(Line(new StatedValve("v1")), Does.StartWith("m serial=\"v1\" "));
+    }
+
+    [Test]
+    public void Encode_DateThatIsNotTheTime_NeedsAnAttribute()
+    {
+        Rejects(new { Day = new DateOnly(2026, 1, 2), Close = 7 }, "[TsdbField(\"time\")]. If it is a field, give it [TsdbField(\"day\")]");
+        Rejects(new { Timestamp = 1_767_225_600, Close = 7 }, ".Timestamp looks like a time");
+        Rejects(new { UnixTimeMs = 1_767_225_600_000, Close = 7 }, ".UnixTimeMs looks like a time");
+        Rejects(new { CreatedAt = "2026-01-02", Close = 7 }, ".CreatedAt looks like a time");
+        Rejects(new { ClosedAt = (DateTime?)null, Priority = 2 }, ".ClosedAt is null");
+
+        Assert.That(Line(new Quote(new DateOnly(1970, 1, 2), new DateOnly(2026, 1, 2))), Is.EqualTo("m due=\"2026-01-02\" 86400000000000\n"));
+        Assert.That(Line(new Ping(7)), Does.StartWith("m timestamp=7i "));
+        Assert.That(Line(new { Time = (DateTime?)null, Epoch = 3, Heat = 1 }), Does.StartWith("m epoch=3i,heat=1i "));
     }
 
     [Test]
@@ -73,7 +100,7 @@ public sealed class RecordWriterTests
             long before = GC.GetAllocatedBytesForCurrentThread();
             for (int i = 0; i < 1000; i++)
             {
-                RecordEncoder<T>.Encode(record, Clock, Unexpected).Dispose();
+                RecordEncoder<T>.Encode(record, Clock).Dispose();
             }
 
             return GC.GetAllocatedBytesForCurrentThread() - before;
@@ -97,9 +124,11 @@ public sealed class RecordWriterTests
         Assert.That(() => StoredValues.Tag("Moonday", "key", key), Throws.ArgumentException);
     }
 
-    private static string Line<T>(T record, Notices? notices = null)
+    private static void Rejects<T>(T record, string reason) => Assert.That(() => Line(record), Throws.ArgumentException.With.Message.Contains(reason));
+
+    private static string Line<T>(T record)
     {
-        using RecordLine line = RecordEncoder<T>.Encode(record, Clock, notices ?? Unexpected, new() { Measurement = "m" });
+        using RecordLine line = RecordEncoder<T>.Encode(record, Clock, new() { Measurement = "m" });
         return System.Text.Encoding.UTF8.GetString(line.Text);
     }
 
@@ -142,6 +171,21 @@ public sealed class RecordWriterTests
     {
         public int Ratio => 100 / Level;
     }
+
+    internal sealed record Valve(string Serial, int Percent) : IDevice;
+
+    internal sealed record StatedValve([property: TsdbField("serial")] string Serial) : IDevice;
+
+    internal sealed record HiddenValve(int Percent) : IDevice
+    {
+        string IDevice.Serial => "v1";
+    }
+
+    internal sealed record Login(string Password, int Attempts) : ISecret;
+
+    internal sealed record Quote([property: TsdbField("time")] DateOnly Day, DateOnly Due);
+
+    internal sealed record Ping([property: TsdbField("timestamp")] long Timestamp);
 
     internal sealed record TaggedLevel([property: TsdbTag] int Level, int Value) : ILevel;
 }

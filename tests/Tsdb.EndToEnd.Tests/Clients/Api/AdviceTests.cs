@@ -63,16 +63,6 @@ public sealed class AdviceTests(string implementation) : LoggedDatabaseFixture(i
     }
 
     [Test]
-    public async Task Write_SubclassThatCannotBeStoredWhole_IsStoredAsItsDeclaredType()
-    {
-        Db.WriteRecord<Level>(new CheckedLevel(Time, 1, ["calibrated"]), Database);
-        await Db.WriteRecordsAsync<Level>([new CheckedLevel(Time.AddSeconds(1), 2, [])], new() { Database = Database });
-
-        Assert.That(await ReadAsync<Level>("SELECT * FROM level"), Is.EqualTo([new Level(Time, 1), new Level(Time.AddSeconds(1), 2)]));
-        Assert.That(Hints(), Has.One.Items.And.One.Contains("A CheckedLevel was stored as a Level"));
-    }
-
-    [Test]
     public async Task Write_RejectedRecord_ReachesStandardError()
     {
         await Assert.ThatAsync(
@@ -98,9 +88,7 @@ public sealed class AdviceTests(string implementation) : LoggedDatabaseFixture(i
         (await SharedServer.Server.Client.PostAsync($"/write?db={Database}&rp={policy}&precision=s", body)).EnsureSuccessStatusCode();
     }
 
-    internal record Level(DateTimeOffset Time, double Liters);
-
-    internal sealed record CheckedLevel(DateTimeOffset Time, double Liters, List<string> Remarks) : Level(Time, Liters);
+    internal sealed record Level(DateTimeOffset Time, double Liters);
 
     internal sealed record Status(DateTimeOffset Time, string? Error);
 

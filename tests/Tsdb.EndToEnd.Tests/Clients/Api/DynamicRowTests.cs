@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Row = System.Collections.Generic.Dictionary<string, object?>;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
@@ -44,7 +46,7 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
     [Test]
     public async Task Json_ObjectOrDeserializedDictionary_IsStoredWithItsValues()
     {
-        const string Json = """{"time":"2026-01-01T01:00:00+01:00","id":12345678901234567890,"level":21,"serial":9007199254740993,"on":true,"gone":null}""";
+        const string Json = """{"time":"2026-01-01T01:00:00+01:00","id":12345678901234567890,"level":21.0,"serial":9007199254740993,"on":true,"gone":null}""";
 
         await Db.WriteRecordsAsync([JsonElement.Parse(Json)], Options);
         Db.WriteRow(JsonSerializer.Deserialize<Row>(Json)!, new() { Database = Database, Measurement = "copy", Tags = ["id"] });
@@ -79,12 +81,92 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
     public void Read_AsJson_NamesTheTypeThatWorks() =>
         Assert.That(() => Db.QuerySqlAsync<JsonElement>("SELECT 1"), Throws.ArgumentException.With.Message.Contains("use Dictionary<string, object?>"));
 
-    [Test]
-    public void Write_KeysThatResembleTheTimeOrATag_HaveHints()
-    {
-        Db.WriteRow(new Row { ["Timestamp"] = Time, ["Site"] = "a" }, Options);
+    [TestCase("""{"Site":"a","a":1}""", "lacks the tag \"site\", but has the key \"Site\"")]
+    [TestCase("""{"site":"a","_id":"b","a":1}""", "lacks the tag \"id\"")]
+    [TestCase("""{"day":"2026-01-02","a":1}""", "set the option TimeKey to \"day\"")]
+    [TestCase("""{"seen":"2026-01-02T12:00:00Z","time":null}""", "set the option TimeKey to \"seen\"")]
+    [TestCase("""{"Time":1767225600,"a":1}""", "\"Time\" looks like a time")]
+    [TestCase("""{"createdAt":1767225600,"a":1}""", "\"createdAt\" looks like a time")]
+    public void Json_KeyThatResemblesATagOrTheTime_IsRejected(string json, string reason) =>
+        Assert.That(() => Db.WriteRow(JsonElement.Parse(json), Options), Throws.ArgumentException.With.Message.Contains(reason));
 
-        Assert.That(Hints(), Has.Exactly(2).Items.And.One.Contains("it is not \"time\"").And.One.Contains("it is not \"site\""));
+    [Test]
+    public async Task Dictionary_DateUnderAnotherKey_IsTheTimeOrAFieldAsStated()
+    {
+        Row row = new() { ["date"] = Time, ["close"] = 1.5 };
+        var dated = new TsdbWriteOptions { Database = Database, Measurement = "dated", TimeKey = "date" };
+
+        Assert.That(() => Db.WriteRow(row, Options), Throws.ArgumentException.With.Message.Contains("TimeKey"));
+        Assert.That(() => Db.WriteRow(new Row { ["close"] = 1.5 }, dated), Throws.ArgumentException.With.Message.Contains("\"date\" must be"));
+        Db.WriteRow(row, dated);
+        Db.WriteRow(row, new() { Database = Database, Measurement = "undated", TimeKey = "" });
+
+        Assert.That(await ReadAsync<Row>("SELECT * FROM dated"), Is.EqualTo([new Row { ["time"] = Time, ["close"] = 1.5 }]));
+        Assert.That(await ReadAsync<DateTimeOffset>("SELECT date FROM undated"), Is.EqualTo([Time]));
+    }
+
+    [Test]
+    public async Task Json_NodesAndDocuments_AreStoredLikeElements()
+    {
+        const string Json = """{"site":"pond","id":7,"level":2.5,"count":3,"on":true,"gone":null}""";
+        using var document = JsonDocument.Parse(Json);
+        var built = new JsonObject { ["site"] = "pond", ["id"] = 7, ["level"] = 2.5, ["count"] = 3, ["on"] = true };
+
+        Array.ForEach<object>([document, built, JsonSerializer.Deserialize<Dictionary<string, JsonValue?>>(Json)!], row => Db.WriteRow(row, Options));
+        await Db.WriteRecordsAsync([JsonNode.Parse(Json)!], Options);
+        await Db.WriteRecordsAsync([document], Options);
+
+        List<Row> rows = await ReadAsync<Row>("SELECT * FROM probe WHERE site = 'pond' AND id = '7'");
+        Assert.That(rows.Select(row => (row["level"], row["count"], row["on"])), Has.Exactly(5).Items.And.All.EqualTo((2.5, 3L, true)));
+        Assert.That(() => Db.WriteRow(new JsonObject { ["a"] = new JsonArray() }, Options), Throws.ArgumentException.With.Message.Contains("or array"));
+    }
+
+    [Test]
+    public async Task Json_Integers_KeepTheirColumnExact()
+    {
+        await WriteJsonAsync(""" "reply":0,"level":21 """, """ "reply":1790012345678901237,"level":21.5 """, """ "reply":1790012345678901238 """);
+        await Db.WriteRecordsAsync([new { Time = Time.AddDays(1), Items = 7 }], new() { Database = Database, Measurement = "probe" });
+        Db.WriteRow(JsonElement.Parse("""{"items":9}"""), Options);
+
+        Assert.That(await SqlAsync("reply FROM probe WHERE reply = 1790012345678901237"), Is.EqualTo([1790012345678901237]));
+        Assert.That(await SqlAsync("level / 2 FROM probe WHERE level > 0 ORDER BY time"), Is.EqualTo([10.5, 10.75]));
+        Assert.That(await SqlAsync("items / 2 FROM probe WHERE items = 7"), Is.EqualTo([3]));
+
+        async Task<object?[]> SqlAsync(string query) => [.. (await Db.QuerySqlAsync($"SELECT {query}", null, Database)).Tables[0].Rows.Select(row => row[0])];
+    }
+
+    [Test]
+    public async Task Dictionaries_FieldOfNumbersAndStrings_ReadBackWithEachValue()
+    {
+        string[] states = ["21.5", "\"unavailable\"", "22", "9007199254740993", "\"off\""];
+        await WriteJsonAsync([.. states.Select(state => $"\"site\":\"a\",\"volts\":3.5,\"state\":{state}")]);
+        var filter = new TsdbFilter { Database = Database, Measurement = "probe", Tags = { ["site"] = "a" } };
+        List<string> warnings = [];
+
+        List<Row> rows = await Db.ReadRecordsAsync<Row>(filter).ToListAsync();
+
+        Assert.That(rows.Select(row => JsonSerializer.Serialize(row["state"])), Is.EqualTo(states));
+        Row latest = new() { ["time"] = Time.AddSeconds(4), ["site"] = "a", ["volts"] = 3.5, ["state"] = "off" };
+        Assert.That(await Db.ReadLatestRecordAsync<Row>(filter, warnings.Add), Is.EqualTo(latest));
+        Assert.That(warnings, Is.Empty);
+    }
+
+    [Test]
+    public async Task Delete_DictionariesByAMisspelledTag_DeletesNothing()
+    {
+        await WriteJsonAsync(""" "site":"a","level":1 """, """ "level":2 """);
+
+        foreach (object? value in new object?[] { null, "", new List<string?> { "a", null }, new Regex(".*") })
+        {
+            await Assert.ThatAsync(() => DeleteAsync("sitte", value), Throws.ArgumentException.With.Message.Contains("no tag \"sitte\""));
+        }
+
+        await DeleteAsync("sitte", "a");
+        await DeleteAsync("site", null);
+        Assert.That(await ReadAsync<int>("SELECT level FROM probe"), Is.EqualTo([1]));
+
+        Task DeleteAsync(string tag, object? value) =>
+            Db.DeleteRecordsAsync<Row>(new() { Database = Database, Measurement = "probe", Tags = { [tag] = value } });
     }
 
     [Test]
@@ -112,6 +194,9 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
         Assert.That(() => TsdbMapping.Register<Used>(map => map.Measurement("m")), Throws.InvalidOperationException.With.Message.Contains("already used"));
         Assert.That(() => TsdbMapping.Register<Used>(map => map.Tag(used => used.Value + 1)), Throws.ArgumentException);
     }
+
+    private Task WriteJsonAsync(params string[] rows) =>
+        Db.WriteRecordsAsync(rows.Select((members, i) => JsonElement.Parse($$"""{"time":"{{Time.AddSeconds(i):O}}",{{members}}}""")), Options);
 
     internal sealed record Used(int Value);
 

@@ -32,7 +32,7 @@ public sealed class NativeAotTests
         // Members that only the attribute keeps, and those that nothing keeps.
         api.WriteRecord<Device>(new Fan(), "native");
         Console.WriteLine(await db.QueryRecordsAsync<int>("SELECT speed FROM device", database: "native").SingleAsync());
-        try { api.WriteRecord<Device>(new Lamp(), "native"); } // a Device alone has no field
+        try { api.WriteRecord<Device>(new Lamp(), "native"); }
         catch (ArgumentException error) { Console.WriteLine(error.Message.Contains("[TsdbPreserve(typeof(Lamp))]")); }
         await db.QueryRecordsAsync<Fixed>(
             "SELECT speed FROM device", null, "native", hint => Console.WriteLine(hint.Contains("[TsdbPreserve(typeof(Fixed))]"))).SingleAsync();

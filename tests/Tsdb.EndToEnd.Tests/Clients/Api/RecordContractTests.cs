@@ -216,6 +216,7 @@ public sealed class RecordContractTests(string implementation)
 
     internal sealed record DoorEvent([property: TsdbTag] string Room, DateTimeOffset Time, double Angle, long? Count, bool IsOpen, string? Note);
 
+    [TsdbDuplicates(TsdbDuplicates.Overwrite)]
     internal sealed record RecordLevel(DateTimeOffset Time, double Value);
 
     [TsdbMeasurement("record_level")]
@@ -239,6 +240,7 @@ public sealed class RecordContractTests(string implementation)
     [TsdbMeasurement("power meter")]
     internal sealed class Meter : Device
     {
+        [TsdbField("time")]
         public DateTimeOffset? At { get; private set; }
 
         [TsdbField("W=1")]

@@ -62,11 +62,12 @@ public sealed class RecordOperationTests(string implementation)
     public async Task WriteRecords_EqualTimes_FollowTheOption()
     {
         Sale[] sales = [new("a", Time, 0), new("b", Time, 1), new("a", Time, 2)];
-        _db.WriteRecord(new Sale("a", Time, 9), Database);
         await Assert.ThatAsync(() => WriteAsync(sales), Throws.TypeOf<TsdbRecordException>().With.Message.Match("index 2 .* sale,shop_name=a at 2026-01-01"));
         Assert.That(await ReadAsync(), Is.EquivalentTo([0, 1]));
+        _db.WriteRecord(sales[0], Database); // a client sends its buffer first
         await WriteAsync(sales, TsdbDuplicates.Overwrite);
         Assert.That(await ReadAsync(), Is.EquivalentTo([1, 2]));
+        await _db.DeleteRecordsAsync<Sale>(new() { Database = Database });
         await WriteAsync(sales, TsdbDuplicates.Keep);
         Assert.That(await _db.ReadRecordsAsync<Sale>(new() { Database = Database, End = Time }).ToListAsync(), Is.EquivalentTo(sales));
     }

@@ -7,12 +7,6 @@ namespace Tsdb.EndToEnd.Tests.Clients.Api;
 [TestFixture("client")]
 public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFixture(implementation)
 {
-    internal interface IDevice
-    {
-        [TsdbTag]
-        string Serial { get; }
-    }
-
     [TestCase("received > $at", "2 3")]
     [TestCase("$at >= received", "1 4")]
     [TestCase("received = $at", "1 4")]
@@ -64,56 +58,38 @@ public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFix
     }
 
     [Test]
-    public async Task WriteRecord_OverwritesADifferentRecord_HintsOnce()
+    public async Task Write_DateAsTheTime_IsStoredOncePerDay()
     {
-        Db.WriteRecord(new Click(Time, 0), Database);
-        Db.WriteRecord(new Click(Time, 0), Database);
-        Assert.That(Hints(), Is.Empty, "a repeated record loses nothing");
+        Quote[] quotes = [new(new DateOnly(2026, 1, 2), 7), new(new DateOnly(2026, 1, 3), 8)];
 
-        for (int i = 1; i < 10; i++)
-        {
-            Db.WriteRecord(new Click(Time.AddTicks(i / 2), i), Database);
-        }
+        await Db.WriteRecordsAsync(quotes, new() { Database = Database });
+        await Db.WriteRecordsAsync(quotes, new() { Database = Database });
 
-        Assert.That(await ReadAllAsync<Click>(), Has.Count.EqualTo(5));
-        Assert.That(Hints(), Has.One.Items.And.One.Contains("overwrote a different one of click").And.One.Contains("give Click [TsdbDuplicates]"));
+        Assert.That(await ReadAllAsync<Quote>(), Is.EqualTo(quotes));
+        Assert.That(await Db.QuerySqlAsync<Quote>("SELECT * FROM quote ORDER BY time", database: Database).ToListAsync(), Is.EqualTo(quotes));
     }
 
     [Test]
-    public async Task Write_TypeThatKeepsDuplicates_StoresAllRecords()
+    public async Task Write_ManyRecordsKeptOnOneDate_ReadBackWithThatDate()
     {
-        KeptClick[] clicks = [.. Enumerable.Range(0, 100).Select(i => new KeptClick(Time.AddTicks(i / 10), i))];
+        Quote[] quotes = [.. Enumerable.Range(0, 300).Select(close => new Quote(new DateOnly(2026, 1, 2), close))];
 
-        Array.ForEach(clicks[..50], click => Db.WriteRecord(click, Database));
-        await Db.WriteRecordsAsync(clicks[50..], new() { Database = Database });
+        await Db.WriteRecordsAsync(quotes, new() { Database = Database, Duplicates = TsdbDuplicates.Keep });
 
-        Assert.That(await ReadAllAsync<KeptClick>(), Is.EqualTo(clicks));
-        Assert.That(Hints(), Is.Empty);
+        Assert.That(await ReadAllAsync<Quote>(), Is.EqualTo(quotes));
     }
 
     [Test]
-    public async Task WriteRecord_TypeThatRejectsDuplicates_KeepsTheFirst()
+    public async Task Write_TwoTypesWithOneName_IsRejectedInOneDatabase()
     {
-        Db.WriteRecord(new UniqueClick(Time, 1), Database);
-        Db.WriteRecord(new UniqueClick(Time, 1), $"{Database}other");
+        Db.WriteRecord(new Click(Time, 1), Database);
+        var other = new Remote.Click(Time.AddSeconds(1), 2);
 
-        TsdbRecordException error = Assert.Throws<TsdbRecordException>(() => Db.WriteRecord(new UniqueClick(Time, 2), Database));
+        Assert.That(() => Db.WriteRecord(other, Database), Throws.ArgumentException.With.Message.Contains("would share the measurement \"click\""));
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([other], new() { Database = Database }), Throws.ArgumentException);
+        Db.WriteRecord(other, $"{Database}other");
 
-        Assert.That(error.ErrorCode, Is.EqualTo(TsdbErrorCode.DuplicateRecord));
-        Assert.That(await ReadAllAsync<UniqueClick>(), Is.EqualTo([new UniqueClick(Time, 1)]));
-    }
-
-    [Test]
-    public void Write_TypeThatIsStoredOtherwiseThanItLooks_HasAHint()
-    {
-        Db.WriteRecord(new Valve("v1", Time, 10), Database);
-        Db.WriteRecord(new Ticket(ClosedAt: null, 2), Database);
-        Db.WriteRecord(new Quote(new DateOnly(2026, 1, 2), 7), Database);
-        Db.WriteRecord(new Ping(Timestamp: 1_767_225_600, 7), Database);
-        Db.WriteRecord(new Confirmed(At: null, new DateOnly(2026, 1, 2)), Database);
-
-        string[] expected = ["do not apply to Valve.Serial", "Ticket.ClosedAt is the time", "Quote.Date is a field", "Ping.Timestamp is a field"];
-        Assert.That(Hints(), Is.EqualTo(expected).Using<string, string>((hint, part) => hint.Contains(part, StringComparison.Ordinal)));
+        Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 1)]));
     }
 
     [Test]
@@ -128,13 +104,13 @@ public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFix
     }
 
     [Test]
-    public async Task Read_SetterThatConverts_HasAHint()
+    public async Task Read_SetterThatConverts_ReturnsTheStoredValueOrThrows()
     {
         Db.WriteRecord(new Lamp { Power = 2 }, Database);
+        Db.WriteRecord(new Kettle { Power = 2 }, Database);
 
-        await ReadAllAsync<Lamp>();
-
-        Assert.That(Hints(), Has.One.Items.And.One.Contains("Lamp.Power cannot be set to its stored value. Its setter changes"));
+        Assert.That((await ReadAllAsync<Lamp>()).Single().Power, Is.EqualTo(2000));
+        await Assert.ThatAsync(ReadAllAsync<Kettle>, Throws.TypeOf<TsdbRecordException>().With.Message.Contains("Kettle.Power cannot be set"));
     }
 
     [Test]
@@ -163,21 +139,19 @@ public sealed class SilentChangeTests(string implementation) : LoggedDatabaseFix
 
     internal sealed record Click(DateTimeOffset Time, int Number);
 
-    [TsdbDuplicates(TsdbDuplicates.Keep)]
-    internal sealed record KeptClick(DateTimeOffset Time, int Number);
+    internal sealed record Quote([property: TsdbField("time")] DateOnly Day, double Close);
 
-    [TsdbDuplicates(TsdbDuplicates.Reject)]
-    internal sealed record UniqueClick(DateTimeOffset Time, int Number);
+    internal static class Remote
+    {
+        internal sealed record Click(DateTimeOffset Time, int Number);
+    }
 
-    internal sealed record Valve(string Serial, DateTimeOffset Time, int Percent) : IDevice;
+    internal sealed class Kettle
+    {
+        private int _watts;
 
-    internal sealed record Ticket(DateTimeOffset? ClosedAt, int Priority);
-
-    internal sealed record Quote(DateOnly Date, double Close);
-
-    internal sealed record Ping(long Timestamp, double Seconds);
-
-    internal sealed record Confirmed([property: TsdbField("time")] DateTimeOffset? At, DateOnly Due);
+        public int Power { get => _watts; set => _watts = checked(value * 10); }
+    }
 
     internal sealed class Heater(DateTimeOffset time, double power, double volume, double length)
     {
