@@ -25,6 +25,7 @@ internal sealed class DirectoryStore(IFileSystem files, string rootPath) : IObje
         cancellationToken.ThrowIfCancellationRequested();
         string directory = Path.GetDirectoryName(path)!;
         CreateDurably(directory);
+        files.CloseToOthers(Path.Combine(rootPath, name.Split('/')[0])); // its older objects may be readable by all. The root may be shared
         files.DeleteFile(path + TempExtension);
         using (IWritableFile file = files.CreateFile(path + TempExtension))
         {
@@ -85,12 +86,17 @@ internal sealed class DirectoryStore(IFileSystem files, string rootPath) : IObje
 
     private void CreateDurably(string directory)
     {
-        if (!files.DirectoryExists(directory))
+        List<string> parentsOfNew = [];
+        for (string path = directory; !files.DirectoryExists(path); path = parentsOfNew[^1])
         {
-            string parent = Path.GetDirectoryName(directory)!;
-            CreateDurably(parent);
+            parentsOfNew.Add(Path.GetDirectoryName(path)!);
+        }
+
+        if (parentsOfNew.Count > 0)
+        {
+            files.CreatePrivateDirectory(rootPath);
             files.CreateDirectory(directory);
-            files.SyncDirectory(parent);
+            parentsOfNew.ForEach(files.SyncDirectory);
         }
     }
 

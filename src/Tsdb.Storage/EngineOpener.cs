@@ -90,6 +90,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         services.Files.CreatePrivateDirectory(directory.Path);
         LockedDirectory files = Own(DirectoryLock.TryAcquire(services.Files, directory, options.AllowUnlockedFolder, _log)
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process."));
+        OwnEntries.CloseToOthers(services.Files, directory);
         LossTracker losses = Own(new LossTracker(files, directory, services.Time, _log));
         TombstoneStore tombstones = Own(OpenTombstones(files));
         ManifestKeeper manifest = Own(new ManifestKeeper(

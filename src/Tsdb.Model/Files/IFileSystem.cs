@@ -65,6 +65,14 @@ public interface IFileSystem
     /// <summary>Creates a directory with the permissions of another one, whatever those of its parent are.</summary>
     internal void CreateDirectoryLike(string path, string model) => CreateDirectory(path);
 
+    /// <summary>Returns true if a directory exists, and every account of the machine may enter it.</summary>
+    internal bool IsOpenToOthers(string directory) => false;
+
+    /// <summary>Leaves an existing file or directory to its owner and its group, if this process may change its permissions.</summary>
+    internal void CloseToOthers(string path)
+    {
+    }
+
     /// <summary>Like <see cref="TryLock"/>, for an existing file that may not be writable.</summary>
     internal IDisposable? TryLockReadOnly(string path) => TryLock(path);
 

@@ -33,11 +33,10 @@ internal sealed partial class PhysicalFileLock : IFileLock
     /// <exception cref="IOException">The file cannot be locked.</exception>
     public static PhysicalFileLock? TryTake(string path, FileAccess access = FileAccess.ReadWrite)
     {
-        bool isNew = !File.Exists(path); // an import locks the file of Prometheus, which must stay as it is
         FileStream file;
         try
         {
-            file = SystemErrors.Translated(() => new FileStream(path, FileMode.OpenOrCreate, access, FileShare.None, bufferSize: 1));
+            file = SystemErrors.Translated(() => OwnerPermissions.CreateFile(path, FileMode.OpenOrCreate, access, FileShare.None));
         }
         catch (IOException error) when (SystemErrors.IsSharingViolation(error))
         {
@@ -50,11 +49,6 @@ internal sealed partial class PhysicalFileLock : IFileLock
 
         try
         {
-            if (isNew)
-            {
-                OwnerPermissions.Inherit(file.SafeFileHandle, path);
-            }
-
             if (OperatingSystem.IsWindows() || TryLock(file.SafeFileHandle, path))
             {
                 return new PhysicalFileLock(file, path);

@@ -27,6 +27,12 @@ public sealed class PhysicalFileSystem : IFileSystem
     void IFileSystem.CreateDirectoryLike(string path, string model) => SystemErrors.Translated(() => OwnerPermissions.CreateDirectoryLike(path, model));
 
     /// <inheritdoc/>
+    bool IFileSystem.IsOpenToOthers(string directory) => SystemErrors.Translated(() => OwnerPermissions.IsOpenToOthers(directory));
+
+    /// <inheritdoc/>
+    void IFileSystem.CloseToOthers(string path) => OwnerPermissions.CloseToOthers(path);
+
+    /// <inheritdoc/>
     public bool DirectoryExists(string path) => Directory.Exists(path);
 
     /// <inheritdoc/>
@@ -48,9 +54,9 @@ public sealed class PhysicalFileSystem : IFileSystem
     /// <inheritdoc/>
     public IWritableFile CreateFile(string path)
     {
-        SafeFileHandle handle = Open(path, FileMode.CreateNew, FileAccess.Write);
-        OwnerPermissions.Inherit(handle, path);
-        return new PhysicalWritableFile(path, handle);
+        // Only a stream can be created with given permissions.
+        SystemErrors.Translated(() => OwnerPermissions.CreateFile(path, FileMode.CreateNew, FileAccess.Write, Sharing).Dispose());
+        return OpenForWriting(path);
     }
 
     /// <inheritdoc/>

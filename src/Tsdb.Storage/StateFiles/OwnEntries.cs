@@ -32,6 +32,22 @@ internal static class OwnEntries
         .Where(name => IsStateFile(name) && name != Path.GetFileName(directory.TierCache))
         .Concat(OfNode(files, directory));
 
+    /// <summary>Takes the access of other accounts from a database's entries. The directory itself may be shared, and stays as it is.</summary>
+    public static void CloseToOthers(IFileSystem files, DataDirectory directory)
+    {
+        if (!Array.Exists([directory.Path, directory.Blocks, directory.Wal], files.IsOpenToOthers))
+        {
+            return;
+        }
+
+        foreach (string name in Of(files, directory).Concat(OfNode(files, directory)))
+        {
+            files.CloseToOthers(Path.Combine(directory.Path, name));
+        }
+
+        files.CloseToOthers(directory.Snapshots);
+    }
+
     /// <summary>Deletes a database, and those of its directories that hold nothing else.</summary>
     public static void Delete(IFileSystem files, DataDirectory directory)
     {

@@ -91,17 +91,20 @@ public sealed class PhysicalFileSystemTests
     [Test]
     [Platform(Exclude = "Win")]
     [UnsupportedOSPlatform("windows")]
-    public void CreateFile_InSharedDirectory_UsesDefaultPermissions()
+    public void Create_InAnOpenDirectory_LetsInOnlyItsGroup()
     {
         using var directory = new TemporaryDirectory();
-        string path = directory["shared"];
-        Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
-        File.WriteAllText(Path.Combine(path, "plain"), "");
+        const UnixFileMode OfGroup = UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
+        const UnixFileMode Open = OwnerOnly | UnixFileMode.UserExecute | OfGroup | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        File.SetUnixFileMode(directory.Path, Open);
+        PhysicalFileSystem files = PhysicalFileSystem.Instance;
 
-        PhysicalFileSystem.Instance.CreatePrivateDirectory(path); // it exists
-        PhysicalFileSystem.Instance.CreateFile(Path.Combine(path, "f")).Dispose();
+        files.CreatePrivateDirectory(directory.Path); // it exists
+        files.CreateDirectory(directory["wal"]);
+        files.CreateFile(directory["wal/f"]).Dispose();
 
-        Assert.That(File.GetUnixFileMode(Path.Combine(path, "f")), Is.EqualTo(File.GetUnixFileMode(Path.Combine(path, "plain"))));
-        Assert.That(File.GetUnixFileMode(path).HasFlag(UnixFileMode.GroupRead));
+        Assert.That(File.GetUnixFileMode(directory.Path), Is.EqualTo(Open));
+        Assert.That(File.GetUnixFileMode(directory["wal"]), Is.EqualTo(OwnerOnly | UnixFileMode.UserExecute | OfGroup));
+        Assert.That(File.GetUnixFileMode(directory["wal/f"]), Is.EqualTo(OwnerOnly | UnixFileMode.GroupRead));
     }
 }
