@@ -252,7 +252,8 @@ public sealed class BackupKeepTests
         Assert.That(await RunAsync("backups", Store, "--verify"), Is.EqualTo(1));
         bool isReused = pattern == "chunks.dat" && !isMissing;
         Assert.That(await RunAsync("restore", Store, _directory["named"], "--backup", Names[^1]), Is.EqualTo(isReused ? 0 : 1));
-        Assert.That(await RunAsync("restore", Store, _directory["restored"]), Is.Zero);
+        await AssertRejectedAsync($"lacks the later writes, use --backup {_first}.", "restore", Store, _directory["restored"]);
+        Assert.That(await RunAsync("restore", Store, _directory["restored"], "--backup", _first), Is.Zero);
         Assert.That(Lineage.TryRead(PhysicalFileSystem.Instance, _directory["restored"])!.Runs[0].Id, Is.EqualTo(_first));
 
         await File.WriteAllBytesAsync(path, intact);

@@ -5,12 +5,12 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Chooses the backup to restore when none is named.</summary>
 internal static class BackupChoice
 {
-    /// <summary>Returns the name of the newest backup of a source that is not marked as corrupt.</summary>
+    /// <summary>Returns the name of the newest backup of a source.</summary>
     /// <param name="store">The backup store.</param>
     /// <param name="source">The source; null for the only one.</param>
-    /// <param name="warn">Receives a message if a newer backup is skipped, or older backups may be of another source.</param>
+    /// <param name="warn">Receives a message if older backups may be of another source.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
-    /// <exception cref="ObjectStoreException">There is no such backup, or the choice is ambiguous.</exception>
+    /// <exception cref="ObjectStoreException">There is no such backup, it is marked as corrupt, or the choice is ambiguous.</exception>
     public static async Task<string> NewestAsync(IObjectStore store, string? source, Action<string> warn, CancellationToken cancellationToken)
     {
         IReadOnlyList<ListedBackup> all = await ListedBackup.ReadAllAsync(store, onCatalog: null, cancellationToken);
@@ -36,7 +36,7 @@ internal static class BackupChoice
                 + string.Concat(newest.Select(backup => $"\n  {Describe(backup)}")));
         }
 
-        string? name = newest is [var last] ? NewestIntact(current, last, warn) : null;
+        string? name = newest is [var last] ? RequireIntact(current, last) : null;
         if (all.LastOrDefault(backup => backup.Error is not null && string.CompareOrdinal(backup.Name, name) > 0) is { } unreadable)
         {
             throw new ObjectStoreException(
@@ -56,17 +56,19 @@ internal static class BackupChoice
         return name ?? throw new ObjectStoreException($"No backups found at {store.Address}{(source is null ? "" : $" for source {source}")}.");
     }
 
-    private static string NewestIntact(ListedBackup[] all, ListedBackup newest, Action<string> warn)
+    // An older backup lacks the latest writes, so only the user can choose it.
+    private static string RequireIntact(ListedBackup[] all, ListedBackup newest)
     {
-        ListedBackup intact = all.LastOrDefault(backup => backup.Origin?.Source == newest.Origin?.Source && !backup.HasCorruption)
-            ?? throw new ObjectStoreException(
-                $"Backup {newest.Name} is marked as corrupt, and its source has no intact backup. To restore it or another one, name it with --backup.");
-        if (intact != newest)
+        if (!newest.HasCorruption)
         {
-            warn($"The newest backup is marked as corrupt, so the older {intact.Name} is restored. For the later writes, use --backup {newest.Name}.");
+            return newest.Name;
         }
 
-        return intact.Name;
+        ListedBackup? intact = all.LastOrDefault(backup => backup.Origin?.Source == newest.Origin?.Source && !backup.HasCorruption);
+        string alternative = intact is null
+            ? "Its source has no intact backup."
+            : $"For the last intact backup, which lacks the later writes, use --backup {intact.Name}.";
+        throw new ObjectStoreException($"The newest backup is marked as corrupt. To restore it all the same, use --backup {newest.Name}. {alternative}");
     }
 
     private static string Describe(ListedBackup backup)

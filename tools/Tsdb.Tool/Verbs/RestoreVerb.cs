@@ -18,7 +18,7 @@ internal static class RestoreVerb
     {
         var from = new Argument<string>("from") { Description = $"Backup location: {StoreOptions.LocationFormats}" };
         var directory = new Argument<string>("directory") { Description = "New data directory; must not contain a database" };
-        var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: newest not marked as corrupt]" };
+        var backup = new Option<string?>("--backup") { Description = "Backup name, as shown by tsdb backups [default: the newest]" };
         var source = new Option<string?>("--source") { Description = "Source whose newest backup to restore; needed if there are several" };
         var tier = new Option<string?>("--tier") { Description = $"Storage tier for the blocks that are due: {StoreOptions.LocationFormats} [default: none]" };
         var after = new Option<string>("--tier-after") { Description = "Age from which blocks are due", DefaultValueFactory = _ => "30d" };
