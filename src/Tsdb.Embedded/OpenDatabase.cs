@@ -57,6 +57,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
             Relabeling = options.Relabeling,
             Points = WritePointsAsync,
             Databases = Databases,
+            Catalog = data.Schema,
         });
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
@@ -82,7 +83,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         _remoteWrite = new(() => new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) });
         _otlp = new(() => new OtlpWriter(root.Otlp, target));
-        _import = new(() => new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases });
+        _import = new(() => new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases, Catalog = data.Schema });
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
     }

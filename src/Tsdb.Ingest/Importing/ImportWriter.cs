@@ -79,6 +79,9 @@ public sealed class ImportWriter
     /// <summary>Resolves the database and policy of a request; null if the target has none.</summary>
     internal DatabaseResolver? Databases { get; init; }
 
+    /// <summary>The catalog of those databases.</summary>
+    internal ISchemaCatalog? Catalog { get; init; }
+
     /// <summary>Reads the whole body, writes the valid lines, and waits for the requested durability.</summary>
     /// <param name="body">The decompressed body; read to its end, not completed.</param>
     /// <param name="request">Format, labels to add and so on.</param>
@@ -125,6 +128,12 @@ public sealed class ImportWriter
             }
 
             request = request with { Databases = Databases };
+            if (request.Format is ImportFormat.JsonLines or ImportFormat.Csv && (Catalog, Databases) is ({ } catalog, { } databases))
+            {
+                long generation = await catalog.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+                request = request with { Schema = new ImportedSchema(catalog, databases, generation) };
+            }
+
             request = request with { Points = Points is null ? null : PointBuffer.For(Points, request, _options.MaxReportedErrors) };
             if (request is not { KeepsDuplicates: true, IsAnnotated: false })
             {
@@ -171,6 +180,7 @@ public sealed class ImportWriter
             while (!isCompleted);
 
             session.Finish();
+            await (request.Schema?.SaveAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             if (held is not null)
             {
                 await held.ReleaseAsync(session.Sink.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);

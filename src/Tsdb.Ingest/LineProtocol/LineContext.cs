@@ -108,7 +108,8 @@ internal sealed class LineContext
 
         foreach (var named in _listed.GroupBy(listed => listed.Database))
         {
-            Declare(_catalog!, named.Key, [.. named.Select(listed => listed.Policy)], named.FirstOrDefault(listed => listed.IsDefault, named.First()).Policy);
+            string chosen = named.FirstOrDefault(listed => listed.IsDefault, named.First()).Policy;
+            _declaredCount += DumpPolicies.Declare(_catalog!, named.Key, [.. named.Select(listed => listed.Policy)], chosen);
         }
 
         _listed.Clear();
@@ -152,33 +153,5 @@ internal sealed class LineContext
 
         _listed.Insert(isFirst ? 0 : _listed.Count, (database, policy, isDefault));
         return LineFault.None;
-    }
-
-    private void Declare(ISchemaCatalog catalog, ResolvedDatabase database, string[] names, string chosen)
-    {
-        bool isOlder = database.PredatesPolicies(catalog);
-        bool isNew = !isOlder && catalog.ReadCached(database.Label).DeclaredPolicies.IsEmpty;
-        if (isNew)
-        {
-            Register(PolicyEntry.Autogen with { Name = names[0], IsDefault = names[0] == chosen });
-        }
-        else if (isOlder && names.Any(IsMissing))
-        {
-            Register(PolicyEntry.Autogen.OwnedBy(database.PolicyOwner) with { Data = BaseData.Unassigned });
-        }
-
-        foreach (string name in names.Where(IsMissing))
-        {
-            int position = catalog.ReadCached(database.Label).Policies[^1].Position + 1;
-            Register(PolicyEntry.Undeclared(database.PolicyOwner, name) with { IsDefault = isNew && name == chosen, Position = position });
-        }
-
-        bool IsMissing(string name) => catalog.ReadCached(database.Label).FindPolicy(database.PolicyOwner, name) is null;
-
-        void Register(PolicyEntry policy)
-        {
-            catalog.RegisterPolicy(database.Label, policy);
-            _declaredCount++;
-        }
     }
 }

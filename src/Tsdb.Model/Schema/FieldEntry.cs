@@ -44,8 +44,8 @@ internal sealed record FieldEntry(string Measurement, string Name, ImmutableArra
     /// <summary>True if it has both strings and integers, so that a string can shadow the exact copy of a wide integer.</summary>
     public bool SharesTypedSeries => Types.Contains(FieldType.Text) && (Types.Contains(FieldType.Signed64) || Types.Contains(FieldType.Unsigned64));
 
-    // The types of the floats outside of all periods.
-    private FieldType[] EarlierTypes =>
+    /// <summary>The types of the floats outside of all periods.</summary>
+    public FieldType[] EarlierTypes =>
         [.. Types.Where((type, index) => type != FieldType.Text && (index < EarlierTypeCount || Periods.All(period => period.Type != type)))];
 
     /// <summary>Returns the range around a value in which values of its policy and type need no further period; null if this one needs its own.</summary>

@@ -97,6 +97,42 @@ public sealed class RoundTripTests
         Assert.That(await _target.Client.GetStringAsync(query), Is.EqualTo(await _source.Client.GetStringAsync(query)).And.Contain("other"));
     }
 
+    [TestCase("json", 400_000)]
+    [TestCase("csv", 500_000)]
+    [TestCase("victoriametrics", 600_000)]
+    [TestCase("parquet", 700_000)]
+    public async Task Series_Tables_AreRestoredWithTheirColumnsTypesAndPolicies(string format, int second)
+    {
+        string database = $"tables_{format}";
+        await PostAsync($"/query?q=CREATE DATABASE {database} WITH NAME raw; CREATE RETENTION POLICY year ON {database} DURATION INF REPLICATION 1", "");
+        await PostAsync($"/write?db={database}&precision=s", $"old n=1i {second}");
+        await PostAsync($"/query?q=ALTER RETENTION POLICY year ON {database} DEFAULT", "");
+        await PostAsync($"/write?db={database}&precision=s", $"""
+            door,room=hall,db=x count=3i,locked=true,size=7u,celsius=1.5 {second}
+            net_rx bytes=1i {second}
+            net rx_bytes=true {second}
+            changed v=true {second}
+            changed v=2i {second + 7200}
+            """);
+
+        Assert.That(await ExportAsync(database, "--format", format, "--start", $"{second}", "--end", $"{second + 7200}"), Is.Zero);
+        await ImportAsync(database);
+
+        string statements = $"/query?db={database}&q=SELECT * FROM /./; SELECT * FROM raw.old; SELECT v::boolean FROM changed; SHOW FIELD KEYS; SHOW TAG KEYS; "
+            + "SHOW RETENTION POLICIES";
+        string sql = $"/api/v3/query_sql?db={database}&format=csv&q=SELECT room, db, count, locked, size FROM door";
+        Assert.That(await _target.Client.GetStringAsync(statements), Is.EqualTo(await _source.Client.GetStringAsync(statements)));
+        Assert.That(await _target.Client.GetStringAsync(sql), Does.Contain("hall,x,3,true,7"));
+    }
+
+    [Test]
+    public async Task Series_IntegerThatOnlyLineProtocolKeepsExact_ExitsWith1()
+    {
+        await PostAsync("/write?db=rounded&precision=s", "m v=0.5 800000\nm v=9007199254740993i 810000");
+
+        Assert.That(await ExportAsync("rounded", "--start", "800000", "--end", "810000"), Is.EqualTo(1));
+    }
+
     [Test]
     public async Task Series_WideIntegerThatWasOverwritten_StaysOverwritten()
     {
@@ -131,7 +167,7 @@ public sealed class RoundTripTests
         Assert.That(await ExportAsync("matched", ["--match", "{db='matched'}", .. option.Split(' ', StringSplitOptions.RemoveEmptyEntries)]), Is.Zero);
 
         string[] lines = await File.ReadAllLinesAsync(_directory["matched"]);
-        Assert.That(lines, Has.Length.EqualTo(hasTyped ? 3 : 1).And.Exactly(hasTyped ? 2 : 0).Contain("\"values\":[]"));
+        Assert.That(lines, Has.Length.EqualTo(hasTyped ? 4 : 1).And.Exactly(hasTyped ? 3 : 0).Contain("\"values\":[]"));
     }
 
     [TestCase("query 1 --server URL?db=a", "The parameters in the URL of --server are ignored")]
@@ -178,12 +214,12 @@ public sealed class RoundTripTests
     public async Task Series_TypedFields_AreReported([Values("json", "csv", "victoriametrics", "parquet")] string format)
     {
         await PostAsync("/query?q=CREATE DATABASE typed WITH NAME year", "");
-        await PostAsync("/write?db=typed&precision=s", "tür state=\"open\",n=9007199254740993i 100\nplain value=1 100\nlater n=1i 102\n");
+        await PostAsync("/write?db=typed&precision=s", "tür state=\"open\",n=9007199254740993i 150\nplain value=1 150\nlater n=1i 152\n");
 
         ExportWarnings warnings = await ExportWarnings.ReadAsync(
-            new ExportDownload(_source.Client, new FileInfo(_directory["typed"])), [new("match[]", "{db='typed'}"), new("end", "101")], CancellationToken.None);
+            new ExportDownload(_source.Client, new FileInfo(_directory["typed"])), [new("match[]", "{db='typed'}"), new("end", "151")], CancellationToken.None);
 
-        Assert.That(await ExportAsync("typed", "--format", format, "--start", "99", "--end", "101"), Is.Zero);
+        Assert.That(await ExportAsync("typed", "--format", format, "--start", "149", "--end", "151"), Is.Zero);
         Assert.That(await ExportAsync("typed", "--format", format, "--start", "200", "--end", "201"), Is.Zero);
         Assert.That(warnings.Sentences, Is.EqualTo((string[])
         [

@@ -28,6 +28,15 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
     /// <summary>Fields whose integers are rounded. Not summed either.</summary>
     public long RoundedFields { get; init; }
 
+    /// <summary>Numeric fields whose names and types are missing. Not summed either.</summary>
+    public long FieldSchemas { get; init; }
+
+    /// <summary>Retention policies whose definitions are missing. Not summed either.</summary>
+    public long RetentionPolicies { get; init; }
+
+    /// <summary>Returns true if a table would lack columns or values after an import.</summary>
+    public bool ChangesTables() => StringFields + RoundedFields + FieldSchemas > 0;
+
     /// <summary>Returns true if PromQL would miss values after an import.</summary>
     public bool LosesValues() => Histograms + NonFiniteValues + InexpressibleSeries > 0;
 

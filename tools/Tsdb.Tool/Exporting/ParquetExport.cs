@@ -15,7 +15,9 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
 {
     private readonly JsonArrays _arrays = new();
     private readonly List<string> _histograms = [];
+    private readonly List<(Dictionary<string, string> Labels, string Line)> _schema = []; // waits for a time
     private long? _typedTimeNs; // if the line has a typed value
+    private bool _isSchema;
     private long _samples;
 
     /// <summary>Samples received.</summary>
@@ -61,7 +63,16 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
             while (rest.PositionOf((byte)'\n') is { } end)
             {
                 ReadOnlySequence<byte> line = rest.Slice(0, end);
-                writer.BeginSeries(Parse(line.IsSingleSegment ? line.FirstSpan : line.ToArray()));
+                Dictionary<string, string> labels = Parse(line.IsSingleSegment ? line.FirstSpan : line.ToArray());
+                rest = rest.Slice(rest.GetPosition(1, end));
+                if (_isSchema)
+                {
+                    _schema.Add((labels, System.Text.Encoding.UTF8.GetString(line.ToArray())));
+                    continue;
+                }
+
+                AddSchema(writer);
+                writer.BeginSeries(labels);
                 if (_typedTimeNs is { } timeNs)
                 {
                     writer.Add(timeNs, value: null, histogram: null, System.Text.Encoding.UTF8.GetString(line.ToArray()));
@@ -78,7 +89,6 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
                 }
 
                 Interlocked.Add(ref _samples, _arrays.Timestamps.Length);
-                rest = rest.Slice(rest.GetPosition(1, end));
             }
 
             isAtEnd = read.IsCompleted;
@@ -89,12 +99,26 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
         await lines.CompleteAsync();
     }
 
+    // Every row needs a time. That of the first value leaves min(time) and max(time) of the file as they are.
+    private void AddSchema(ParquetSampleWriter writer)
+    {
+        foreach ((Dictionary<string, string> labels, string line) in _schema)
+        {
+            writer.BeginSeries(labels);
+            writer.Add(_typedTimeNs ?? TimestampNsAt(0), value: null, histogram: null, line);
+        }
+
+        _schema.Clear();
+    }
+
     private void Add(ParquetSampleWriter writer, int index)
     {
-        long timestampNs = unchecked((_arrays.Timestamps[index] * Timestamps.NsPerMillisecond) + (_arrays.Nanos.IsEmpty ? 0 : _arrays.Nanos[index]));
         double? value = _histograms.Count == 0 ? _arrays.Values[index] : null;
-        writer.Add(timestampNs, value, value is null ? _histograms[index] : null);
+        writer.Add(TimestampNsAt(index), value, value is null ? _histograms[index] : null);
     }
+
+    private long TimestampNsAt(int index) =>
+        unchecked((_arrays.Timestamps[index] * Timestamps.NsPerMillisecond) + (_arrays.Nanos.IsEmpty ? 0 : _arrays.Nanos[index]));
 
     // Returns the labels, and leaves the samples in the fields.
     private Dictionary<string, string> Parse(ReadOnlySpan<byte> line)
@@ -102,6 +126,7 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
         _arrays.Clear();
         _histograms.Clear();
         ReadOnlySpan<byte> typed = [];
+        ReadOnlySpan<byte> schema = [];
         ReadOnlySpan<byte> metric = [];
         var cursor = new JsonCursor(line);
         Expect(cursor.TryTake((byte)'{'));
@@ -114,10 +139,12 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
                 : name.SequenceEqual("nanos"u8) ? _arrays.TryTakeNanos(ref cursor)
                 : name.SequenceEqual("histograms"u8) ? TryTakeHistograms(ref cursor)
                 : name.SequenceEqual("typed"u8) ? cursor.TryTakeValue(out typed)
+                : name.SequenceEqual("schema"u8) ? cursor.TryTakeValue(out schema)
                 : cursor.TrySkipValue()); // the precision of an export is always milliseconds
         }
         while (cursor.TryTake((byte)','));
         Expect(_arrays.Values.Length + _histograms.Count == _arrays.Timestamps.Length);
+        _isSchema = !schema.IsEmpty;
         _typedTimeNs = typed.IsEmpty ? null : JsonElement.Parse(typed).GetProperty("time").GetInt64();
         return JsonSerializer.Deserialize<Dictionary<string, string>>(metric)!;
     }

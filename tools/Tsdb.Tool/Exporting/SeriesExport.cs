@@ -39,7 +39,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     public async Task<OmittedSamples> RunAsync(CancellationToken cancellationToken)
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
-        identity += request is { HasTyped: true, Format: ExportFormat.Csv } ? TypedLine.Column : "";
+        identity += request.HasTyped ? TypedLine.Column : "";
         ExportProgress? saved = _download.Part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
         ExportRequest effective = saved is null ? request : request with { Start = saved.Start, End = saved.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", effective, cancellationToken);
@@ -51,6 +51,13 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
         {
             output.SetLength(progress.LengthBytes);
             output.Seek(0, SeekOrigin.End);
+            if (request.HasTyped && progress.LengthBytes == 0)
+            {
+                // The schema must come first, and the names of strings are not among the metrics.
+                await AppendAsync(output, [.. effective.Parameters([]), new("typed", "only")], progress, cancellationToken);
+                progress = progress with { LengthBytes = output.Length };
+            }
+
             foreach (string[] batch in remaining.Chunk(MetricsPerRequest))
             {
                 OmittedSamples omitted = await AppendAsync(output, effective.Parameters(batch), progress, cancellationToken);
@@ -58,11 +65,6 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
                 progress = progress with { LengthBytes = output.Length, LastMetric = batch[^1], Omitted = progress.Omitted.Plus(omitted) };
                 progress.Write(_progressFile);
                 Interlocked.Add(ref _done, batch.Length);
-            }
-
-            if (request.HasTyped)
-            {
-                await AppendAsync(output, [.. effective.Parameters([]), new("typed", "only")], progress, cancellationToken); // their names are not metrics
             }
         }
 

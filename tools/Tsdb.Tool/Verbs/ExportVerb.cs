@@ -52,15 +52,15 @@ internal static class ExportVerb
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys, Parquet, LineProtocol]);
         var database = new Option<string?>("--db") { Description = "Database to export as line protocol [default: all databases]" };
-        var metricsOnly = new Option<bool>("--metrics-only") { Description = "Omit strings and exact large integers, for a reader that expects only metrics" };
+        var metricsOnly = new Option<bool>("--metrics-only") { Description = "Omit the schema, strings and exact large integers, for a reader of metrics" };
         var command = new Command(
             "export",
             "Export samples to a file that tsdb import can read.\n"
             + "Metadata, exemplars and rollups are not exported; use tsdb backup for those.\n"
             + "The victoriametrics and csv formats omit native histograms and truncate timestamps to milliseconds.\n"
-            + "Only lp keeps the names and types of all fields, and policies. With --match, only json keeps strings.\n"
+            + "With --match, only json keeps strings, and the names and types of fields.\n"
             + "Run the command again to resume an interrupted export, except of lp and parquet.\n"
-            + "Prints what it omits. Exits with 1 if that includes series, histograms or numbers, or, without --match, strings.")
+            + "Prints what it omits. Exits with 1 if that includes series, histograms or numbers, or, without --match, a part of a table.")
         {
             file, server, match, database, start, end, format, metricsOnly,
         };
@@ -97,8 +97,9 @@ internal static class ExportVerb
                 TypedTimes = $"{from} {to}",
             };
             bool mayAddTyped = !parsed.GetValue(metricsOnly);
-            bool needsStrings = mayAddTyped && parsed.GetResult(match) is null;
-            (request, ExportWarnings typed) = await AddTypedAsync(download, request, mayAddTyped && chosen == "json", needsStrings, cancellationToken);
+            bool needsTables = mayAddTyped && parsed.GetResult(match) is null;
+            bool addsTyped = needsTables || (mayAddTyped && chosen == "json"); // only JSON lines hold typed lines unnoticed
+            (request, ExportWarnings typed) = await AddTypedAsync(download, request, addsTyped, cancellationToken);
             OmittedSamples? omitted = await (chosen == Parquet
                 ? ExportParquetAsync(client, request, target, cancellationToken)
                 : ExportSeriesAsync(client, request, target, cancellationToken));
@@ -107,28 +108,25 @@ internal static class ExportVerb
                 return 1;
             }
 
-            bool losesStrings = typed.Counts.StringFields > 0 && needsStrings;
-            return Report([.. omitted.Describe(), .. typed.Sentences], omitted.LosesValues() || losesStrings);
+            bool losesTables = needsTables && typed.Counts.ChangesTables();
+            return Report([.. omitted.Describe(), .. typed.Sentences], omitted.LosesValues() || losesTables);
         });
         return command;
     }
 
-    // Only JSON lines hold typed values unnoticed. The other formats get them only if an export of everything would otherwise fail.
+    // An export of plain metrics gets no typed lines, and so no column for them.
     private static async Task<(ExportRequest Request, ExportWarnings Omitted)> AddTypedAsync(
-        ExportDownload download, ExportRequest request, bool takesAll, bool needsStrings, CancellationToken cancellationToken)
+        ExportDownload download, ExportRequest request, bool isWanted, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] form = [.. request.Parameters([]), new("lossless", "true")];
         ExportWarnings without = await ExportWarnings.ReadAsync(download, form, cancellationToken);
-        bool isWanted = takesAll ? FieldsOf(without) > 0 : needsStrings && without.Counts.StringFields > 0;
-        if (!isWanted)
+        bool isNeeded = without.Counts.ChangesTables() || without.Counts.RetentionPolicies > 0;
+        if (!isWanted || !isNeeded)
         {
             return (request, without);
         }
 
-        ExportWarnings remaining = await ExportWarnings.ReadAsync(download, [.. form, new("typed", "true")], cancellationToken);
-        return FieldsOf(remaining) < FieldsOf(without) ? (request with { HasTyped = true }, remaining) : (request, without); // 0.4.0 lacks the parameter
-
-        static long FieldsOf(ExportWarnings warnings) => warnings.Counts.StringFields + warnings.Counts.RoundedFields;
+        return (request with { HasTyped = true }, await ExportWarnings.ReadAsync(download, [.. form, new("typed", "true")], cancellationToken));
     }
 
     private static int Report(IEnumerable<string> losses, bool isFailure)

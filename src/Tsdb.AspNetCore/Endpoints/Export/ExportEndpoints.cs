@@ -92,7 +92,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             [
                 .. parameters, DocumentedParameters.Start, DocumentedParameters.End,
                 DatabaseScope.Documented,
-                new DocumentedParameter(TypedName, "true to add strings and exact integers of 2^53 or more to JSON lines or CSV; only for nothing else."),
+                new DocumentedParameter(TypedName, "true to add the schema, strings and exact integers of 2^53 or more; only for nothing else."),
                 new DocumentedParameter(
                     ExportLosses.CountAllName,
                     $"true for exact counts of omitted data, which reads the series twice. Default: {ExportLosses.DefaultMaxChecked} samples are checked."),
@@ -176,7 +176,8 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
         TypedValues? typed = HasTyped(parameters) ? new TypedValues(open) : null;
         ISampleWriter writer = writerFor(parameters, () => MetadataRange.Union(selections, selection => source.LabelNames(selection, stop)));
-        var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfSeries(typed)]);
+        var schema = new ExportedSchema(open, selections, stop);
+        var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfSeries(schema, typed)]);
         if (writer is not JsonLineWriter { IsLossless: true })
         {
             losses.Count(series, writer, MaxChecked(parameters), stop);
@@ -190,7 +191,10 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
 
         context.Response.ContentType = writer.ContentType;
         writer.Begin(output);
-        foreach (int pendingBytes in WriteSeries(output, series, writer, lineLength).Concat(typed?.Write(output, selections, writer, stop) ?? []))
+
+        // The schema comes first: samples that arrive before it would count as data of an unknown retention policy.
+        IEnumerable<int> described = typed is null ? [] : schema.Write(output, writer).Concat(typed.Write(output, selections, writer, stop));
+        foreach (int pendingBytes in described.Concat(WriteSeries(output, series, writer, lineLength)))
         {
             yield return pendingBytes;
         }

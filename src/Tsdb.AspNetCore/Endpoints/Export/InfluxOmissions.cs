@@ -12,8 +12,9 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
     private const string Remedy = "use /api/v1/export?format=lp";
 
     /// <summary>For the formats that hold PromQL's series.</summary>
-    /// <param name="typed">Adds strings and wide integers to the export; null if nothing does.</param>
-    public IEnumerable<Omission> OfSeries(TypedValues? typed)
+    /// <param name="schema">Describes the exported series.</param>
+    /// <param name="typed">Adds strings and wide integers to an export that has the schema too; null if it has neither.</param>
+    public IEnumerable<Omission> OfSeries(ExportedSchema schema, TypedValues? typed)
     {
         (HashSet<string> strings, HashSet<string> integers) = FieldsWithOmittedValues(typed);
         yield return new Omission("stringFields", "String fields omitted", Remedy).Add(strings);
@@ -21,24 +22,26 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
 
         var fields = new Omission("fieldSchemas", "Fields exported as float metrics, with InfluxQL's names and types omitted", Remedy);
         var policies = new Omission("retentionPolicies", "Retention policies whose definitions are omitted", Remedy);
-        foreach ((string name, HashSet<string> metrics) in MetricsByDatabase().Where(one => one.Value.Count > 0))
+        Omission durations = Durations();
+        foreach (ExportedSchema.SelectedDatabase selected in schema.Databases)
         {
-            DatabaseSchema schema = database.Data.Schema.Read(name);
-            fields.Add(schema.Entries.OfType<FieldEntry>().Where(field => metrics.Contains(field.MetricName) && NeedsSchema(field))
-                .Select(field => Name(name, field.Measurement, field.Name)).Distinct());
-            policies.Add(schema.Policies.Where(policy => policy.Name != PolicyEntry.Autogen.Name || policy.DurationNs > 0)
-                .Select(policy => Name(name, policy.Name)));
+            IEnumerable<FieldEntry> omittedFields = typed is null ? selected.NumericFields.Where(NeedsSchema) : [];
+            IEnumerable<PolicyEntry> omittedPolicies = selected.NamedPolicies.Where(policy => typed is null || policy.Owner.Length > 0);
+            fields.Add(omittedFields.Select(field => Name(selected.Label, field.Measurement, field.Name)));
+            policies.Add(omittedPolicies.Select(policy => Name(selected.Label, policy.Name)));
+            durations.Add(selected.Schema.Policies.Where(policy => policy.DurationNs > 0).Select(policy => Name(selected.Label, policy.Name)));
         }
 
         yield return fields;
         yield return policies;
+        yield return durations;
         yield return Rollups();
     }
 
     /// <summary>For line protocol, of one database or, for null, all.</summary>
     public IEnumerable<Omission> OfLines(string? only)
     {
-        var durations = new Omission("policyDurations", "Durations of retention policies omitted", "set them with ALTER RETENTION POLICY");
+        Omission durations = Durations();
         var queries = new Omission("continuousQueries", "Continuous queries omitted", "copy them from SHOW CONTINUOUS QUERIES");
         var roles = new Omission("policyRoles", "Databases whose policies share series or lack a default or base, which an import changes", "use tsdb backup");
         foreach (string name in only is not null && !database.Databases.Resolve(only).IsShared ? [only] : database.Data.Schema.Databases)
@@ -52,9 +55,10 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         return [durations, queries, roles, UnrecordedFields(), Rollups()];
     }
 
+    private static Omission Durations() => new("policyDurations", "Durations of retention policies omitted", "set them with ALTER RETENTION POLICY");
+
     // A metric without a schema is a measurement with the float field "value".
-    private static bool NeedsSchema(FieldEntry field) =>
-        field is not ({ Types: [FieldType.Text] } or { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] });
+    private static bool NeedsSchema(FieldEntry field) => field is not { Name: SchemaNames.ValueField, OwnsMetricName: true, Types: [FieldType.Float64] };
 
     private static string Name(params string[] parts) => string.Join('.', parts.Where(part => part.Length > 0));
 
@@ -132,18 +136,4 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
             return notes.Infos.Count > 0;
         }),
     };
-
-    // Of the databases that have a schema. A listing of label values would include series without samples in the range.
-    private Dictionary<string, HashSet<string>> MetricsByDatabase()
-    {
-        Dictionary<string, HashSet<string>> metrics = database.Data.Schema.Databases.ToDictionary(name => name, _ => new HashSet<string>());
-        SeriesSelection[] listings = [.. selections.Select(selection => selection with { LabelsOnly = true })];
-        foreach (ISeriesCursor cursor in metrics.Count == 0 ? [] : SelectedSeries.Of(database.Data.Series, listings, cancellationToken))
-        {
-            var labels = LabelSet.FromTrusted(cursor.Labels);
-            metrics.GetValueOrDefault(database.Databases.OfSeries(labels[SchemaNames.DatabaseLabel]).Label)?.Add(labels[LabelNames.MetricName]);
-        }
-
-        return metrics;
-    }
 }

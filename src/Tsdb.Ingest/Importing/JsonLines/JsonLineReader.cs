@@ -42,6 +42,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink, Lin
         Nanos = 16,
         Precision = 32,
         Typed = 64,
+        Schema = 128,
     }
 
     /// <inheritdoc/>
@@ -141,6 +142,7 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink, Lin
         : name.SequenceEqual("nanos"u8) ? Members.Nanos
         : name.SequenceEqual("precision"u8) ? Members.Precision
         : name.SequenceEqual("typed"u8) ? Members.Typed
+        : name.SequenceEqual("schema"u8) ? Members.Schema
         : Members.None;
 
     private static string Expected(Members member) => member switch
@@ -245,7 +247,8 @@ internal sealed class JsonLineReader(ImportedSeries series, SampleSink sink, Lin
 
         if (count == 0)
         {
-            return (_members & Members.Typed) != 0 && TypedLine.Import(line, results.Line, _request!, series) is { } fault ? Reject(fault) : ImportStatus.Blank;
+            bool isTyped = (_members & (Members.Typed | Members.Schema)) != 0;
+            return isTyped && TypedLine.Import(line, results.Line, _request!, series) is { } fault ? Reject(fault) : ImportStatus.Blank;
         }
 
         if (known is not { } handle && !TryResolve(metric, out handle))

@@ -24,18 +24,15 @@ internal static class TypedLine
         && SchemaNames.MetricName(MeasurementOf(series), series[SchemaNames.FieldLabel]) == series.MetricName
         && TagsOf(series).All(tag => LineSyntax.IsKey(tag.Name) && LineSyntax.IsTagValue(tag.Value));
 
-    /// <summary>Adds the value of a line to the request's points.</summary>
+    /// <summary>Adds the value of a line to the request's points, or its <see cref="SchemaLine"/> to the catalog.</summary>
     /// <returns>Why it is rejected; null if it is not.</returns>
     public static string? Import(ReadOnlySpan<byte> line, long number, ImportRequest request, ImportedSeries series)
     {
+        bool isSchema = false;
         try
         {
             var root = JsonElement.Parse(line);
-            if (root.GetProperty("typed").TryGetProperty("version", out JsonElement version) && version.GetInt32() != Version)
-            {
-                return $"the typed value has format version {version}, but this release reads version {Version}";
-            }
-
+            isSchema = root.TryGetProperty("schema", out JsonElement schema);
             SeriesFault fault = ReadLabels(root.GetProperty("metric"), series, out ReadOnlySpan<byte> canonical);
             if (fault != SeriesFault.None)
             {
@@ -43,20 +40,38 @@ internal static class TypedLine
             }
 
             var labels = LabelSet.FromTrusted(canonical);
-            if (request.Points is null || !CanHold(labels))
+            if (!isSchema)
             {
-                return request.Points is null ? "this writer stores only numbers" : "the labels of a typed value must name a field of line protocol";
+                return AddValue(labels, root.GetProperty("typed"), number, request);
             }
 
-            ResolvedDatabase database = request.Databases?.OfSeries(labels[SchemaNames.DatabaseLabel]) ?? ResolvedDatabase.OfLabel(null);
-            string point = PointOf(labels, root.GetProperty("typed"), isDatabaseLabel: database.Label.Length > 0);
-            request.Points.Add(Encoding.UTF8.GetBytes(point), number, database with { PolicyLabel = labels[SchemaNames.PolicyLabel] });
-            return null;
+            return request.Schema is { } imported ? imported.Add(labels, schema) : "this import stores only samples, and no schema";
         }
         catch (Exception invalid) when (invalid is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            return "\"typed\" must have time, in nanoseconds, and one of string, integer and unsigned";
+            return isSchema
+                ? "\"schema\" must be as an export has written it"
+                : "\"typed\" must have time, in nanoseconds, and one of string, integer and unsigned";
         }
+    }
+
+    private static string? AddValue(LabelSet labels, JsonElement typed, long number, ImportRequest request)
+    {
+        if (typed.TryGetProperty("version", out JsonElement version) && version.GetInt32() != Version)
+        {
+            return $"the typed value has format version {version}, but this release reads version {Version}";
+        }
+
+        if (request.Points is null || !CanHold(labels))
+        {
+            return request.Points is null ? "this writer stores only numbers" : "the labels of a typed value must name a field of line protocol";
+        }
+
+        ResolvedDatabase database = request.Databases?.OfSeries(labels[SchemaNames.DatabaseLabel]) ?? ResolvedDatabase.OfLabel(null);
+        string? databaseTag = request.Schema?.FindDatabaseTag(database, MeasurementOf(labels));
+        string point = PointOf(labels, typed, isDatabaseLabel: database.Label.Length > 0, databaseTag);
+        request.Points.Add(Encoding.UTF8.GetBytes(point), number, database with { PolicyLabel = labels[SchemaNames.PolicyLabel] });
+        return null;
     }
 
     private static SeriesFault ReadLabels(JsonElement metric, ImportedSeries series, out ReadOnlySpan<byte> canonical)
@@ -74,7 +89,7 @@ internal static class TypedLine
         return series.EndLabels(out canonical);
     }
 
-    private static string PointOf(LabelSet labels, JsonElement typed, bool isDatabaseLabel)
+    private static string PointOf(LabelSet labels, JsonElement typed, bool isDatabaseLabel, string? databaseTag)
     {
         string value = typed.EnumerateObject().Single(member => member.Name is not ("time" or "version")) switch
         {
@@ -86,7 +101,8 @@ internal static class TypedLine
         string key = LineSyntax.EscapeMeasurement(MeasurementOf(labels)) + string.Concat(
             from tag in TagsOf(labels)
             where !isDatabaseLabel || tag.Name != SchemaNames.DatabaseLabel
-            select $",{LineSyntax.EscapeName(tag.Name)}={LineSyntax.EscapeName(tag.Value)}");
+            let name = isDatabaseLabel && tag.Name == databaseTag ? SchemaNames.DatabaseLabel : tag.Name
+            select $",{LineSyntax.EscapeName(name)}={LineSyntax.EscapeName(tag.Value)}");
         return string.Create(
             CultureInfo.InvariantCulture, $"{key} {LineSyntax.EscapeName(labels[SchemaNames.FieldLabel])}={value} {typed.GetProperty("time").GetInt64()}");
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
@@ -74,6 +75,9 @@ public sealed record ImportRequest
 
     /// <summary>Receives typed values as line protocol; null if they cannot be stored.</summary>
     internal DivertedLines? Points { get; init; }
+
+    /// <summary>Receives the schema of an export; null if it cannot be stored.</summary>
+    internal ImportedSchema? Schema { get; init; }
 
     /// <summary>Called with the bytes by which a buffer is about to grow; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }
