@@ -85,7 +85,9 @@ internal static class OwnerPermissions
         entry.UnixFileMode &= ~OfOthers;
     }
 
-    private static UnixFileMode Within(string directory) => OperatingSystem.IsWindows() ? OfOwner : OfOwner | (File.GetUnixFileMode(directory) & OfGroup);
+    // If the directory is missing, creating the entry reports that.
+    private static UnixFileMode Within(string directory) =>
+        !OperatingSystem.IsWindows() && new DirectoryInfo(directory) is { Exists: true } found ? OfOwner | (found.UnixFileMode & OfGroup) : OfOwner;
 
     // Each function gets the parent of the directory whose mode it returns. The umask applies too.
     private static void Create(string path, Func<string, UnixFileMode> modeOf, Func<string, UnixFileMode> modeOfAncestor)
