@@ -55,10 +55,12 @@ internal static class CommonApi
     }
 
     /// <summary>Lists the values of a label, or the label names if <paramref name="name"/> is null.</summary>
-    public static Task<TsdbStringCollection> ListAsync(ISeriesSource source, string? name, string? selector, CancellationToken cancellationToken) => Task.Run(
+    public static Task<TsdbStringCollection> ListAsync(
+        TimeSeriesDatabase database, string? name, string? selector, CancellationToken cancellationToken) => Task.Run(
         () =>
         {
-            var notes = new ReadingNotes();
+            ISeriesSource source = database.SeriesSource;
+            var notes = ReadingNotes.OfQuery(database.Options.Query.AllowPartialResults);
             var selection = new SeriesSelection(selector is null ? [] : SelectorText.Parse(selector, mayMatchAll: false), TimeRange.All) { Notes = notes };
             IReadOnlyList<string> strings =
                 name is null ? source.LabelNames(selection, cancellationToken) : source.LabelValues(name, selection, cancellationToken);

@@ -126,7 +126,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     private IEnumerable<StoredRow> Select(string query, CancellationToken cancellationToken)
     {
-        var parameters = new InfluxQueryParameters { Database = _name, RetentionPolicy = policy, Timeout = open.Options.Query.Timeout };
+        var parameters = new InfluxQueryParameters { Database = _name, RetentionPolicy = policy, Timeout = open.Options.Query.Timeout, AllowsPartial = false };
         using IEnumerator<ResultPart> parts = Guarded(() => open.InfluxQL.Stream(open.InfluxQL.Parse(query, values: null), parameters, cancellationToken))
             .GetEnumerator();
         while (Guarded(parts.MoveNext))

@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Query;
 
 namespace Tsdb.Embedded;
 
@@ -8,19 +9,20 @@ public sealed class SelectedSeries : IAsyncEnumerable<Series>
 {
     private readonly RawSampleReader _reader;
     private readonly SeriesSelection _selection;
-    private readonly ReadingNotes _notes = new();
+    private readonly ReadingNotes _notes;
     private readonly CancellationToken _cancellationToken;
 
-    internal SelectedSeries(RawSampleReader reader, SeriesSelection selection, CancellationToken cancellationToken)
+    internal SelectedSeries(RawSampleReader reader, SeriesSelection selection, QueryEngineOptions options, CancellationToken cancellationToken)
     {
         _reader = reader;
+        _notes = ReadingNotes.OfQuery(options.AllowPartialResults);
         _selection = selection with { Notes = _notes, AsWritten = true };
         _cancellationToken = cancellationToken;
     }
 
     /// <summary>
-    /// Warnings about data omitted because it is corrupt on disk, each naming the series, time and block; limited to about 10. Complete once the enumeration
-    /// has ended; empty if nothing is missing.
+    /// Warnings about omitted data, such as the corrupt samples that <see cref="QueryEngineOptions.AllowPartialResults"/> lets a read skip; limited to
+    /// about 10. Complete once the enumeration has ended; empty if nothing is missing.
     /// </summary>
     public IReadOnlyList<string> Warnings => _notes.Warnings;
 

@@ -66,7 +66,7 @@ internal static class SqlApi
             return await work.ConfigureAwait(false);
         }
         catch (TsdbException error) when (error is QuerySyntaxException or StatementException or QueryExecutionException or LimitExceededException
-            or QueryTimeoutException)
+            or QueryTimeoutException or { ErrorCode: TsdbErrorCode.CorruptData })
         {
             throw new TsdbSqlException(error.Message, error);
         }

@@ -343,12 +343,12 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <param name="start">The start time, inclusive.</param>
     /// <param name="end">The end time, inclusive.</param>
     /// <param name="cancellationToken">Cancels reading.</param>
-    /// <returns>The series with samples in the range, unordered, and warnings about corrupt data. Finish or dispose the enumeration.</returns>
+    /// <returns>The series with samples in the range, unordered. Finish or dispose the enumeration, which throws if it needs corrupt data.</returns>
     public SelectedSeries SelectAsync(
         IReadOnlyList<LabelMatcher> matchers, DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(matchers);
-        return new SelectedSeries(Open.Reader, new SeriesSelection(matchers, TimeRange.Between(start, end)), cancellationToken);
+        return new SelectedSeries(Open.Reader, new SeriesSelection(matchers, TimeRange.Between(start, end)), Options.Query, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -368,11 +368,11 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
-        CommonApi.ListAsync(SeriesSource, name: null, selector, cancellationToken);
+        CommonApi.ListAsync(this, name: null, selector, cancellationToken);
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
-        CommonApi.ListAsync(SeriesSource, ApiArguments.LabelName(name), selector, cancellationToken);
+        CommonApi.ListAsync(this, ApiArguments.LabelName(name), selector, cancellationToken);
 
     Task<TsdbResult> ITsdb.QueryAsync(string query, CancellationToken stop) => CommonApi.CopyAsync(QueryAsync(query, _state.Clock.Now, null, stop), this);
 

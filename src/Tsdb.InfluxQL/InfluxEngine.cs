@@ -5,6 +5,7 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Time;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Query;
@@ -68,7 +69,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         foreach ((int id, Statement statement) in script.Statements.Index())
         {
             using StatementSnapshot? snapshot = SnapshotFor(statement);
-            StatementContext context = Begin(request, parameters, snapshot);
+            StatementContext context = Begin(statement, request, parameters, snapshot);
             using IEnumerator<InfluxSeries> pieces = Deferred(statement, context).GetEnumerator();
             for (bool hasMore = true; hasMore;)
             {
@@ -110,7 +111,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         {
             using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
             using var snapshot = new StatementSnapshot(store.Series);
-            StatementContext context = Open(parameters, deadline.Token) with { Snapshot = snapshot };
+            StatementContext context = AsQuery(Open(parameters, deadline.Token), allowsPartial: false) with { Snapshot = snapshot };
             using QueryBudget budget = context.Budget;
             long written = 0;
             TsdbException? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
@@ -187,14 +188,23 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             Zone = (statement as SelectStatement)?.Zone,
         };
 
+    private static StatementContext AsQuery(StatementContext context, bool allowsPartial) =>
+        context with { Notes = ReadingNotes.OfQuery(allowsPartial), IsQuery = true };
+
     private TimeSpan TimeoutOf(InfluxQueryParameters parameters) => parameters.Timeout < limits.Timeout ? parameters.Timeout.Value : limits.Timeout;
 
     private StatementSnapshot? SnapshotFor(Statement statement) => statement is SelectStatement ? new StatementSnapshot(store.Series) : null;
 
     // Returns the context of the request's next statement.
-    private StatementContext Begin(StatementContext request, InfluxQueryParameters parameters, StatementSnapshot? snapshot)
+    private StatementContext Begin(Statement statement, StatementContext request, InfluxQueryParameters parameters, StatementSnapshot? snapshot)
     {
-        StatementContext context = request with { Notes = new() { AllowsPartial = parameters.AllowsPartial }, Snapshot = snapshot };
+        StatementContext context = request with { Notes = new(), Snapshot = snapshot };
+        if (statement is SelectStatement or ShowStatement)
+        {
+            bool storesResult = statement is SelectStatement { Target: not null };
+            context = AsQuery(context, allowsPartial: !storesResult && (parameters.AllowsPartial ?? limits.AllowPartialResults));
+        }
+
         if (store.Schema.LossWarning is { } warning)
         {
             context.Notes.Warn(warning);
@@ -222,7 +232,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     private InfluxStatementResult Execute(Statement statement, StatementContext request, InfluxQueryParameters parameters, Deadline deadline)
     {
         using StatementSnapshot? snapshot = SnapshotFor(statement);
-        StatementContext context = Begin(request, parameters, snapshot);
+        StatementContext context = Begin(statement, request, parameters, snapshot);
         (long samples, long bytes) = (context.Budget.HeldSamples, context.Budget.HeldBytes);
         InfluxSeries[] tables = [];
         TsdbException? error = deadline.Try(() => tables = [.. Run(statement, context, parameters, isStreamed: false)]);

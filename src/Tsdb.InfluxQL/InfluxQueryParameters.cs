@@ -27,7 +27,7 @@ public sealed record InfluxQueryParameters
     public QueryProgress? Progress { get; init; }
 
     /// <inheritdoc cref="QueryParameters.AllowsPartial"/>
-    internal bool AllowsPartial { get; init; }
+    internal bool? AllowsPartial { get; init; }
 
     /// <inheritdoc cref="QueryParameters.GiveWay"/>
     internal Action<CancellationToken>? GiveWay { get; init; }

@@ -60,6 +60,7 @@ public sealed class QueryEngine
     /// <returns>A scalar, string, vector or, for a range selector, a matrix of raw samples; the caller disposes it.</returns>
     /// <exception cref="Syntax.QuerySyntaxException">The query is not valid PromQL or uses a disabled feature.</exception>
     /// <exception cref="QueryExecutionException">The query cannot be evaluated over this data.</exception>
+    /// <exception cref="CorruptionException">The query needs corrupt data; see <see cref="QueryEngineOptions.AllowPartialResults"/>.</exception>
     /// <exception cref="UnsupportedQueryException">The query encountered an unsupported data type.</exception>
     /// <exception cref="LimitExceededException">The query exceeded its sample or memory limit.</exception>
     /// <exception cref="UnavailableException">The memory limit shared by all queries was exceeded.</exception>
@@ -204,7 +205,7 @@ public sealed class QueryEngine
             DefaultSubqueryStepMs = (long)_options.DefaultSubqueryStep.TotalMilliseconds,
             CancellationToken = stop,
             Budget = budget,
-            Notes = new ReadingNotes { AllowsPartial = parameters.AllowsPartial },
+            Notes = ReadingNotes.OfQuery(parameters.AllowsPartial ?? _options.AllowPartialResults),
             MemoryShare = parameters.Memory,
             Progress = parameters.Progress,
             Columns = new ColumnPool(budget),

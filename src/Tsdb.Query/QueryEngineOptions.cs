@@ -55,6 +55,11 @@ public sealed record QueryEngineOptions
     /// </summary>
     public int Parallelism { get; init; } = Environment.ProcessorCount;
 
+    /// <summary>
+    /// True if a query that only reads may omit data that is corrupt, or in an unavailable storage tier, with a warning. Default false: such a query fails.
+    /// </summary>
+    public bool AllowPartialResults { get; init; }
+
     /// <summary>The enabled language features.</summary>
     public QueryFeatures Features { get; init; } = QueryFeatures.Default;
 

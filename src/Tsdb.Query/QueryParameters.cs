@@ -50,8 +50,8 @@ public sealed record QueryParameters
     /// </summary>
     public int Limit { get; init; }
 
-    /// <summary>True to omit the samples of an unavailable storage tier with a warning.</summary>
-    internal bool AllowsPartial { get; init; }
+    /// <summary>Overrides <see cref="QueryEngineOptions.AllowPartialResults"/>, unless it is null.</summary>
+    internal bool? AllowsPartial { get; init; }
 
     /// <summary>The only series to read; null for all of the tenant.</summary>
     internal ISeriesScope? Scope { get; init; }

@@ -1,3 +1,4 @@
+using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Evaluation.Memory;
@@ -76,7 +77,8 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
         {
             BatchRows = request.BatchRows,
             MaxBuckets = maxBuckets,
-            Notes = new() { AllowsPartial = request.AllowsPartial },
+            Notes = ReadingNotes.OfQuery(request.AllowsPartial ?? limits.AllowPartialResults),
+            IsQuery = true,
             Parallelism = limits.Parallelism,
             ScheduleWorker = request.CallHelper,
             Progress = request.Progress,

@@ -23,7 +23,8 @@ internal sealed record SqlRequest
 
     public QueryProgress? Progress { get; init; }
 
-    public bool AllowsPartial { get; init; }
+    /// <inheritdoc cref="QueryParameters.AllowsPartial"/>
+    public bool? AllowsPartial { get; init; }
 
     /// <summary>True to fail if the database does not exist, even if the query reads no table.</summary>
     public bool RequiresDatabase { get; init; }

@@ -266,7 +266,7 @@ public sealed class TimeSeriesDatabaseTests
     }
 
     [Test]
-    public async Task SelectAsync_CorruptBlock_ReturnsRemainingDataAndWarns()
+    public async Task SelectAsync_CorruptBlockAndPartialResults_ReturnsRemainingDataAndWarns()
     {
         await using (TimeSeriesDatabase db = await OpenAsync())
         {
@@ -281,7 +281,8 @@ public sealed class TimeSeriesDatabaseTests
         await File.WriteAllBytesAsync(Path.Combine(block, "index.dat"), index);
         File.Delete(Path.Combine(block, "parity.dat")); // it would restore the index
 
-        await using TimeSeriesDatabase again = await OpenAsync();
+        await using TimeSeriesDatabase again =
+            await TimeSeriesDatabase.OpenAsync(_directory["data"], Options() with { Query = new() { AllowPartialResults = true } });
         SelectedSeries selected = again.SelectAsync([], Start, Start);
         var hosts = new List<string>();
         await foreach (Series series in selected)
@@ -290,7 +291,7 @@ public sealed class TimeSeriesDatabaseTests
         }
 
         Assert.That(hosts, Is.EqualTo(new[] { "b" }));
-        Assert.That(selected.Warnings.Single(), Does.StartWith("samples may be missing: ").And.Contain(Path.GetFileName(block)));
+        Assert.That(selected.Warnings.Single(), Does.Contain("samples may be missing: ").And.Contain(Path.GetFileName(block)));
     }
 
     private static async Task<Dictionary<string, Sample[]>> SelectAsync(TimeSeriesDatabase db)

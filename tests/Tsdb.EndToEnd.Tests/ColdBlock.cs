@@ -43,7 +43,7 @@ internal sealed class ColdBlock(ClusterHarness cluster)
     }
 
     /// <summary>Reads until a server returns all samples without a warning, and fails if it returns fewer without one.</summary>
-    /// <returns>The time since the first incomplete response; null if there was none.</returns>
+    /// <returns>The time since the first refused or incomplete response; null if there was none.</returns>
     public async Task<TimeSpan?> ReadUntilCompleteAsync(int number)
     {
         long? firstRead = null;
@@ -52,9 +52,9 @@ internal sealed class ColdBlock(ClusterHarness cluster)
 
         async Task<bool> IsCompleteAsync()
         {
+            long started = Stopwatch.GetTimestamp();
             try
             {
-                long started = Stopwatch.GetTimestamp();
                 QueryResponse response = await QueryResponse.GetAsync(cluster.Servers[number], CountQuery, FirstSecond + SamplesPerSeries);
                 if (response.Number != SeriesCount * SamplesPerSeries)
                 {
@@ -64,6 +64,11 @@ internal sealed class ColdBlock(ClusterHarness cluster)
                 }
 
                 return !response.HasWarnings;
+            }
+            catch (HttpRequestException error) when (error.StatusCode == System.Net.HttpStatusCode.UnprocessableEntity)
+            {
+                firstRead ??= started; // the query needs the corrupt block
+                return false;
             }
             catch (HttpRequestException)
             {

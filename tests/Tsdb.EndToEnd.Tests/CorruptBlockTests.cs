@@ -1,10 +1,12 @@
 using System.Text.Json;
+using Tsdb.Client;
+using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests;
 
-/// <summary>A corrupt block or tombstone file produces a log message, a metric, and warnings on incomplete results. Intact data is still served.</summary>
+/// <summary>A corrupt block or tombstone file produces a log message, a metric, and warnings on partial results. Intact data is still served.</summary>
 public sealed class CorruptBlockTests
 {
     private TemporaryDirectory _directory = null!;
@@ -16,19 +18,33 @@ public sealed class CorruptBlockTests
     public void DeleteDirectory() => _directory.Dispose();
 
     [Test]
-    public async Task Query_CorruptChunk_ReturnsIntactSeriesWithWarning()
+    public async Task Query_CorruptChunk_FailsOrReturnsIntactSeriesWithWarning()
     {
         string block = await WriteBlockAsync();
         Flip(Path.Combine(block, "chunks.dat"), 94); // the first series' values; the timestamps before them are shared by all series
 
         await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
-        JsonElement body = await GetAsync(server, "/api/v1/query?query=count_over_time(kept[1m])&time=10");
+        JsonElement body = await GetAsync(server, "/api/v1/query?query=count_over_time(kept[1m])&time=10&partial=allow");
         Assert.That(body.GetProperty("data").GetProperty("result").GetArrayLength(), Is.EqualTo(3));
         Assert.That(
-            body.GetProperty("warnings")[0].GetString(), Does.Match("^samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
+            body.GetProperty("warnings")[0].GetString(), Does.Match(" samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
         Assert.That(server.Output, Does.Contain($"{Path.Combine(block, "chunks.dat")} is corrupt at byte "));
         Assert.That(
             await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^storage_damaged_samples{{.*block=\"{Path.GetFileName(block)}\".*}} 5$"));
+
+        await using ITsdb strict = new TsdbClient(new TsdbClientOptions { Endpoints = [server.Client.BaseAddress!] });
+        await using ITsdb lenient = new TsdbClient(new TsdbClientOptions { Endpoints = [server.Client.BaseAddress!], AllowPartialResults = true });
+        Func<ITsdb, Task<IReadOnlyList<string>>>[] reads =
+        [
+            async db => (await db.QueryAsync("kept", DateTimeOffset.UnixEpoch.AddSeconds(10))).Warnings,
+            async db => (await db.QueryInfluxQLAsync("SELECT value FROM kept")).Warnings,
+            async db => (await db.QuerySqlAsync("SELECT value FROM kept")).Warnings,
+        ];
+        foreach (Func<ITsdb, Task<IReadOnlyList<string>>> read in reads)
+        {
+            Assert.That(Assert.CatchAsync<TsdbException>(() => read(strict)).ErrorCode, Is.EqualTo(TsdbErrorCode.CorruptData));
+            Assert.That(await read(lenient), Has.One.Contain("samples are missing"));
+        }
 
         body = await GetAsync(server, "/api/v1/series?match[]=kept");
         Assert.That(body.GetProperty("data").GetArrayLength(), Is.EqualTo(4), "no chunk is read");
@@ -45,9 +61,9 @@ public sealed class CorruptBlockTests
         await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
         await new FileStream(Path.Combine(block, "chunks.dat"), FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).DisposeAsync();
 
-        JsonElement body = await GetAsync(server, "/api/v1/query?query=kept[1m]&time=10");
+        JsonElement body = await GetAsync(server, "/api/v1/query?query=kept[1m]&time=10&partial=allow");
 
-        Assert.That(body.GetProperty("warnings")[0].GetString(), Does.StartWith("samples are missing"));
+        Assert.That(body.GetProperty("warnings")[0].GetString(), Does.Contain("samples are missing"));
         Assert.That(await server.WriteAsync("later value=1"), Is.EqualTo(204));
     }
 

@@ -21,6 +21,26 @@ public sealed class SelectTests
         Assert.That(await test.RunAsync(query), Is.EqualTo(expected));
     }
 
+    [TestCase("SHOW TAG VALUES FROM m WITH KEY = id", "m: id on")]
+    [TestCase("SHOW TAG VALUES CARDINALITY FROM m WITH KEY = id", "m: 1i")]
+    [TestCase("SHOW TAG KEYS FROM m", "m: id")]
+    [TestCase("SHOW MEASUREMENTS", "measurements: m")]
+    [TestCase("SHOW SERIES FROM m", ": m,id=on")]
+    public async Task Show_WithATime_OmitsWhatHasRowsOnlyBeforeAndAfterIt(string statement, string expected)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("""
+            m,id=off,old=x v=1,s="a" 10
+            m,id=on v=1 20
+            m,id=off,old=x v=2,s="b" 30
+            quiet v=1 10
+            quiet v=1 30
+            """);
+
+        Assert.That(await test.RunAsync($"{statement} WHERE time > 15s AND time < 25s"), Is.EqualTo(expected));
+        await test.Database.CompactAsync();
+        Assert.That(await test.RunAsync($"{statement} WHERE time > 15s AND time < 25s"), Is.EqualTo(expected));
+    }
+
     [TestCase("SHOW MEASUREMENTS; SHOW FIELD KEYS FROM up", "measurements: cpu_idle, up; up: value float")]
     [TestCase("SELECT * FROM up", "up: 10 a 1, 30 a 0")]
     [TestCase("SELECT last(value) FROM up; SELECT value FROM up ORDER BY time DESC LIMIT 2", "up: 30 0; up: 30 0, 10 1")]

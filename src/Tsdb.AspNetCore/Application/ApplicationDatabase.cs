@@ -1,6 +1,7 @@
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 
 namespace Tsdb.AspNetCore.Application;
@@ -42,7 +43,7 @@ internal sealed class ApplicationDatabase(TimeSeriesDatabase database, EndpointO
     public TimeSeriesDatabase ReadableFor(HttpContext context) => Database;
 
     /// <inheritdoc/>
-    public bool AllowsPartial(HttpContext context) => false;
+    public bool AllowsPartial(HttpContext context) => QueryRequest.AllowsPartial(context, options.Query.Engine);
 
     /// <inheritdoc/>
     public void ThrowIfNotReady()

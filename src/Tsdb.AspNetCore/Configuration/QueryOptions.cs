@@ -15,9 +15,6 @@ namespace Tsdb.AspNetCore.Configuration;
 internal sealed record QueryOptions(
     QueryEngineOptions Engine, InfluxQLOptions InfluxQL, int MaxConcurrency, int QueueLength, TimeSpan SlowLogThreshold, string LogFile)
 {
-    /// <summary>Whether a query may omit an unavailable shard group, unless the request says otherwise.</summary>
-    public bool AllowsPartial { get; init; }
-
     /// <summary>The limit of a range query as Prometheus and the setting count it: in intervals between points.</summary>
     public int MaxIntervals => Engine.MaxPointsPerSeries - 1;
 

@@ -30,6 +30,9 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
         (nameof(QueryEngineOptions.Memory), QuerySettings.MaxTotalBytes),
     ];
 
+    /// <summary>The cause, for a protocol that has its own status for it.</summary>
+    public TsdbErrorCode Code { get; init; }
+
     /// <summary>Maps an exception to an error response.</summary>
     /// <param name="error">The exception that an endpoint threw.</param>
     /// <param name="clientLeft">True if the client disconnected, which takes precedence over the exception.</param>
@@ -47,6 +50,8 @@ internal sealed record Failure(int Status, string ErrorType, string Message, Tim
             ShortRetryDelay),
         BadHttpRequestException request => new(request.StatusCode, "bad_data", request.Message),
         QuerySyntaxException => new(StatusCodes.Status400BadRequest, "bad_data", Translated(error.Message)),
+        TsdbException { ErrorCode: TsdbErrorCode.CorruptData } =>
+            new(StatusCodes.Status422UnprocessableEntity, "execution", error.Message) { Code = TsdbErrorCode.CorruptData },
         QueryExecutionException or UnsupportedQueryException or LimitExceededException or StatementException => new(
             StatusCodes.Status422UnprocessableEntity, "execution", Translated(error.Message)),
         TimeoutException or QueryTimeoutException => new(StatusCodes.Status503ServiceUnavailable, "timeout", Translated(error.Message), ShortRetryDelay),

@@ -20,7 +20,7 @@ internal interface IDatabaseHost
     /// <exception cref="UnavailableException">The database is still opening.</exception>
     TimeSeriesDatabase For(HttpContext context);
 
-    /// <summary>Returns true if a request's result may omit an unavailable shard group or storage tier. Read the request's parameters first.</summary>
+    /// <summary>Returns true if a request's result may omit corrupt or unavailable data. Read the request's parameters first.</summary>
     bool AllowsPartial(HttpContext context);
 
     /// <summary>Returns the open database of a tenant, which covers all shard groups.</summary>

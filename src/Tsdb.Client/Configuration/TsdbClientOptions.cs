@@ -23,6 +23,12 @@ public sealed class TsdbClientOptions
     /// <remarks>PromQL and selectors, also those of deletions, span all databases unless they match the label <c>db</c>.</remarks>
     public string? Database { get; set; }
 
+    /// <summary>
+    /// True if a query may omit corrupt data, or an unavailable shard group or storage tier, with a warning. Default false: the server's setting
+    /// <c>Query:PartialResults</c> decides.
+    /// </summary>
+    public bool AllowPartialResults { get; set; }
+
     /// <summary>How long a sample may wait for others before it is sent. Default: 1 s.</summary>
     public TimeSpan FlushInterval { get; set; } = TimeSpan.FromSeconds(1);
 

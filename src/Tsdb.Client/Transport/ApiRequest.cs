@@ -55,6 +55,9 @@ internal sealed record ApiRequest(string Path)
     public bool Streams(HttpResponseMessage response) =>
         IsStreamed && response.StatusCode == HttpStatusCode.OK && response.Content.Headers.ContentType?.MediaType == Accept;
 
+    /// <summary>Returns the request with the parameter that accepts an incomplete result.</summary>
+    public ApiRequest AllowingPartial() => this with { Path = $"{Path}{(Path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}partial=allow" };
+
     public HttpRequestMessage ToMessage(Uri endpoint)
     {
         var message = new HttpRequestMessage(ContentType is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint, Path));

@@ -39,7 +39,8 @@ internal sealed class NodeCaller : IDisposable
     public async Task<HttpResponseMessage> SendAsync(Uri endpoint, ApiRequest request, CancellationToken cancellationToken)
     {
         TimeSpan limit = request.IsWrite && MaxWriteTime < _options.RequestTimeout ? MaxWriteTime : _options.RequestTimeout;
-        using HttpRequestMessage message = request.ToMessage(endpoint);
+        bool isRead = !request.IsWrite && !request.HasNoResult;
+        using HttpRequestMessage message = (isRead && _options.AllowPartialResults ? request.AllowingPartial() : request).ToMessage(endpoint);
         return await WatchAsync(endpoint, limit, ReceiveAsync, cancellationToken).ConfigureAwait(false);
 
         async Task<HttpResponseMessage> ReceiveAsync(CancellationToken stop)

@@ -19,6 +19,7 @@ internal static class ShardFailures
         {
             UnavailableException { IsFailover: true } or UnavailableException { NeedsRestart: true } or { InnerException: IOException } => Kind.Retry,
             UnavailableException => Kind.Unavailable,
+            { ErrorCode: TsdbErrorCode.CorruptData } => Kind.Corrupt,
             LimitExceededException or QueryExecutionException or UnsupportedQueryException or QuerySyntaxException => Kind.Execution,
             _ => Kind.Internal,
         },
@@ -58,6 +59,7 @@ internal static class ShardFailures
             Kind.Unavailable => new UnavailableException($"Shard group {group}: {failure.Message}", TimeSpan.FromMilliseconds(failure.RetryAfterMs)),
             Kind.Execution when failure.Limit is { } limit => new LimitExceededException(limit.What, limit.Value, limit.Setting),
             Kind.Execution => new QueryExecutionException(failure.Message),
+            Kind.Corrupt => new QueryExecutionException($"{failure.Message} (shard group {group})") { ErrorCode = TsdbErrorCode.CorruptData },
             _ => new ClusterException($"Shard group {group}: {failure.Message}"),
         };
     }

@@ -77,7 +77,8 @@ internal sealed class GroupReader(GroupContext context)
         // could not be retried if that changed.
         bool storesOthers = stale is not null || !group.Map.IsSettled || !shards.Equals(group.Owned) || request.Series is not null
             || !shards.Equals(context.Held?.Stored);
-        var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? new ReadingNotes { AllowsPartial = request.AllowsPartial } : null);
+        var notes = new ReadingNotes { AllowsPartial = request.AllowsPartial, OnCorruption = (CorruptionHandling)request.OnCorruption };
+        var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? notes : null);
         if (stale is not null)
         {
             scope.Notes?.Warn($"Shard group {group.Name} was read from {context.Node.Local.ClusterAddress?.Authority}: {stale}");

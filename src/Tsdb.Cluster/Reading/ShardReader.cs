@@ -57,6 +57,7 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
             activity?.SetTag("tsdb.group", group.Name).SetTag("tsdb.shards", part.Count).SetStatus(ActivityStatusCode.Error);
             var read = new ShardRead(request) { Shards = ByteString.CopyFrom(part.Bitmap), MapVersion = group.Map.Version, TakesNotes = notes is not null };
             read.AllowsPartial = allowsPartial;
+            read.OnCorruption = (int)(notes?.OnCorruption ?? default);
             responses.Enqueue(await OpenGroupAsync(group, read, turn, notes, cancellationToken).ConfigureAwait(false));
             activity?.SetStatus(ActivityStatusCode.Unset);
         }

@@ -54,6 +54,7 @@ internal static class DatabaseBindings
         Bind(QuerySettings.MaxSamples, (o, value) => o.Query = o.Query with { MaxSamplesPerQuery = value });
         Bind(QuerySettings.MaxBytes, (o, value) => o.Query = o.Query with { MaxBytesPerQuery = value });
         Bind(QuerySettings.CacheBytes, (o, value) => o.Query = o.Query with { CacheBytes = value });
+        Bind(QuerySettings.PartialResults, (o, value) => o.Query = o.Query with { AllowPartialResults = value == PartialResults.Allow });
         Bind(QuerySettings.MaxTotalBytes, (o, value) =>
             o.Query = o.Query with { Memory = o.Query.Memory.MaxBytes == value ? o.Query.Memory : new QueryMemory(value) });
         Bind(QuerySettings.MaxPointsPerSeries, (o, value) => o.Query = o.Query with { MaxPointsPerSeries = (int)value + 1 }); // counts intervals

@@ -44,6 +44,11 @@ internal static class QuerySettings
         "Query:CacheBytes", 64L << 20, 0, 1L << 40,
         "Maximum memory of cached range query results. Their gzip form may take as much again. 0 disables the cache.");
 
+    public static Setting<PartialResults> PartialResults { get; } = SettingTypes.Choice(
+        "Query:PartialResults", Configuration.PartialResults.Deny,
+        "Whether a query may omit corrupt data, or an unavailable shard group or storage tier. deny fails the query; allow adds a warning. The parameter " +
+        "`partial` overrides it.");
+
     public static Setting<TimeSpan> SlowLogThreshold { get; } = SettingTypes.Duration(
         "Query:SlowLogThreshold", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365),
         "Log slower queries as warnings. The time includes queuing and sending the response.");
@@ -104,6 +109,6 @@ internal static class QuerySettings
     [
         Timeout, MaxConcurrency, QueueLength, LookbackDelta, MaxSamples, MaxBytes, MaxTotalBytes, CacheBytes, MaxPointsPerSeries, MaxLength, MaxNesting,
         MaxOperators, SlowLogThreshold, LogFile, WarmUp, ExperimentalFunctions, DurationExpressions, ExtendedRangeSelectors, FillModifiers,
-        DelayedNameRemoval, StartTimestamps,
+        DelayedNameRemoval, StartTimestamps, PartialResults,
     ];
 }

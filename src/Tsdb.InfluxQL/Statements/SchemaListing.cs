@@ -18,11 +18,12 @@ internal sealed class SchemaListing(ShowStatement show, StatementContext context
 
     private static readonly Comparer<string[]> RowOrder = Comparer<string[]>.Create((a, b) => a.AsSpan().SequenceCompareTo(b, Utf8Order.Instance));
 
-    private readonly SchemaReader _schema = new(context);
+    private readonly SchemaReader _schema = new(context) { IsExact = true };
     private readonly Condition _condition = Condition.Of(show.Condition, new TimeExpressions(context.NowNs, zone: null));
 
     public IEnumerable<InfluxSeries> Execute()
     {
+        context.CheckBlocks(_condition.Range);
         (string Name, string[][] Rows)[] found =
         [
             .. Measurements().GroupBy(measurement => measurement.Name).OrderBy(same => same.Key, Utf8Order.Instance)

@@ -35,12 +35,18 @@ internal static class Selection
         }
 
         List<GroupRows> result = SelectExecutor.Execute(plan, context);
-        AddHintsIf(result is []);
+        ExamineIf(result is []);
         return result.Select(series => SeriesOf(series.Group, series.Rows, continues: false));
 
-        void AddHintsIf(bool isEmpty)
+        void ExamineIf(bool isEmpty)
         {
-            if (isEmpty && wantsHints)
+            if (!isEmpty)
+            {
+                return;
+            }
+
+            CheckBlocks(plan, plan.Range, context);
+            if (wantsHints)
             {
                 EmptyResultHints.Add(statement, plan, context);
             }
@@ -66,7 +72,7 @@ internal static class Selection
                 previous = group;
             }
 
-            AddHintsIf(previous is null);
+            ExamineIf(previous is null);
             if (previous is null)
             {
                 var none = new Group("", [.. plan.GroupTags.Select(tag => new Label(tag, ""))]);
@@ -94,6 +100,7 @@ internal static class Selection
     public static long WriteInto(MeasurementSource target, SelectPlan plan, StatementContext context)
     {
         (string database, string policy) = Resolve(target, plan, context);
+        CheckBlocks(plan, plan.Range, context);
         var lines = new LineText(plan.Columns);
         foreach (ReadOnlyMemory<byte> batch in lines.Format(SelectExecutor.StreamByTime(plan, TimeRange.All, context), target.Name))
         {
@@ -105,5 +112,19 @@ internal static class Selection
         }
 
         return lines.Count;
+    }
+
+    // A statement scans nothing if it finds no measurement, although a block with a corrupt index may have one. Subqueries can narrow its range.
+    private static void CheckBlocks(SelectPlan plan, TimeRange range, StatementContext context)
+    {
+        if (plan.Measurements.Count > 0 || plan.Subqueries.Count == 0)
+        {
+            context.CheckBlocks(range);
+        }
+
+        foreach (SelectPlan subquery in plan.Subqueries)
+        {
+            CheckBlocks(subquery, range.Intersect(subquery.Range), context);
+        }
     }
 }

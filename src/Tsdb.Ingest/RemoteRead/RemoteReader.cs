@@ -30,7 +30,7 @@ public sealed class RemoteReader
     }
 
     /// <summary>Warnings about corrupt data omitted so far. The protocol has no field for them.</summary>
-    public ReadingNotes Notes { get; } = new();
+    public ReadingNotes Notes { get; internal init; } = new();
 
     /// <summary>Turns stored labels into those of the response, before they are sorted and counted.</summary>
     internal Func<LabelSet, LabelSet> Relabel { get; init; } = static labels => labels;

@@ -15,6 +15,14 @@ public sealed class CorruptionException : TsdbException
         Detail = detail;
     }
 
+    /// <summary>Initializes the error of a query that needs corrupt data.</summary>
+    internal CorruptionException(string message, CorruptionException cause)
+        : base(message, cause)
+    {
+        (Path, OffsetBytes, Detail) = (cause.Path, cause.OffsetBytes, cause.Detail);
+        ErrorCode = TsdbErrorCode.CorruptData;
+    }
+
     /// <summary>The corrupt file.</summary>
     public string Path { get; }
 

@@ -3,6 +3,9 @@ namespace Tsdb.Model.Errors;
 /// <summary>Classifies the errors of SQL and InfluxQL by their text, which is all that InfluxDB's protocols and older servers send.</summary>
 internal static class QueryErrors
 {
+    /// <summary>Starts the message of <see cref="TsdbErrorCode.CorruptData"/>.</summary>
+    public const string CorruptData = "the query needs corrupt data: ";
+
     private const string AfterPosition = " parse error: ";
 
     public static TsdbErrorCode CodeOf(string message)
@@ -13,6 +16,7 @@ internal static class QueryErrors
         {
             _ when reason.StartsWith("database not found: ") => TsdbErrorCode.DatabaseNotFound,
             _ when reason.StartsWith("retention policy not found: ") => TsdbErrorCode.RetentionPolicyNotFound,
+            _ when reason.StartsWith(CorruptData) => TsdbErrorCode.CorruptData,
             _ when IsUnknown(reason, "table \"") => TsdbErrorCode.TableNotFound,
             _ when IsUnknown(reason, "column \"") => TsdbErrorCode.ColumnNotFound,
             _ => TsdbErrorCode.Other,

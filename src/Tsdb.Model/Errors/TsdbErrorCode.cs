@@ -20,4 +20,7 @@ public enum TsdbErrorCode
 
     /// <summary>A record has the tags and time of an earlier one, and <see cref="TsdbDuplicates.Reject"/> applies.</summary>
     DuplicateRecord,
+
+    /// <summary>A query needs data that is corrupt, and partial results are not allowed.</summary>
+    CorruptData,
 }

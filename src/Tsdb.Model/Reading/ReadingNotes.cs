@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Reading;
@@ -13,7 +14,7 @@ public sealed class ReadingNotes
     /// <summary>The maximum number of messages kept per kind.</summary>
     public const int MostTexts = 10;
 
-    /// <summary>Starts the warning of a partial result, which lacks data that is unavailable at the moment.</summary>
+    /// <summary>Starts the warning of a partial result, which lacks data that is corrupt, or unavailable at the moment.</summary>
     internal const string PartialPrefix = "The result is incomplete. ";
 
     private readonly Lock _gate = new();
@@ -34,17 +35,54 @@ public sealed class ReadingNotes
     /// <summary>True if the reader accepts a warning in place of the samples of an unavailable storage tier.</summary>
     internal bool AllowsPartial { get; init; }
 
+    /// <summary>What <see cref="ReportCorrupt"/> does.</summary>
+    internal CorruptionHandling OnCorruption { get; init; }
+
     /// <summary>True once such samples have been omitted. The rest of the query then does not wait for the tier again.</summary>
     internal bool IsTierUnavailable { get; set; }
 
     /// <summary>The ids of the blocks that were omitted although the tier is available. The rest of the query does not request them again.</summary>
     internal ImmutableHashSet<object> UnreadableBlocks => _unreadableBlocks;
 
+    /// <summary>The notes that receive the warnings in place of these; null for these.</summary>
+    private ReadingNotes? Owner { get; init; }
+
     /// <summary>Adds a warning that the result is incomplete.</summary>
-    public void Warn(string text) => Add(ref _warnings, text);
+    public void Warn(string text)
+    {
+        ReadingNotes receiver = Owner ?? this;
+        receiver.Add(ref receiver._warnings, text);
+    }
 
     /// <summary>Adds an informational message.</summary>
     public void Inform(string text) => Add(ref _infos, text);
+
+    /// <summary>Returns the notes of a user's query, which fails on corrupt samples unless the user allows a partial result.</summary>
+    internal static ReadingNotes OfQuery(bool allowsPartial) =>
+        new() { AllowsPartial = allowsPartial, OnCorruption = allowsPartial ? CorruptionHandling.Warn : CorruptionHandling.Fail };
+
+    /// <summary>Returns notes that skip corrupt samples, and pass other warnings, such as that of a stale shard group, on to these.</summary>
+    internal ReadingNotes SkippingCorruption() => new() { Owner = this, AllowsPartial = AllowsPartial, OnCorruption = CorruptionHandling.Skip };
+
+    /// <summary>Reports that a read lacks corrupt samples.</summary>
+    /// <param name="loss">What it lacks, starting with "samples".</param>
+    /// <param name="cause">What is corrupt.</param>
+    /// <exception cref="CorruptionException">The reader accepts only a complete result.</exception>
+    internal void ReportCorrupt(string loss, CorruptionException cause)
+    {
+        if (OnCorruption == CorruptionHandling.Fail)
+        {
+            throw new CorruptionException(
+                $"{QueryErrors.CorruptData}{loss}. Run tsdb repair. A query that only reads can accept an incomplete result with partial=allow, "
+                + "or in .NET with AllowPartialResults",
+                cause);
+        }
+
+        if (OnCorruption == CorruptionHandling.Warn)
+        {
+            Warn(AllowsPartial ? $"{PartialPrefix}Some {loss}" : loss);
+        }
+    }
 
     /// <summary>Adds a hint. Released clients throw for a warning, so advice must never be one.</summary>
     internal void Advise(string text) => Add(ref _hints, text, QueryHint.Prefix);

@@ -36,7 +36,7 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
 
     /// <summary>
     /// True if only the labels of the series are read. The storage engine then returns exactly the series that have a sample in the range, without their
-    /// samples. Another source may ignore this.
+    /// samples. A list of labels then has only those of such series too. Another source may ignore this.
     /// </summary>
     public bool LabelsOnly { get; init; }
 

@@ -111,6 +111,11 @@ internal sealed class GroupEvaluator
             await NotifyAsync().ConfigureAwait(false); // or else the Alertmanager would resolve the alerts during a long outage
             return (error.Message, true);
         }
+        catch (TsdbException error) when (error.ErrorCode == TsdbErrorCode.CorruptData)
+        {
+            await NotifyAsync().ConfigureAwait(false); // likewise until the repair
+            return (error.Message, false);
+        }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
             return (error.Message, false);

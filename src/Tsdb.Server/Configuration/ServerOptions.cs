@@ -130,7 +130,7 @@ internal sealed record ServerOptions : EndpointOptions
             Mqtt = MqttOptions.Read(reader),
             Forward = database.Forward.FindError() is { } error ? throw new SettingException(error) : database.Forward,
             Otlp = OtlpReceiverOptions.Read(reader, database.Otlp, allowsNonLoopback),
-            Query = QueryOptions.Read(reader, database) with { AllowsPartial = reader.Get(ShardingSettings.PartialResults) == PartialResults.Allow },
+            Query = QueryOptions.Read(reader, database),
             RateLimitStatus = reader.Get(TenantSettings.RateLimitStatus),
             Push = PushOptions.Read(reader),
             Ingest = IngestOptions.Read(reader),

@@ -110,7 +110,7 @@ internal static class Settings
         ("Cluster", [
             Follow, ClusterInit, ClusterInitialNodes, ClusterJoin, ClusterListen, ClusterAdvertise, ClusterToken, AccessSettings.JoinSecret,
             ClusterWitness, ClusterZone, ClusterMinCopies]),
-        ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate, ShardingSettings.PartialResults]),
+        ("Sharding", [ShardingSettings.Group, ShardingSettings.MoveRate]),
         ("Writes", [
             WriteSettings.Durability, WriteSettings.AllowWeakerDurability, WriteSettings.MaxLineProtocolBytes, WriteSettings.MaxRemoteWriteBytes,
             WriteSettings.MaxLineBytes, WriteSettings.MaxLabels, WriteSettings.MaxLabelNameBytes, WriteSettings.MaxLabelValueBytes,

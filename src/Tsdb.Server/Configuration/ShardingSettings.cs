@@ -21,19 +21,4 @@ internal static class ShardingSettings
 
     public static Setting<long> MoveRate { get; } = SettingTypes.Size(
         "Cluster:MoveRate", 50L << 20, 64L << 10, 1L << 40, "Maximum bytes per second of history that this node sends for moves.");
-
-    public static Setting<PartialResults> PartialResults { get; } = SettingTypes.Choice(
-        "Query:PartialResults", Configuration.PartialResults.Deny,
-        "Whether a query may omit an unavailable shard group or storage tier. deny responds with 503; allow adds a warning. The parameter `partial` " +
-        "overrides it.");
-}
-
-/// <summary>What a query does if a shard group is unavailable.</summary>
-internal enum PartialResults
-{
-    /// <summary>It fails.</summary>
-    Deny,
-
-    /// <summary>It returns the result of the other groups, with a warning.</summary>
-    Allow,
 }

@@ -63,11 +63,10 @@ internal sealed partial class DatabaseHost(
     public TimeSeriesDatabase Database => _database ?? throw NotReady();
 
     /// <inheritdoc/>
-    public TimeSeriesDatabase For(HttpContext context) => For(context.Tenant(), AllowsPartial(context));
+    public TimeSeriesDatabase For(HttpContext context) => For(context.Tenant(), cluster.IsSharded && AllowsPartial(context));
 
     /// <inheritdoc/>
-    public bool AllowsPartial(HttpContext context) => (cluster.IsSharded || cluster.Options.Storage.Tier is not null)
-        && (QueryRequest.AllowsPartial(RequestParameters.Of(context)) ?? options.Query.AllowsPartial);
+    public bool AllowsPartial(HttpContext context) => QueryRequest.AllowsPartial(context, options.Query.Engine);
 
     /// <inheritdoc/>
     public TimeSeriesDatabase For(Tenant tenant, bool allowsPartial = false)

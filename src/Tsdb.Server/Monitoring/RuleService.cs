@@ -120,7 +120,7 @@ internal sealed partial class RuleService(
             IsResponsible = () => cluster.IsCurrent && cluster.EvaluatedShards is not null,
             KnowsAllRules = () => !options.Monitoring.HasRulesApi || _hasReadStore,
         });
-        var ruleHost = new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AlertsOnPartial = options.Query.AllowsPartial };
+        var ruleHost = new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AlertsOnPartial = options.Query.Engine.AllowPartialResults };
         var scheduler = new RuleScheduler(EnvironmentOf(tenant, ruleHost, ledger));
         return new TenantRules(scheduler, ledger.RunAsync(scheduler, _stop.Token));
     }

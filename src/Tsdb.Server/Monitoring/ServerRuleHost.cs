@@ -50,7 +50,7 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
         T? result = default;
         await gate.RunAsync(
             description,
-            running => work(new QuerySlot(database.Query, running.Adapt(QuerySlot.Recurring), running.Stop)),
+            running => work(new QuerySlot(database.Query, running.Adapt(QuerySlot.Recurring with { AllowsPartial = AllowsPartial }), running.Stop)),
             (evaluated, _) =>
             {
                 result = evaluated;

@@ -1,6 +1,7 @@
 using System.Text;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Types;
@@ -39,6 +40,7 @@ internal sealed record InformationPlan(string View, IReadOnlyList<ColumnRef> Col
 
     public override IEnumerable<RowBatch> Read(StatementContext context)
     {
+        context.CheckBlocks(TimeRange.All);
         IEnumerable<string> tables = Catalog.TableNames(name => Matchers.All(matcher => matcher.Matches(Encoding.UTF8.GetBytes(name))));
         IEnumerable<FieldValue[]> rows = View == ColumnsView
             ? tables.SelectMany(ColumnsOf)

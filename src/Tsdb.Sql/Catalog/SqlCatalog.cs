@@ -52,7 +52,13 @@ internal sealed class SqlCatalog(StatementContext context)
             _tables.Add(table, stored = Read(table));
         }
 
-        return stored is null ? null : CatalogTable.Of(stored);
+        if (stored is null)
+        {
+            context.CheckBlocks(TimeRange.All);
+            return null;
+        }
+
+        return CatalogTable.Of(stored);
     }
 
     /// <summary>Returns the sorted names of the tables that have data.</summary>

@@ -27,7 +27,7 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>The current blocks, in ascending order of their last sequence number.</summary>
     public ImmutableArray<Block> All => _blocks.Items;
 
-    /// <summary>Live blocks that cannot be opened. Reads skip them with a warning.</summary>
+    /// <summary>Live blocks that cannot be opened. Reads of their times fail, or skip them with a warning.</summary>
     public IReadOnlyList<ExcludedBlock> Excluded => _excluded;
 
     /// <summary>The warning for every read while samples of unknown times are lost; null otherwise.</summary>
@@ -36,7 +36,7 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
     /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
-    /// <exception cref="CorruptionException">An excluded block overlaps the range and <paramref name="notes"/> is null.</exception>
+    /// <exception cref="CorruptionException">An excluded block overlaps the range, and the reader accepts only a complete result.</exception>
     public void WarnOfExcluded(TimeRange range, ReadingNotes? notes)
     {
         if (LossWarning is { } warning)

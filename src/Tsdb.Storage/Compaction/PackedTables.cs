@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
@@ -104,7 +105,8 @@ internal sealed class PackedTables(IReadOnlyList<Block> inputs, ISeriesMask?[] m
 
     private PackedRows RowsOf(int input, PackedField[] pack)
     {
-        Action<RowField, ChunkEntry>? onCorrupt = missing is null ? null : (_, frame) => missing.Add(inputs[input].Meta.Id, frame, input);
+        Action<RowField, ChunkEntry, CorruptionException>? onCorrupt =
+            missing is null ? null : (_, frame, cause) => missing.Add(inputs[input].Meta.Id, frame, input, cause);
         return new PackedRows(pack[0].Pack, new BlockPackStore(inputs[input], pack, masks[input], onCorrupt));
     }
 

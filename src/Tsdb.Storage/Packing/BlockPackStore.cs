@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Packs;
@@ -12,7 +13,8 @@ namespace Tsdb.Storage.Packing;
 /// <param name="fields">The pack's fields.</param>
 /// <param name="mask">The block's mask, if any.</param>
 /// <param name="onCorrupt">Called for a corrupt frame, which is then left out. If null, reading one throws.</param>
-internal sealed class BlockPackStore(Block block, PackedField[] fields, ISeriesMask? mask, Action<RowField, ChunkEntry>? onCorrupt) : IPackStore
+internal sealed class BlockPackStore(Block block, PackedField[] fields, ISeriesMask? mask, Action<RowField, ChunkEntry, CorruptionException>? onCorrupt)
+    : IPackStore
 {
     /// <inheritdoc/>
     public bool IsMasked => mask is not null;
@@ -24,9 +26,9 @@ internal sealed class BlockPackStore(Block block, PackedField[] fields, ISeriesM
     public bool TryDecode(int group, int column, RowColumn into)
     {
         ChunkEntry entry = fields[column].EntryOf(group);
-        if (block.ReadFrame(entry, toleratesCorruption: onCorrupt is not null) is not { } frame)
+        if (block.ReadFrame(entry, out CorruptionException? corruption) is not { } frame)
         {
-            onCorrupt!(fields[column].Column.Field, entry);
+            (onCorrupt ?? throw corruption!)(fields[column].Column.Field, entry, corruption!);
             return false;
         }
 

@@ -26,7 +26,7 @@ internal sealed class LabelLister(SourceSnapshot snapshot, SeriesSelection selec
     // Blocks within the range go first: they need no check of the time, and what they list is not searched for in the other sources.
     private void ForEachSource(string? label, Utf8StringSet found, Action<SourceLabels> list, Action<PackedLabels> listPacked)
     {
-        using var presence = new SeriesPresence(snapshot, selection with { LabelsOnly = false }, cancellationToken);
+        using var presence = new SeriesPresence(snapshot, selection, cancellationToken);
         (List<int> within, List<int> others) = (new(snapshot.Blocks.Count), []);
         for (int source = 0; source < snapshot.FirstRollup; source++)
         {

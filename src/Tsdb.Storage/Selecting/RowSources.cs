@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;
@@ -71,7 +72,7 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     }
 
     /// <summary>Packs all rows of a table that the recent blocks and the memtables have; returns null if its series are long.</summary>
-    /// <exception cref="Model.Errors.CorruptionException">Some are corrupt.</exception>
+    /// <exception cref="CorruptionException">Some are corrupt.</exception>
     public MemoryPack? TryPackRecent(TableFields table)
     {
         var whole = new RowQuery(_selection with { Matchers = [], Range = TimeRange.All, Notes = null }, table.Fields);
@@ -106,7 +107,8 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
                 continue;
             }
 
-            Action<RowField, ChunkEntry>? onCorrupt = _selection.Notes is null ? null : (field, frame) => WarnOfCorrupt(block, field, frame);
+            Action<RowField, ChunkEntry, CorruptionException>? onCorrupt =
+                _selection.Notes is null ? null : (field, frame, cause) => ReportCorrupt(block, field, frame, cause);
             Array.ForEach(packs, pack => Add(new PackedRows(pack[0].Pack, new BlockPackStore(block, pack, snapshot.MaskOf(source), onCorrupt)), range));
             block.ConfirmIndex();
         }
@@ -130,7 +132,7 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     private LooseRows? TryList(int[] sources, TimeRange range)
     {
         long heldBytes = _heldBytes;
-        return packer.TryList(Postings, LooseSourcesOf(sources), range, packer.Options.MaxCompactedSamples, Charge, cancellationToken);
+        return packer.TryList(Postings, LooseSourcesOf(sources, _selection.Notes), range, packer.Options.MaxCompactedSamples, Charge, cancellationToken);
 
         void Charge(int seriesCount)
         {
@@ -157,15 +159,18 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         return packed;
     }
 
-    private void WarnOfCorrupt(Block block, RowField field, ChunkEntry frame) => _selection.Notes!.Warn(
+    private void ReportCorrupt(Block block, RowField field, ChunkEntry frame, CorruptionException cause) => _selection.Notes!.ReportCorrupt(
         $"samples are missing: up to {frame.Column.Count} samples of {field.MetricName} from {frame.Range.Intersect(_selection.Range)}, "
-        + $"because block {block.Meta.Id} is corrupt; older values that they overwrote may be returned instead");
+        + $"because block {block.Meta.Id} is corrupt; older values that they overwrote may be returned instead",
+        cause);
 
     private bool IsSparse(Block block) => block.Meta.SampleCount < (long)packer.Options.MaxFlushedSamples * block.SeriesCount;
 
-    private bool SeemsShort(int[] sources) => sources.Length > 0 && packer.SeemsShort(Postings, LooseSourcesOf(sources), packer.Options.MaxFlushedSamples);
+    // The estimate samples series over all time, so a corrupt chunk that it meets need not be one that the query reads.
+    private bool SeemsShort(int[] sources) =>
+        sources.Length > 0 && packer.SeemsShort(Postings, LooseSourcesOf(sources, new ReadingNotes()), packer.Options.MaxFlushedSamples);
 
-    private LooseSource[] LooseSourcesOf(int[] sources) => Array.ConvertAll(sources, source => SnapshotSeries.Of(snapshot, source, _selection.Notes));
+    private LooseSource[] LooseSourcesOf(int[] sources, ReadingNotes? notes) => Array.ConvertAll(sources, source => SnapshotSeries.Of(snapshot, source, notes));
 
     private int[] ShardsWith(TimeRange range) =>
         [.. Enumerable.Range(0, snapshot.Series.Length).Where(shard => !snapshot.HeldBy(shard).Intersect(range).IsEmpty)];

@@ -120,7 +120,7 @@ internal static partial class StorageLog
     public static partial void PolicyNotEnforced(ILogger log, string policy, string database, string reason);
 
     [LoggerMessage(
-        40, LogLevel.Error, "{Damage}. Corrupt chunks of this block are excluded from reads, and affected queries return a warning. "
+        40, LogLevel.Error, "{Damage}. Corrupt chunks of this block are excluded from reads, and queries that need them fail. "
         + "Run `tsdb verify` to list the corrupt chunks and `tsdb repair` to salvage the others.")]
     public static partial void ChunkCorrupt(ILogger log, string damage);
 
@@ -137,6 +137,6 @@ internal static partial class StorageLog
     public static partial void PagesUnguarded(ILogger log, string reason);
 
     [LoggerMessage(42, LogLevel.Error,
-        "{Damage}. The entire block is excluded from reads. Missing: {Loss} is corrupt. Affected queries return a warning; all other data is served.")]
+        "{Damage}. The entire block is excluded from reads. Missing: {Loss} is corrupt. Queries of its time range fail until `tsdb repair` has run.")]
     public static partial void BlockExcluded(ILogger log, string damage, string loss);
 }

@@ -100,7 +100,12 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
 
     private (double? Number, FieldValue[] Copies, bool IsComplete) ReadAll(StoredField field, LabelSet tags, long timeNs)
     {
-        var notes = new ReadingNotes { AllowsPartial = context.Notes.AllowsPartial, IsTierUnavailable = context.Notes.IsTierUnavailable };
+        var notes = new ReadingNotes
+        {
+            AllowsPartial = context.Notes.AllowsPartial,
+            OnCorruption = context.Notes.OnCorruption,
+            IsTierUnavailable = context.Notes.IsTierUnavailable,
+        };
         using IReadPoint? point = context.Store.Series.TakeReadPoint(); // waits for the writes that have begun
         var any = new SeriesSelection([], TimeRange.All) { AsWritten = true, ReadPoint = point, Notes = notes };
         (LabelSet, long) at = (Join(tags, field), timeNs);

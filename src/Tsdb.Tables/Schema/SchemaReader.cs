@@ -23,6 +23,12 @@ internal sealed class SchemaReader(StatementContext context)
     /// <summary>True to also find the series of which only rollups remain.</summary>
     public bool IncludesRollups { private get; init; }
 
+    /// <summary>
+    /// True to list a name only if it has a sample in the range. Otherwise a chunk that spans the range is enough, which is faster: a meter with rows at
+    /// 00:00 and 02:00 is then listed for 01:00.
+    /// </summary>
+    public bool IsExact { private get; init; }
+
     private ITableStore Store => context.Store;
 
     // Those of visible raw samples. One listing serves all names of a statement, each of which would otherwise cost calls to every shard group.
@@ -201,7 +207,7 @@ internal sealed class SchemaReader(StatementContext context)
     public ValueTally Tally(Measurement measurement, string field, bool ofStrings, LabelMatcher[] matchers, TimeRange range)
     {
         SeriesSelection selection = Selection([.. measurement.Selector(measurement.Fields[field], ofStrings), .. matchers], range);
-        using ISeriesCursor cursor = (ofStrings ? Store.TypedSeries : Store.Series).Select(selection, context.Stop);
+        using ISeriesCursor cursor = (ofStrings ? Store.TypedSeries : Store.Series).Select(selection with { LabelsOnly = false }, context.Stop);
         return ofStrings ? ValueTally.OfStrings(cursor) : ValueTally.OfFloats(cursor);
     }
 
@@ -260,7 +266,7 @@ internal sealed class SchemaReader(StatementContext context)
             return HasSample(Store.TypedSeries, selection);
         }
 
-        using ISeriesCursor cursor = Store.TypedSeries.Select(selection, context.Stop);
+        using ISeriesCursor cursor = Store.TypedSeries.Select(selection with { LabelsOnly = false }, context.Stop);
         while (cursor.MoveNext())
         {
             for (IHistogramReader values = cursor.Histograms; values.MoveNext();)
@@ -279,7 +285,12 @@ internal sealed class SchemaReader(StatementContext context)
         Collect(measurement, matchers, range, (source, selection) => source.LabelValues(LabelNames.MetricName, selection, context.Stop));
 
     private SeriesSelection Selection(LabelMatcher[] matchers, TimeRange range) =>
-        context.Selection(matchers, range) with { IncludesRetained = IncludesRetained, AsWritten = !IncludesRollups };
+        context.Lookup(matchers, range) with
+        {
+            IncludesRetained = IncludesRetained,
+            AsWritten = !IncludesRollups,
+            LabelsOnly = IsExact && range != TimeRange.All,
+        };
 
     private IReadOnlyList<string> MetricNames(Scope scope, LabelMatcher[] matchers, TimeRange? range = null) =>
         Store.Series.LabelValues(LabelNames.MetricName, Selection([.. matchers, .. scope.Matchers()], range ?? TimeRange.All), context.Stop);

@@ -39,7 +39,7 @@ internal sealed class Deadline : IDisposable
         {
             return new QueryTimeoutException(_timeout);
         }
-        catch (TsdbException error) when (error is StatementException or LimitExceededException)
+        catch (TsdbException error) when (error is StatementException or LimitExceededException or { ErrorCode: TsdbErrorCode.CorruptData })
         {
             return error;
         }

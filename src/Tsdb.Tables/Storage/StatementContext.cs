@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
@@ -33,7 +34,10 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     /// <summary>Collects the statement's warnings.</summary>
     public ReadingNotes Notes { get; init; } = new();
 
-    /// <summary>True to skip corrupt samples with a warning; false to fail.</summary>
+    /// <summary>True for a statement that reads rows or lists the schema for a user. It looks up names past corrupt data; see <see cref="Lookup"/>.</summary>
+    public bool IsQuery { get; init; }
+
+    /// <summary>True if the <see cref="Notes"/> decide what corrupt samples cause; false for an export, which has no way to warn of anything.</summary>
     public bool ToleratesCorruption { get; init; } = true;
 
     public QueryProgress? Progress { get; init; }
@@ -66,6 +70,25 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
 
     public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
         new(matchers, range) { AsWritten = true, Memory = Budget, Notes = ToleratesCorruption ? Notes : null, GiveWay = _ => Budget.ThrowIfStopped() };
+
+    /// <summary>Like <see cref="Selection"/>, for a search of the schema.</summary>
+    /// <remarks>
+    /// A query of today lists the tags of its table over all time. A corrupt block of last year must not fail it, so such a search skips corrupt data.
+    /// The scan of the query's own range reports what the result would lack. Where there may be no scan, call <see cref="CheckBlocks"/>.
+    /// </remarks>
+    public SeriesSelection Lookup(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
+        IsQuery && range == TimeRange.All ? Selection(matchers, range) with { Notes = Notes.SkippingCorruption() } : Selection(matchers, range);
+
+    /// <summary>Reports the blocks in a range whose index is corrupt. Any name that a <see cref="Lookup"/> did not find may be in one of them.</summary>
+    /// <exception cref="Model.Errors.CorruptionException">There is one, and the statement accepts only a complete result.</exception>
+    public void CheckBlocks(TimeRange range)
+    {
+        if (!range.IsEmpty)
+        {
+            // Every listing reports them, whatever it selects. That of one name is the cheapest.
+            _ = Store.Series.LabelValues(LabelNames.MetricName, Selection([LabelMatcher.OneOf(LabelNames.MetricName, ["none"])], range), Stop);
+        }
+    }
 
     /// <summary>Charges values to the budget before they are allocated.</summary>
     public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));

@@ -89,6 +89,22 @@ public sealed class OpenAlertTests
         Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.EqualTo([true]));
     }
 
+    [Test]
+    public async Task Evaluate_QueryNeedsCorruptData_RepeatsTheFiringAlert()
+    {
+        await using RuleHarness rules = await RuleHarness.StartAsync("{alert: A, expr: m > 0}");
+        await rules.StepAsync(("a", 3));
+        await rules.SentAsync(1);
+        (rules.Unavailable, rules.Outage) = ("m > 0", new Query.Errors.QueryExecutionException("the query needs corrupt data: samples are missing"));
+
+        for (int minute = 0; minute < 3; minute++)
+        {
+            await rules.StepAsync();
+        }
+
+        Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.Not.Empty.And.All.False);
+    }
+
     private static async Task<RuleHarness> StartFiringAsync(Func<DateTimeOffset?> oldestUndelivered)
     {
         RuleHarness rules = await RuleHarness.StartAsync(Warm);

@@ -45,6 +45,9 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     /// <summary>Queries that contain this text fail as during a failover.</summary>
     public string? Unavailable { get; set; }
 
+    /// <summary>What those queries throw.</summary>
+    public Exception Outage { get; set; } = new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1));
+
     public DateTimeOffset Now => _time.GetUtcNow();
 
     public GroupStatus Status => _scheduler!.Snapshot().Single();
@@ -197,6 +200,6 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     private QueryResult Evaluate(string query, long timestampMs, QueryParameters parameters, CancellationToken cancellationToken) =>
         Unavailable is { } text && query.Contains(text, StringComparison.Ordinal)
-            ? throw new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1))
+            ? throw Outage
             : _db.Query(query, timestampMs, parameters, cancellationToken);
 }

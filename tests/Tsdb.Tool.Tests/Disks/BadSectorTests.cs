@@ -132,7 +132,12 @@ public sealed class BadSectorTests
     private static async Task<(int Samples, string Warnings)> CountAsync(string data, Func<TimeSeriesDatabase, Task> thenAsync)
     {
         using var logging = new ListLoggerFactory();
-        var options = new TimeSeriesDatabaseOptions { Storage = new StorageOptions { ShardCount = 1 }, LoggerFactory = logging };
+        var options = new TimeSeriesDatabaseOptions
+        {
+            Storage = new StorageOptions { ShardCount = 1 },
+            Query = new() { AllowPartialResults = true },
+            LoggerFactory = logging,
+        };
         await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(data, options);
         int count = 0;
         await foreach (Series series in database.SelectAsync([], DateTimeOffset.MinValue, DateTimeOffset.MaxValue))

@@ -32,7 +32,7 @@ internal static partial class QueryVerb
         var end = new Option<string>("--end") { Description = "End time of a range query", DefaultValueFactory = _ => "now" };
         var step = new Option<string?>("--step") { Description = "Step of a range query, such as 30s [default: 1/60 of the range]" };
         var json = new Option<bool>("--json") { Description = "Print the JSON response instead of a table" };
-        var partial = new Option<bool>("--partial") { Description = "Accept a result without the unreachable shard groups, with a warning" };
+        var partial = new Option<bool>("--partial") { Description = "Accept a result without corrupt or unavailable data, with a warning" };
         var database = new Option<string?>("--db") { Description = $"Database to query [default: {SchemaNames.DefaultDatabase}; for PromQL, all]" };
         var sql = new Option<bool>("--sql") { Description = "Read the query as SQL. Without it, SELECT is InfluxQL" };
         var command = new Command("query", "Run a PromQL, InfluxQL or SQL query and show the result as a table.")

@@ -34,7 +34,7 @@ internal static class DocumentedParameters
 
     public static DocumentedParameter Partial { get; } = new(
         "partial",
-        "allow to omit an unavailable shard group or storage tier with a warning, or deny to respond with 503. Default: the setting Query:PartialResults.");
+        "allow to omit corrupt data, or an unavailable shard group or storage tier, with a warning; deny to fail. Default: the setting Query:PartialResults.");
 
     public static DocumentedParameter Timeout { get; } = new("timeout", "The query timeout, such as 30s. Capped by the setting Query:Timeout.");
 

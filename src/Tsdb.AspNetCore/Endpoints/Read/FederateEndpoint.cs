@@ -36,7 +36,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
             "Returns the latest sample within Query:LookbackDelta of each matching series, in the Prometheus text " +
             "format, or as protobuf with native histograms if the Accept header prefers application/vnd.google.protobuf. " +
             "UTF-8 names are quoted if the Accept header has escaping=allow-utf-8; otherwise invalid characters are replaced with " +
-            "underscores. Warning headers report samples omitted because of corruption.",
+            "underscores. Warning headers report the samples that a partial result omits.",
             DocumentedParameters.Match,
             DatabaseScope.Documented,
             DocumentedParameters.Partial);
@@ -46,7 +46,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         long nowNs = Timestamps.FromDateTimeOffset(time.GetUtcNow());
         var range = new TimeRange(Timestamps.AddSaturating(nowNs, -options.Query.Engine.Lookback.Ticks * 100), nowNs);
-        var notes = new ReadingNotes();
+        var notes = ReadingNotes.OfQuery(host.AllowsPartial(context));
         DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
         SeriesSelection[] selections =
         [

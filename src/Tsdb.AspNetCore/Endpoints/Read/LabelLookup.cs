@@ -17,8 +17,9 @@ internal sealed class LabelLookup
     private readonly TimeRange _range;
     private readonly DatabaseScope? _scope;
 
-    private LabelLookup(HttpContext context, RequestParameters parameters, DatabaseScope? scope)
+    private LabelLookup(HttpContext context, RequestParameters parameters, DatabaseScope? scope, ReadingNotes notes)
     {
+        Notes = notes;
         _scope = scope;
         _context = context;
         _parameters = parameters;
@@ -30,7 +31,7 @@ internal sealed class LabelLookup
     public int Limit { get; }
 
     /// <summary>The warnings and infos of the response.</summary>
-    public ReadingNotes Notes { get; } = new();
+    public ReadingNotes Notes { get; }
 
     /// <summary>Describes the request. Its shape covers a form's parameters too, and stays the same while a dashboard's range moves.</summary>
     public QueryDescription Description
@@ -52,7 +53,8 @@ internal sealed class LabelLookup
     /// <summary>Reads the parameters, except the selectors.</summary>
     /// <exception cref="RequestException">A parameter is invalid.</exception>
     public static async ValueTask<LabelLookup> ReadAsync(HttpContext context, IDatabaseHost host) =>
-        new(context, await RequestParameters.ReadAsync(context), await DatabaseScope.ReadAsync(context, host));
+        new(context, await RequestParameters.ReadAsync(context),
+            await DatabaseScope.ReadAsync(context, host), ReadingNotes.OfQuery(host.AllowsPartial(context)));
 
     /// <summary>Returns one selection per selector. Call during the evaluation, so that the time of parsing is part of the query's.</summary>
     /// <exception cref="RequestException">A selector is invalid, or a required one is missing.</exception>

@@ -29,9 +29,10 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
             "Query",
             "Reads samples with Prometheus remote read",
             "Returns a Snappy-compressed prometheus.ReadResponse or, if STREAMED_XOR_CHUNKS is the first accepted response type, " +
-            "prometheus.ChunkedReadResponse frames with series sorted by labels. Native histograms are included. Warning headers report samples " +
-            "omitted because of corruption. Query:MaxSamples and Query:MaxBytes limit the response.",
-            new DocumentedParameter("db", "The only database to read. Its label is removed, and exported_db becomes db again. Default: all databases."))
+            "prometheus.ChunkedReadResponse frames with series sorted by labels. Native histograms are included. Warning headers report the samples " +
+            "that a partial result omits. Query:MaxSamples and Query:MaxBytes limit the response.",
+            new DocumentedParameter("db", "The only database to read. Its label is removed, and exported_db becomes db again. Default: all databases."),
+            DocumentedParameters.Partial)
         .WithBody(DocumentedBody.RemoteRead);
 
     private async Task HandleAsync(HttpContext context)
@@ -45,31 +46,33 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
         ISeriesSource source = host.ReadableFor(context).RecordedSource;
         var external = ExternalLabels.Of(context);
         DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
+        var notes = ReadingNotes.OfQuery(host.AllowsPartial(context));
         await gate.RunAsync(
             QueryDescription.Of(context),
-            running => Read(source, request, external, scope, running),
-            (read, running) =>
+            running => Read(source, request, external, scope, notes, running),
+            (results, running) =>
             {
-                WarningHeader.Add(context.Response, read.Notes);
-                return RespondAsync(context, request.Form, read.Results, running.Stop);
+                WarningHeader.Add(context.Response, notes);
+                return RespondAsync(context, request.Form, results, running.Stop);
             },
             timeout: null,
             context.RequestAborted);
     }
 
-    private (List<IReadOnlyList<RemoteReadSeries>> Results, ReadingNotes Notes) Read(
-        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope? scope, RunningQuery running)
+    private List<IReadOnlyList<RemoteReadSeries>> Read(
+        ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope? scope, ReadingNotes notes, RunningQuery running)
     {
         var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory })
         {
             Relabel = series => external.AddTo(scope?.ToSent(series) ?? series),
             GiveWay = running.CreateGiveWay(),
+            Notes = notes,
         };
         IEnumerable<RemoteReadQuery> queries =
             from query in request.Queries
             let matchers = query.Matchers.Select(external.ToStored)
             select query with { Matchers = [.. scope?.ToStored(matchers) ?? matchers] };
-        return ([.. queries.Select(query => reader.Read(query, running.Stop))], reader.Notes);
+        return [.. queries.Select(query => reader.Read(query, running.Stop))];
     }
 
     private static async Task RespondAsync(

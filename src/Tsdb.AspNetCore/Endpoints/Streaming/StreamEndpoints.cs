@@ -36,6 +36,7 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
         DocumentedParameters.Timeout,
         DocumentedParameters.Limit,
         DocumentedParameters.Lookback,
+        DocumentedParameters.Partial,
     ];
 
     /// <inheritdoc/>
@@ -88,7 +89,11 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
 
         // Parameters are checked before readiness: a client must not keep retrying a request that can never succeed.
         (string expression, long stepMs, long? lastId) = (ExpressionOf(parameters), StepMsOf(parameters), LastIdOf(context.Request, parameters));
-        QueryParameters limits = QueryRequest.Parameters(parameters) with { Scope = await DatabaseScope.ReadAsync(context, host) };
+        QueryParameters limits = QueryRequest.Parameters(parameters) with
+        {
+            Scope = await DatabaseScope.ReadAsync(context, host),
+            AllowsPartial = host.AllowsPartial(context),
+        };
         using Watcher watcher = live.Watch(
             new LiveRequest(host.For(context), expression, stepMs, limits),
             QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0),

@@ -54,15 +54,16 @@ internal static class QueryRequest
             $"decreasing the query resolution (?step=XX) (setting {QuerySettings.MaxPointsPerSeries.Key})");
     }
 
-    /// <summary>Whether the result may omit an unavailable shard group; null if the request does not say.</summary>
+    /// <summary>Whether the result may omit corrupt or unavailable data. Flight SQL clients, which cannot add a parameter, send a header.</summary>
     /// <exception cref="RequestException">The parameter is invalid.</exception>
-    public static bool? AllowsPartial(RequestParameters parameters) => parameters.Find("partial") switch
-    {
-        null => null,
-        "allow" => true,
-        "deny" => false,
-        string other => throw RequestException.InvalidParameter("partial", $"expected allow or deny, got \"{other}\""),
-    };
+    public static bool AllowsPartial(HttpContext context, QueryEngineOptions options) =>
+        (RequestParameters.Of(context).Find("partial") ?? context.Request.Headers["partial"].FirstOrDefault()) switch
+        {
+            null => options.AllowPartialResults,
+            "allow" => true,
+            "deny" => false,
+            string other => throw RequestException.InvalidParameter("partial", $"expected allow or deny, got \"{other}\""),
+        };
 
     /// <summary>Whether the response should include query statistics.</summary>
     public static bool WantsStatistics(RequestParameters parameters) => parameters.Find("stats") is not null;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.Cluster.Transport;
+using Tsdb.Model.Errors;
 
 namespace Tsdb.Server.Endpoints.Influx3;
 
@@ -38,6 +39,7 @@ internal sealed class FlightErrorForm : ErrorForm
     private static int CodeOf(Failure failure) => failure.Status switch
     {
         _ when failure.ErrorType == "timeout" => 4, // DEADLINE_EXCEEDED
+        _ when failure.Code == TsdbErrorCode.CorruptData => 15, // DATA_LOSS
         StatusCodes.Status401Unauthorized => 16, // UNAUTHENTICATED
         StatusCodes.Status403Forbidden => 7, // PERMISSION_DENIED
         StatusCodes.Status404NotFound => 5, // NOT_FOUND

@@ -173,17 +173,14 @@ internal sealed unsafe class StoredChunks
         }
     }
 
-    /// <summary>Returns the verified bytes of a whole packed frame; null if it is corrupt and that is tolerated.</summary>
-    /// <exception cref="CorruptionException">The frame is corrupt.</exception>
-    public ChunkSlice? ReadFrame(in ChunkEntry entry, bool toleratesCorruption)
+    /// <summary>Returns the verified bytes of a whole packed frame; null, with the cause, if it is corrupt.</summary>
+    public ChunkSlice? ReadFrame(in ChunkEntry entry, out CorruptionException? corruption)
     {
         long lostPages = LostPages.Count;
-        if (_checked.Contains(entry.Ordinal, lostPages) || CheckFirst(entry, lostPages) is not { } corruption)
-        {
-            return entry.ToSlice(File.PointerTo(entry.OffsetBytes, entry.FrameBytes), LostPageStamp.Of(lostPages), rank: 0, columns: null);
-        }
-
-        return toleratesCorruption ? null : throw corruption;
+        corruption = _checked.Contains(entry.Ordinal, lostPages) ? null : CheckFirst(entry, lostPages);
+        return corruption is null
+            ? entry.ToSlice(File.PointerTo(entry.OffsetBytes, entry.FrameBytes), LostPageStamp.Of(lostPages), rank: 0, columns: null)
+            : null;
     }
 
     /// <summary>Reads the timestamps of a sealed chunk.</summary>
@@ -240,7 +237,7 @@ internal sealed unsafe class StoredChunks
             return true;
         }
 
-        (missing ?? throw corruption).Add(_corruption.Block, entry, rank);
+        (missing ?? throw corruption).Add(_corruption.Block, entry, rank, corruption);
         return false;
     }
 

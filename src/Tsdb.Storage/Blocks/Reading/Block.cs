@@ -312,7 +312,7 @@ internal sealed class Block : ILabelIndex
     public IEnumerable<SeriesNamespace> PackedNamespaces => Packs?.Fields.Select(packed => packed.Namespace) ?? [];
 
     /// <inheritdoc cref="StoredChunks.ReadFrame"/>
-    public ChunkSlice? ReadFrame(in ChunkEntry entry, bool toleratesCorruption) => _chunks.ReadFrame(entry, toleratesCorruption);
+    public ChunkSlice? ReadFrame(in ChunkEntry entry, out CorruptionException? corruption) => _chunks.ReadFrame(entry, out corruption);
 
     /// <inheritdoc/>
     public void CopyLabels(uint series, IBufferWriter<byte> canonicalLabels)

@@ -22,7 +22,7 @@ internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionExce
 
     /// <summary>Warns a reader whose range overlaps the block.</summary>
     /// <param name="notes">Receives the warning; null if the caller cannot report it.</param>
-    /// <exception cref="CorruptionException"><paramref name="notes"/> is null.</exception>
+    /// <exception cref="CorruptionException"><paramref name="notes"/> is null, or accepts only a complete result.</exception>
     public void Warn(ReadingNotes? notes)
     {
         if (notes is null)
@@ -30,6 +30,6 @@ internal sealed record ExcludedBlock(BlockId Id, BlockMeta? Meta, CorruptionExce
             throw new CorruptionException(Error.Path, Error.OffsetBytes, Error.Detail);
         }
 
-        notes.Warn($"samples may be missing: {Loss} is corrupt");
+        notes.ReportCorrupt($"samples may be missing: {Loss} is corrupt", Error);
     }
 }

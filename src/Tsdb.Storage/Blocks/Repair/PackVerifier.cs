@@ -29,7 +29,7 @@ internal static class PackVerifier
                 // The series of a corrupt frame have reported it.
                 FrameEntry frame = pack.FrameAt(group, column);
                 bool hasBounds = frame.IsPlain && !fields[column].Column.Field.IsTyped;
-                if (hasBounds && block.ReadFrame(fields[column].EntryOf(group), toleratesCorruption: true) is { } chunk)
+                if (hasBounds && block.ReadFrame(fields[column].EntryOf(group), out _) is { } chunk)
                 {
                     values.Reset(frame.Count);
                     bool isDecoded = FrameDecoder.TryDecode(frame.Codec, chunk.Bytes, frame.Count, values);

@@ -76,7 +76,7 @@ internal sealed unsafe class TierReader(SeriesSelection selection, bool isLatest
             {
                 var corruption = new CorruptionException(row.Block.ChunksPath, entry.OffsetBytes, "a chunk is missing, or its checksum does not match");
                 row.Block.Corruption.Add(entry, corruption);
-                (missing ?? throw corruption).Add(row.Block.Meta.Id, entry, rank);
+                (missing ?? throw corruption).Add(row.Block.Meta.Id, entry, rank, corruption);
             }
         }
 

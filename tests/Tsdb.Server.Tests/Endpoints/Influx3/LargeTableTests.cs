@@ -120,6 +120,12 @@ public sealed class LargeTableTests
             file.Write(new byte[8]);
         }
 
+        FlightCall[] refused = [await FlightCall.QueryAsync(server, "SELECT v FROM a, b"), await FlightCall.QueryAsync(server, "SELECT count(v) FROM b")];
+        Response broken = await server.GetAsync("/api/v3/query_sql?db=d&format=typed&q=SELECT v FROM a UNION ALL SELECT v FROM b");
+        Assert.That(refused.Select(call => call.Status), Is.All.EqualTo("15"), "DATA_LOSS");
+        Assert.That(refused.Select(call => call.Message).Append(broken.Text.Split('\n')[^2]), Is.All.Contains("the query needs corrupt data"));
+
+        server.Client.DefaultRequestHeaders.Add("partial", "allow");
         FlightCall late = await FlightCall.QueryAsync(server, "SELECT v FROM a, b");
         FlightCall early = await FlightCall.QueryAsync(server, "SELECT count(v) FROM b");
 

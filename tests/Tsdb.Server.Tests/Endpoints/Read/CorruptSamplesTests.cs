@@ -7,10 +7,11 @@ using ReadQuery = Tsdb.Testing.RemoteRead.Query;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>Reads return the intact samples, and report corrupt ones as a warning if the protocol supports it.</summary>
+/// <summary>A read that needs a corrupt chunk fails. With <c>partial=allow</c>, it returns the intact samples with a warning.</summary>
 public sealed class CorruptSamplesTests
 {
-    private const string Missing = "samples are missing: up to 1 samples of kept{i=\"é2\"} from ";
+    private const string Missing = "The result is incomplete. Some samples are missing: up to 1 samples of kept{i=\"é2\"} from ";
+    private const string Refusal = "the query needs corrupt data: samples are missing";
 
     private RunningServer _server = null!;
     private long _nowMs;
@@ -28,10 +29,40 @@ public sealed class CorruptSamplesTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _server.DisposeAsync();
 
+    [TestCase("/api/v1/query?query=kept", 422)]
+    [TestCase("/api/v1/query?query=kept&partial=deny", 422)]
+    [TestCase("/api/v1/explain?query=kept&analyze=true", 422)]
+    [TestCase("/federate?match[]=kept", 422)]
+    [TestCase("/api/v3/query_sql?db=tsdb&q=SELECT value FROM kept", 422)]
+    [TestCase("/api/v3/query_influxql?db=tsdb&q=SELECT value FROM kept", 422)]
+    [TestCase("/query?db=tsdb&q=SELECT value FROM kept", 200)] // the error of a statement
+    [TestCase("/query?db=tsdb&chunked=true&q=SELECT value FROM kept", 200)]
+    [TestCase("/api/v1/stream/poll?query=kept", 200)] // the error of a step
+    public async Task Read_CorruptChunk_FailsUnlessPartial(string path, int status)
+    {
+        Response refused = await _server.GetAsync(path);
+        Response partial = await _server.GetAsync($"{path.Replace("&partial=deny", "", StringComparison.Ordinal)}&partial=allow");
+
+        Assert.That((refused.Status, partial.Status), Is.EqualTo((status, 200)), refused.Text);
+        Assert.That(refused.Text, Does.Contain(Refusal).And.Contain("partial=allow").And.Not.Contain("\"values\""));
+        Assert.That(partial.Text + partial.Header("Warning"), Does.Contain("The result is incomplete.").And.Not.Contain(Refusal));
+    }
+
+    [TestCase("/api/v1/query?query=sum(kept{i=\"1\"})")]
+    [TestCase("/api/v3/query_sql?db=tsdb&q=SELECT value FROM kept WHERE i = '1'")]
+    [TestCase("/query?db=tsdb&q=SELECT value FROM kept WHERE i = '1'")]
+    public async Task Read_OtherSeries_Succeeds(string path)
+    {
+        Response response = await _server.GetAsync(path);
+
+        Assert.That((response.Status, response.Header("Warning")), Is.EqualTo((200, (string?)null)), response.Text);
+        Assert.That(response.Text, Does.Contain("11").And.Not.Contain("corrupt"));
+    }
+
     [Test]
     public async Task Query_CorruptChunk_WarnsInResponse()
     {
-        Response response = await _server.GetAsync("/api/v1/query?query=kept");
+        Response response = await _server.GetAsync("/api/v1/query?query=kept&partial=allow");
 
         Assert.That(response.Data.GetProperty("result").GetArrayLength(), Is.EqualTo(2));
         Assert.That(response.Json.GetProperty("warnings")[0].GetString(), Does.StartWith(Missing));
@@ -40,7 +71,7 @@ public sealed class CorruptSamplesTests
     [Test]
     public async Task Federate_CorruptChunk_WarnsInHeader()
     {
-        Response response = await _server.GetAsync("/federate?match[]=kept");
+        Response response = await _server.GetAsync("/federate?match[]=kept&partial=allow");
 
         Assert.That(response.Status, Is.EqualTo(200), response.Text);
         Assert.That(response.Text, Does.Contain("i=\"0\"").And.Contain("i=\"1\"").And.Not.Contain("é2"));
@@ -59,10 +90,11 @@ public sealed class CorruptSamplesTests
         }
 
         using var content = new ByteArrayContent(Snappy.CompressToArray(request.ToByteArray()));
-        using HttpResponseMessage response = await _server.Client.PostAsync("/api/v1/read", content);
+        using HttpResponseMessage refused = await _server.Client.PostAsync("/api/v1/read", content);
+        using HttpResponseMessage response = await _server.Client.PostAsync("/api/v1/read?partial=allow", content);
         byte[] body = await response.Content.ReadAsByteArrayAsync();
 
-        Assert.That((int)response.StatusCode, Is.EqualTo(200));
+        Assert.That(((int)refused.StatusCode, (int)response.StatusCode), Is.EqualTo((422, 200)));
         if (!isStreamed)
         {
             Assert.That(ReadResponse.Parser.ParseFrom(Snappy.DecompressToArray(body)).Results[0].Timeseries, Has.Count.EqualTo(2));
@@ -72,7 +104,8 @@ public sealed class CorruptSamplesTests
     }
 
     private static void AssertWarningHeader(string? warning) =>
-        Assert.That(warning, Does.StartWith("299 - \"samples are missing: up to 1 samples of kept{i=\\\"%C3%A92\\\"} from ").And.EndWith("is corrupt\""));
+        Assert.That(warning, Does.StartWith("299 - \"The result is incomplete. Some samples are missing: up to 1 samples of kept{i=\\\"%C3%A92\\\"} from ")
+            .And.EndWith("is corrupt\""));
 
     // Modifies the file in place, because the server has it memory-mapped. The footer locates the end of the chunks, which is the last chunk's checksum
     // (docs/formats.md).
