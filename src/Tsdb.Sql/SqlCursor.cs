@@ -1,4 +1,5 @@
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Query.Syntax;
 using Tsdb.Sql.Binding;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Operators;
@@ -44,7 +45,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             session.Catalog.RequireDatabase();
         }
 
-        Relation result = new QueryBinder(session).Bind(QueryGrammar.ParseText(text, session.Limits));
+        Relation result = Bind(QueryGrammar.ParseText(text, session.Limits), session);
         Columns = ColumnsOf(result);
         _run = () =>
         {
@@ -88,24 +89,22 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
         }
     }
 
-    private static List<TableSelection> SelectionsOf(Plan root)
+    // A column takes the type of the selected rows, which the query may not expect: avg(value) of a sensor that sent only 'unavailable' in the last hour.
+    // With the table's types, that is NULL with a warning, like an hour in which it sent some numbers too.
+    private static Relation Bind(QueryNode query, BindingSession session)
     {
-        var selections = new List<TableSelection>();
-        for (var pending = new Stack<Plan>([root]); pending.TryPop(out Plan? plan);)
+        try
         {
-            if (((plan as ScanPlan)?.Selection ?? (plan as SummaryPlan)?.Selection) is { } selection)
-            {
-                selections.Add(selection);
-            }
-
-            foreach (Plan input in plan.Inputs)
-            {
-                pending.Push(input);
-            }
+            return new QueryBinder(session).Bind(query);
         }
-
-        return selections;
+        catch (QuerySyntaxException) when (session.HasNarrowedTypes)
+        {
+            return new QueryBinder(session.WithTypesOfTables()).Bind(query);
+        }
     }
+
+    private static List<TableSelection> SelectionsOf(Plan root) =>
+        [.. root.SelfAndDescendants().Select(plan => (plan as ScanPlan)?.Selection ?? (plan as SummaryPlan)?.Selection).OfType<TableSelection>()];
 
     // A JSON object cannot repeat a name, so a repeated one gets its table or its position.
     private static List<SqlColumn> ColumnsOf(Relation result)

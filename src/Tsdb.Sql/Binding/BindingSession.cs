@@ -36,6 +36,19 @@ internal sealed class BindingSession(StatementContext context, SyntaxLimits limi
     /// <summary>False if only the columns are wanted. Subqueries in expressions then have no rows.</summary>
     public required bool RunsSubqueries { get; init; }
 
+    /// <summary>True to type a field by the selected rows; see <see cref="SelectedTypes"/>.</summary>
+    public bool NarrowsTypes { get; private init; } = true;
+
+    /// <summary>True once that has changed a table.</summary>
+    public bool HasNarrowedTypes { get; set; }
+
+    /// <summary>The scans of tables that have a field with several types, each by its first column, and where the query names them.</summary>
+    public Dictionary<ColumnRef, TableNode> MixedScans { get; } = [];
+
+    /// <summary>Returns a new session, in which each field has the type that all rows of its table give it.</summary>
+    public BindingSession WithTypesOfTables() =>
+        new(context, limits) { Parameters = Parameters, Optimize = Optimize, RunsSubqueries = RunsSubqueries, NarrowsTypes = false };
+
     public void CountOperator(Token at) => at.RequireWithin(++_operators, limits.MaxOperators, "operators", nameof(limits.MaxOperators));
 
     public void CountTerms(Token at, long count = 1)

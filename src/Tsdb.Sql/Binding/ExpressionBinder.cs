@@ -69,7 +69,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         _ => throw parameter.Error($"no value for the parameter {parameter}"),
     };
 
-    public Plan BindQuery(SubqueryNode subquery) => (Queries with { Outer = this }).Bind(subquery.Query).Plan;
+    public Plan BindQuery(SubqueryNode subquery) => Queries.BindWithin(this, subquery.Query).Plan;
 
     public Plan BindColumn(SubqueryNode subquery) =>
         BindQuery(subquery) is { Output.Count: 1 } plan ? plan : throw subquery.At.Error("the subquery must have one column, which is not a struct");

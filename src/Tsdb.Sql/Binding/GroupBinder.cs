@@ -159,6 +159,10 @@ internal sealed class GroupBinder(Relation input)
             .Select(aggregate => new Fill(aggregate.Column, aggregate.Column, aggregate.Call.Name == "count" ? FillKind.Zero : FillKind.Null))
             .Concat(_fills).Select(fill => fill with { Source = unfilled[fill.Source] });
         var groups = new AggregatePlan(rows, keys, [.. aggregates.Select(aggregate => aggregate with { Column = unfilled[aggregate.Column] })]);
-        return new GapFillPlan(groups, time.Column, [.. _keys.Values.Where(key => key != time.Column)], [.. fills], bin.Bins, minNs, maxNs);
+        Projection[] others = Array.FindAll(keys, key => key.Column != time.Column);
+        return new GapFillPlan(groups, time.Column, [.. others.Select(key => key.Column)], [.. fills], bin.Bins, minNs, maxNs)
+        {
+            KnownGroups = NamedGroups.Of([.. others.Select(key => key.Value)], (rows as FilterPlan)?.Condition),
+        };
     }
 }

@@ -35,11 +35,11 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
             return new Coalesce([.. variants.Reverse().OrderBy(variant => variant.Type != type).Select(variant => variant.To(type))]);
         }
 
-        if (type.IsNumber && value.Type.IsNumber)
+        if (type.IsNumber && NumberOf(value) is { } number)
         {
             // The other numeric variants are the integers that the column rounds.
             Expr[] numbers = [.. variants.Reverse().Where(variant => variant.Type.IsNumber).Select(variant => variant.To(type, isTry))];
-            return numbers.Length > 1 && type != value.Type
+            return numbers.Length > 1 && type != number.Type
                 ? NullIfOmitted(new Coalesce([.. numbers]), variants.Last(variant => variant.Type.IsNumber))
                 : numbers[^1];
         }
@@ -61,6 +61,11 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 
         Expr field = operands[place];
         Expr[] others = [.. operands.Where((other, i) => i != place && other.Type != SqlType.Null)];
+        if (kind == OperatorKind.Order && !field.Type.IsNumber && NumberOf(field) is { } number && others.All(IsNumberText))
+        {
+            return BindWith(number); // a threshold as below, where the selected rows have only strings
+        }
+
         if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || type == field.Type
             || VariantsOf(field).FirstOrDefault(variant => variant.Type == type) is not { } own)
         {
@@ -82,6 +87,8 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 
     private static bool IsNumberText(Expr value) =>
         value is Constant { Type.Kind: SqlKind.Text } && value.To(SqlType.Float64, isTry: true) is Constant { Value.IsNull: false };
+
+    private ColumnRef? NumberOf(Expr value) => VariantsOf(value).FirstOrDefault(variant => variant.Type.IsNumber);
 
     private IReadOnlyList<ColumnRef> VariantsOf(Expr value) => value is ColumnRef column && !plain.Contains(column) ? column.Variants : [];
 }

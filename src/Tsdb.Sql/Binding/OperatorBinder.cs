@@ -16,6 +16,7 @@ internal static class OperatorBinder
     {
         ("and" or "or", _) => new Logical(node.Name == "and", [.. node.Operands.Select(binder.BindCondition)]),
         ("[", [var value, var member]) => Member(binder.BindItem(value), (binder.Bind(member) as Constant)?.Value.ToString()),
+        ("at time zone", [var time, var zone]) => AtTimeZone.Bind(binder, time, zone),
         ("exists", [SubqueryNode query]) => Constant.Of(binder.Session.Run(new LimitPlan(binder.BindQuery(query), 0, 1)).Any()),
         ("in", [var value, SubqueryNode query]) => InQuery(binder.Session, binder.Bind(value), binder.BindColumn(query)),
         ("in", [var value, .. var items]) =>
@@ -75,9 +76,6 @@ internal static class OperatorBinder
         "~" => Patterns.Search(call, ""),
         "~*" => Patterns.Search(call, "i"),
         "||" => TextFunctions.Concatenate(call),
-        "at time zone" => call[0].Type.Zone is null
-            ? call[0].To(TimeFunctions.ZonedType(call))
-            : TimeFunctions.InZone(call[0], TimeFunctions.ZonedType(call)),
         "-" when call.Count == 1 => Arithmetic.Negate(call[0]),
         "+" when call.Count == 1 => call[0].Type.Kind is SqlKind.Text or SqlKind.Boolean ? throw new StatementException("+ needs a number") : call[0],
         _ => Arithmetic.Bind(call.Name, call[0], call[1]),

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
 using Tsdb.Sql.Catalog;
@@ -5,6 +6,7 @@ using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Optimizing;
 using Tsdb.Sql.Plans;
+using Tsdb.Sql.Scans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
 
@@ -15,6 +17,9 @@ internal sealed record QueryBinder(BindingSession Session)
 {
     /// <summary>The expression that the query is part of, if any.</summary>
     public ExpressionBinder? Outer { get; init; }
+
+    /// <summary>The tables that have the <see cref="SelectedTypes"/> of an enclosing <c>SELECT</c>, in place of those of the catalog.</summary>
+    public IReadOnlyDictionary<TableNode, StoredTable> NarrowedTables { get; init; } = ReadOnlyDictionary<TableNode, StoredTable>.Empty;
 
     private Definition? LastDefinition { get; init; }
 
@@ -47,6 +52,10 @@ internal sealed record QueryBinder(BindingSession Session)
 
     public Constant BindConstant(Node node) => new ExpressionBinder(this, Relation.OneRow).Bind(node) as Constant
         ?? throw node.At.Error("the constant overflows or divides by zero");
+
+    /// <summary>Binds a subquery in an expression, to which the conditions of the enclosing query do not apply.</summary>
+    public Relation BindWithin(ExpressionBinder outer, QueryNode query) =>
+        (this with { Outer = outer, NarrowedTables = ReadOnlyDictionary<TableNode, StoredTable>.Empty }).Bind(query);
 
     /// <summary>Removes duplicate rows. The columns keep their positions.</summary>
     public static Plan Distinct(Plan plan) => new AggregatePlan(plan, [.. plan.Output.Select(column => new Projection(column with { }, column))], []);
@@ -127,11 +136,17 @@ internal sealed record QueryBinder(BindingSession Session)
         }
 
         (SqlCatalog catalog, string schema) = SchemaOf(table);
-        if (catalog.Find(schema, name) is not { } found)
+        CatalogTable? found = NarrowedTables.TryGetValue(table, out StoredTable? narrowed) ? CatalogTable.Of(narrowed) : catalog.Find(schema, name);
+        if (found is null)
         {
             throw Session.Context.Store.Schema.LossWarning is { } loss
                 ? table.At.Error($"table \"{name}\" not found: {loss}")
                 : Relation.Unknown(table.At, "table", name, schema == SqlCatalog.DataSchema ? defined.Concat(catalog.TableNames()) : []);
+        }
+
+        if (found.Plan is ScanPlan { Selection.Table.MixedFields: [_, ..] } scan)
+        {
+            Session.MixedScans.Add(scan.Columns[0], table);
         }
 
         Session.CountTerms(table.At, found.Plan.Output.Count);

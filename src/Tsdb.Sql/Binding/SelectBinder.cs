@@ -1,6 +1,7 @@
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
+using Tsdb.Sql.Optimizing;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
@@ -22,7 +23,7 @@ internal sealed class SelectBinder
     public SelectBinder(QueryBinder queries, SelectNode select)
     {
         _select = select;
-        _rows = new ExpressionBinder(queries, select.From is null ? Relation.OneRow : queries.Bind(select.From));
+        _rows = new ExpressionBinder(queries, select.From is null ? Relation.OneRow : SelectedTypes.Bind(queries, select.From, select.Where));
         _groups = new GroupBinder(_rows.Input);
         _windows = new WindowBinder(select.Windows);
     }
@@ -109,7 +110,7 @@ internal sealed class SelectBinder
     {
         foreach (Node key in _select.GroupBy ?? [])
         {
-            _groups.AddKey(key.At, BindKey(_rows with { Aliases = _items }, key));
+            _groups.AddKey(key.At, FindBinNamedLikeItsTime(key) ?? BindKey(_rows with { Aliases = _items }, key));
         }
 
         for (int i = 0; _select.GroupBy is [] && i < _items.Count; i++)
@@ -119,6 +120,19 @@ internal sealed class SelectBinder
                 _groups.AddKey(_positions[i], ExpressionBinder.RequireScalar(_positions[i], _items[i].Value));
             }
         }
+    }
+
+    // In GROUP BY, a name that is both a column and an alias means the column. But then SELECT date_bin('1 hour', time) AS time, sum(v) ... GROUP BY time
+    // would return a row for each reading under the label of its hour. So an alias that is computed from a timestamp takes the place of that.
+    private Expr? FindBinNamedLikeItsTime(Node key)
+    {
+        if (key is not NameNode { Table: null } name || _items.FindAll(item => item.Name == name.Name) is not [{ Value: var bin }])
+        {
+            return null;
+        }
+
+        bool isFromTime = _rows.Input.Find(name)?.Value is ColumnRef { Type.Kind: SqlKind.Timestamp } time && bin.Columns().Contains(time);
+        return isFromTime && !bin.IsTime() && _groups.CanBeKey(bin) ? _rows.Session.Reuse(key.At, bin) : null;
     }
 
     // A name that is both means the column, unless the groups lack it.

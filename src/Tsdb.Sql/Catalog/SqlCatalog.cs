@@ -86,6 +86,36 @@ internal sealed class SqlCatalog(StatementContext context)
         return table with { Omission = isEmpty ? FindRowsInOtherPolicies(parts) : null };
     }
 
+    /// <summary>Returns the table of some selections with only the types that they have; null if they have all.</summary>
+    public StoredTable? Narrow(TableSelection[] selections)
+    {
+        if (Array.Exists(selections, selection => selection.Matchers.Count == 0 && selection.Range == TimeRange.All))
+        {
+            return null;
+        }
+
+        FieldTyping[] changed =
+        [
+            .. from field in selections[0].Table.MixedFields
+               let selected = field.Selected.Intersect(selections.SelectMany(selection => TypesOf(field.Name, selection))).ToArray()
+               where selected is not [] && field.Selected.Except(selected).Any()
+               select field with { Selected = selected },
+        ];
+        return changed is [] ? null : TableBuilder.Retype(selections[0].Table, changed);
+    }
+
+    private IEnumerable<FieldType> TypesOf(string field, TableSelection selection)
+    {
+        TimeRange range = selection.Range;
+        return
+            from part in selection.Table.Parts
+            where !range.IsEmpty && part.Fields.ContainsKey(field)
+            let matchers = selection.MatchersIn(part)
+            where part.Fields[field].Types.Length > 1 || _schema.HasValues(part, field, matchers, range)
+            from type in _schema.TypesOf(part, part.Fields[field], matchers, range)
+            select type;
+    }
+
     private StoredTable Describe(Measurement[] all, Measurement[] parts, HashSet<string> tags)
     {
         var table = new TableBuilder();
@@ -95,7 +125,7 @@ internal sealed class SqlCatalog(StatementContext context)
             if (!tags.Contains(field) || owners.Any(part => _schema.HasValues(part, field, [], TimeRange.All)))
             {
                 FieldType[] held = [.. owners.SelectMany(part => _schema.TypesOf(part, part.Fields[field], [], TimeRange.All))];
-                table.AddField([.. owners.Select(part => part.Fields[field])], held, hidesTag: tags.Remove(field));
+                table.AddField(new FieldTyping([.. owners.Select(part => part.Fields[field])], held, HidesTag: tags.Remove(field)));
             }
         }
 

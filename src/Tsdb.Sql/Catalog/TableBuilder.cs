@@ -19,29 +19,65 @@ internal sealed class TableBuilder
     private readonly List<ScanField> _fields = [];
     private readonly List<ScanField> _hidden = [];
     private readonly List<ScanField> _wide = [];
+    private readonly List<FieldTyping> _mixed = [];
     private readonly List<(string Field, FieldWarning Warning)> _warnings = [];
 
-    /// <param name="entries">The field in each scope.</param>
-    /// <param name="held">The types of its stored values.</param>
-    /// <param name="hidesTag">True if a tag has its name.</param>
-    public void AddField(FieldEntry[] entries, FieldType[] held, bool hidesTag)
+    /// <summary>Returns a table in which some of its mixed fields have other <see cref="FieldTyping.Selected"/> types.</summary>
+    public static StoredTable Retype(StoredTable table, FieldTyping[] changed)
     {
-        string name = entries[0].Name;
-        FieldType type = (held is [] ? entries.SelectMany(entry => entry.Types) : held).Aggregate(FieldType.None, FieldTypes.Combine);
+        var builder = new TableBuilder();
+        Array.ForEach(changed, builder.AddField);
+        HashSet<string> names = [.. changed.Select(field => field.Name)];
+        ScanField[] fields = [.. table.Fields.Where(field => !names.Contains(field.Name)), .. builder._fields, .. builder._hidden];
+        IEnumerable<(string Field, FieldWarning Warning)> warnings =
+            table.Warnings.Where(own => !names.Contains(own.Key)).SelectMany(own => own, (own, warning) => (own.Key, warning)).Concat(builder._warnings);
+        IEnumerable<ScanField> wide = table.WideIntegers.Where(own => !names.Contains(own.Key)).SelectMany(own => own).Concat(builder._wide);
+        SqlColumn[] columns = Array.ConvertAll(table.Columns, Retyped);
+        return new StoredTable(table.Name, table.Parts, fields, columns, warnings.ToLookup(own => own.Field, own => own.Warning))
+        {
+            RenamedTime = table.RenamedTime,
+            WideIntegers = wide.ToLookup(field => field.Name),
+            EmptyFields = table.EmptyFields,
+            MixedFields = [.. table.MixedFields.Where(field => !names.Contains(field.Name)), .. changed],
+            Omission = table.Omission,
+        };
+
+        SqlColumn Retyped(SqlColumn column)
+        {
+            string stored = column.Name == table.RenamedTime ? Time : column.Name;
+            return column.Role == ColumnRole.Field && builder._columns.Find(own => own.Name == stored) is { } own ? column with { Type = own.Type } : column;
+        }
+    }
+
+    public void AddField(FieldTyping field)
+    {
+        (string name, FieldEntry[] entries, FieldType[] held) = (field.Name, field.Entries, field.Held);
+        FieldType ofTable = (held is [] ? entries.SelectMany(entry => entry.Types) : held).Aggregate(FieldType.None, FieldTypes.Combine);
+        FieldType ofRows = field.Selected.Aggregate(FieldType.None, FieldTypes.Combine);
+
+        // Numbers keep the table's type. Otherwise v / 2 would be truncated in an hour that has only integers.
+        FieldType type = ofRows is FieldType.Text or FieldType.Bool ? ofRows : ofTable;
         _columns.Add(new SqlColumn(name, SqlType.Of(type), ColumnRole.Field));
         _fields.Add(As(type));
+        _mixed.AddRange(held.Distinct().Any(other => other != ofTable && !other.IsNumber) ? [field] : []);
+
+        // A cast means the same whichever rows are selected: v::double reads only numbers, also where there are none.
+        _hidden.AddRange(type == FieldType.Text && ofTable.IsNumber ? [As(ofTable)] : []);
         foreach (FieldType other in held.Distinct().Where(other => other != type && !other.IsNumber))
         {
             bool isConverted = other == FieldType.Bool && type.IsNumber && entries.All(entry => entry.NumericType != FieldType.Bool);
             _hidden.AddRange(isConverted ? [] : [As(other)]);
-            string effect = isConverted ? $"0 and 1: InfluxQL selects them with \"{name}\"::boolean" : $"NULL: \"{name}\"::text reads them";
-            _warnings.Add((name, new($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {effect}", IsOfColumnType: !isConverted)));
+            if (field.Selected.Contains(other))
+            {
+                string effect = isConverted ? $"0 and 1: InfluxQL selects them with \"{name}\"::boolean" : $"NULL: \"{name}\"::text reads them";
+                _warnings.Add((name, new($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {effect}", !isConverted)));
+            }
         }
 
         IEnumerable<FieldType> rounded = entries.SelectMany(entry => entry.Types).Where(other => other.IsInteger && type == FieldType.Float64);
         _wide.AddRange(rounded.Distinct().Select(integer => new ScanField(name, integer) { IsWideOnly = true }));
 
-        if (hidesTag)
+        if (field.HidesTag)
         {
             _warnings.Add((name, new($"{name} is both a field and a tag, and means the field: InfluxQL selects the tag with \"{name}\"::tag")));
         }
@@ -71,6 +107,7 @@ internal sealed class TableBuilder
         return new StoredTable(name, parts, fields, [.. columns.OrderBy(column => column.Name, Utf8Order.Instance)], warnings)
         {
             RenamedTime = renamed,
+            MixedFields = [.. _mixed],
             WideIntegers = _wide.ToLookup(field => field.Name),
             EmptyFields = [.. _empty.Where(field => !names.Contains(field.Name))],
         };

@@ -25,7 +25,15 @@ internal static class DateParts
         return new Call(part, [value], SqlType.Int64, kernel ?? throw new StatementException($"the date part '{part}' of a {value.Type} is not supported"));
     }
 
-    private static Kernel? OfDuration(long unitNs) => unitNs == 0 ? null : Kernels.OfBits(SqlType.Int64, (ns, _) => ns / unitNs);
+    // As in PostgreSQL, 69 days and 23:30:05.5 have the day 69, the hour 23, the minute 30, the second 5 and the millisecond 5500.
+    private static Kernel? OfDuration(long unitNs) => unitNs switch
+    {
+        0 => null,
+        >= WallClock.DayNs => Kernels.OfBits(SqlType.Int64, (ns, _) => ns / unitNs),
+        WallClock.HourNs => Kernels.OfBits(SqlType.Int64, (ns, _) => ns % WallClock.DayNs / unitNs),
+        WallClock.MinuteNs => Kernels.OfBits(SqlType.Int64, (ns, _) => ns % WallClock.HourNs / unitNs),
+        _ => Kernels.OfBits(SqlType.Int64, (ns, _) => ns % WallClock.MinuteNs / unitNs),
+    };
 
     private static Kernel? OfTime(string part, SqlInterval unit, DateTimeZone? zone) => unit.Ns switch
     {

@@ -1,5 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
+using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;
 using Tsdb.Sql.Types;
@@ -11,12 +12,15 @@ namespace Tsdb.Sql.Operators;
 /// <summary>Adds a row for each missing bin of each group. It holds the aggregated rows, and streams the added ones.</summary>
 internal static class GapFilling
 {
+    // The time of a row that only makes its group exist. It sorts after every bin.
+    private const long NoBin = long.MaxValue;
+
     public static IEnumerable<RowBatch> Run(GapFillPlan plan, IEnumerable<RowBatch> input, StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);
         ReadOnlyMemory<long> binsNs = ListBins(plan, memory, context);
         var columns = Projector.Extending(plan.Input.Output, [], memory, context);
-        RowBatch rows = RowStore.Collect(input, columns.ColumnCount, memory);
+        RowBatch rows = RowStore.Collect(input.Concat(RowsOfKnownGroups(plan)), columns.ColumnCount, memory);
         int timeColumn = columns.IndexOf(plan.Time);
         RowOrder order = new RowOrder(rows.Count, memory, context.Budget).ThenBy(rows, plan.Keys.Select(key => new SortColumn(columns.IndexOf(key))));
         ReadOnlyMemory<int> groups = order.ListTies(memory);
@@ -56,6 +60,19 @@ internal static class GapFilling
         }
     }
 
+    private static RowBatch[] RowsOfKnownGroups(GapFillPlan plan)
+    {
+        List<ColumnRef> keys = [.. plan.Keys];
+        return plan.KnownGroups.Count == 0 ? [] : [new RowBatch(plan.KnownGroups.Count, [.. plan.Input.Output.Select(ValuesOf)])];
+
+        ColumnVector ValuesOf(ColumnRef column)
+        {
+            int key = keys.IndexOf(column);
+            FieldValue other = column == plan.Time ? FieldValue.From(NoBin) : default;
+            return ColumnBuffer.Of(plan.KnownGroups.Select(group => key >= 0 ? group[key] : other));
+        }
+    }
+
     private static ReadOnlyMemory<long> ListBins(GapFillPlan plan, BatchMemory memory, StatementContext context)
     {
         var checkpoint = new Checkpoint(context.Budget);
@@ -87,7 +104,11 @@ internal static class GapFilling
                 long binNs = bin < binsNs.Length ? binsNs.Span[bin] : long.MaxValue;
                 bool isPresent = row < group.End && times.Bits[row] <= binNs;
                 long timeNs = isPresent ? times.Bits[row] : binNs;
-                yield return new GapSlot(timeNs, group, row, isPresent);
+                if (timeNs != NoBin)
+                {
+                    yield return new GapSlot(timeNs, group, row, isPresent);
+                }
+
                 row += isPresent ? 1 : 0;
                 bin += timeNs == binNs ? 1 : 0;
             }

@@ -19,6 +19,18 @@ internal abstract record Plan
 
     /// <summary>Returns a copy with each input replaced.</summary>
     public virtual Plan MapInputs(Func<Plan, Plan> map) => this;
+
+    public IEnumerable<Plan> SelfAndDescendants()
+    {
+        for (var pending = new Stack<Plan>([this]); pending.TryPop(out Plan? plan);)
+        {
+            yield return plan;
+            foreach (Plan input in plan.Inputs)
+            {
+                pending.Push(input);
+            }
+        }
+    }
 }
 
 /// <summary>Another way to get the rows of a node that holds one of its inputs: in bounded memory, from scans in the order of time.</summary>
@@ -64,6 +76,9 @@ internal sealed record AggregatePlan(Plan Input, IReadOnlyList<Projection> Keys,
 internal sealed record GapFillPlan(
     Plan Input, ColumnRef Time, IReadOnlyList<ColumnRef> Keys, IReadOnlyList<Fill> Fills, Bins Bins, long MinTimeNs, long MaxTimeNs) : UnaryPlan(Input)
 {
+    /// <summary>The groups that get their bins even if the input has no row of them, each as the values of the <see cref="Keys"/>.</summary>
+    public required IReadOnlyList<FieldValue[]> KnownGroups { get; init; }
+
     public override IReadOnlyList<ColumnRef> Output => [Time, .. Keys, .. Fills.Select(fill => fill.Column)];
 }
 

@@ -1,3 +1,4 @@
+using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Scanning;
@@ -9,6 +10,18 @@ namespace Tsdb.Sql.Scans;
 /// <param name="Text">The warning.</param>
 /// <param name="IsOfColumnType">True if it does not apply where the query has chosen one of the field's types.</param>
 internal sealed record FieldWarning(string Text, bool IsOfColumnType = false);
+
+/// <summary>What decides the type of a field's column.</summary>
+/// <param name="Entries">The field in each scope.</param>
+/// <param name="Held">The types of its stored values.</param>
+/// <param name="HidesTag">True if a tag has its name.</param>
+internal sealed record FieldTyping(FieldEntry[] Entries, FieldType[] Held, bool HidesTag)
+{
+    public string Name => Entries[0].Name;
+
+    /// <summary>The types of the values in the rows that the query selects.</summary>
+    public FieldType[] Selected { get; init; } = Held;
+}
 
 /// <summary>A measurement as a table.</summary>
 /// <param name="Name">Its name.</param>
@@ -27,7 +40,10 @@ internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[]
     public ScanField[] EmptyFields { get; init; } = [];
 
     /// <summary>By field, the <see cref="ScanField.IsWideOnly">integers</see> that its column of floats rounds. They make no rows of their own.</summary>
-    public required ILookup<string, ScanField> WideIntegers { private get; init; }
+    public required ILookup<string, ScanField> WideIntegers { get; init; }
+
+    /// <summary>The fields that have more than one of numbers, strings and Booleans.</summary>
+    public required FieldTyping[] MixedFields { get; init; }
 
     /// <summary>What any reader must be told that the table leaves out; null if nothing.</summary>
     public string? Omission { get; init; }

@@ -22,6 +22,9 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
     /// <summary>The other conditions on tags, which are tested once for each series.</summary>
     public Expr? TagCondition { get; init; }
 
+    /// <summary>Returns the <see cref="Matchers"/> by the names of the labels in one part of the table.</summary>
+    public LabelMatcher[] MatchersIn(Measurement part) => [.. Matchers.Select(matcher => matcher.WithName(part.LabelOf(matcher.Name)))];
+
     /// <summary>Returns the parts of the table, and warns of what a read of some columns leaves out.</summary>
     public MeasurementTable[] Open(IEnumerable<ColumnRef> columns, BatchMemory memory, StatementContext context)
     {
@@ -40,8 +43,7 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
             policies.WarnOfUnassigned(part.Scope, Range, FindIn);
             policies.AdviseOfUndeclared(part.Scope, Range, FindIn);
             new SchemaReader(context).NoteOtherDatabaseLabels(part, Range);
-            LabelMatcher[] matchers = [.. Matchers.Select(matcher => matcher.WithName(part.LabelOf(matcher.Name)))];
-            return new MeasurementTable(part, matchers, Range, memory, context) { Includes = includes };
+            return new MeasurementTable(part, MatchersIn(part), Range, memory, context) { Includes = includes };
         });
 
         IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);

@@ -4,7 +4,19 @@ using Tsdb.Sql.Types;
 namespace Tsdb.Sql.Syntax;
 
 /// <summary>An expression as written, with the token at which its errors are reported.</summary>
-internal abstract record Node(Token At);
+internal abstract record Node(Token At)
+{
+    /// <summary>Returns the operands or arguments from which its value is computed. A subquery has none.</summary>
+    public IEnumerable<Node> Parts() => this switch
+    {
+        OperatorNode operation => operation.Operands,
+        CastNode cast => [cast.Operand],
+        FunctionNode call => call.Arguments,
+        CaseNode choice =>
+            new[] { choice.Operand, choice.Else }.OfType<Node>().Concat(choice.Branches.SelectMany(when => new[] { when.Condition, when.Result })),
+        _ => [],
+    };
+}
 
 internal sealed record LiteralNode(Token At, FieldValue Value) : Node(At);
 
