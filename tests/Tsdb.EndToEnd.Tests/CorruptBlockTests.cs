@@ -42,7 +42,7 @@ public sealed class CorruptBlockTests
         ];
         foreach (Func<ITsdb, Task<IReadOnlyList<string>>> read in reads)
         {
-            Assert.That(Assert.CatchAsync<TsdbException>(() => read(strict)).ErrorCode, Is.EqualTo(TsdbErrorCode.CorruptData));
+            Assert.That((await Assert.CatchAsync<TsdbException>(() => read(strict)))!.ErrorCode, Is.EqualTo(TsdbErrorCode.CorruptData));
             Assert.That(await read(lenient), Has.One.Contain("samples are missing"));
         }
 
