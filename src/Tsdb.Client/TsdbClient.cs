@@ -79,6 +79,9 @@ public sealed class TsdbClient : ITsdb, IDisposable
         }
     }
 
+    // Limits a request of the Prometheus API to the client's database. Without one, the parameter is omitted.
+    private (string Name, string? Value) Scope => ("db", _options.Database);
+
     /// <inheritdoc/>
     public void Write(string metric, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         _buffer.Add(metric, labels, _clock.NextNs(), value);
@@ -150,7 +153,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     public Task<TsdbResult> QueryAsync(string query, DateTimeOffset at, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return EvaluateAsync(ApiRequest.Post("query", "api/v1/query", ("query", query), ("time", RoundedUp(at))), cancellationToken);
+        return EvaluateAsync(ApiRequest.Post("query", "api/v1/query", ("query", query), ("time", RoundedUp(at)), Scope), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -161,7 +164,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
         ApiArguments.CheckRange(start, end);
         var request = ApiRequest.Post(
-            "query_range", "api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)));
+            "query_range", "api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)), Scope);
         return EvaluateAsync(request, cancellationToken);
     }
 
@@ -178,7 +181,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
             // The server starts with its most recent step, which may be a whole step old: it only provides the position. The first result's time
             // is taken beforehand, so that it precedes the later steps however long the poll takes.
             DateTimeOffset start = _clock.Now;
-            var poller = new LivePoller(_connection, query, Duration(step));
+            var poller = new LivePoller(_connection, query, Duration(step), _options.Database);
             await poller.PollAsync(stop).ConfigureAwait(false);
             yield return await QueryAsync(query, start, stop).ConfigureAwait(false);
             while (true)
@@ -252,12 +255,13 @@ public sealed class TsdbClient : ITsdb, IDisposable
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
-        ListAsync(ApiRequest.Post("labels", "api/v1/labels", ("match[]", selector)), cancellationToken);
+        ListAsync(ApiRequest.Post("labels", "api/v1/labels", ("match[]", selector), Scope), cancellationToken);
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
         ListAsync(
-            ApiRequest.Get("label_values", $"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector)), cancellationToken);
+            ApiRequest.Get("label_values", $"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector), Scope),
+            cancellationToken);
 
     /// <inheritdoc/>
     /// <remarks>The range includes the whole milliseconds of its start and end. The token needs the permission <c>admin</c>.</remarks>
@@ -270,7 +274,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _records.ReleaseAll();
         var request = ApiRequest.Post(
             "delete", "api/v1/admin/tsdb/delete_series",
-            ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())));
+            ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())), Scope);
         ApiResponse response = await _connection.SendAsync(request with { HasNoResult = true }, cancellationToken).ConfigureAwait(false);
         if (response.Status != HttpStatusCode.NoContent)
         {

@@ -45,7 +45,6 @@ internal static class CommonApi
     {
         var parameters = new InfluxQueryParameters { Database = name, BoundValues = ParameterValues.Bind(values), WantsHints = true };
         using InfluxResult result = await database.QueryInfluxQLAsync(query, parameters, cancellationToken).ConfigureAwait(false);
-        SharedNames.Advise(database, name);
         using MemoryAccount memory = OpenCopyAccount(database);
         memory.Take(result.Statements.SelectMany(statement => statement.Series).Sum(series => series.RowCount * (series.Columns.Count + 1L)) * CopyBytes);
         TsdbTable[] tables = [.. result.Statements.SelectMany((statement, index) => statement.Series.Select(series => TableOf(index, series)))];

@@ -116,7 +116,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
         }
     }
 
-    // The default database has two schemas, with and without its label.
+    // Unless the directory is unified, the default database has two schemas, with and without its label.
     private (string Label, DatabaseSchema Schema)[] ReadSchemas() =>
         [.. _resolved.ReadLabels.DefaultIfEmpty(_resolved.Label).Select(label => (label, open.Data.Schema.Read(label)))];
 

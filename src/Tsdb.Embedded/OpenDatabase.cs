@@ -220,13 +220,22 @@ internal sealed class OpenDatabase : IAsyncDisposable
         WriteReport report = Complete(LineProtocol.WriteRows(rows, Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved }));
         if (report.WrittenLines > 0)
         {
-            Databases.RegisterAsync(resolved.Name).AsTask().GetAwaiter().GetResult();
+            Databases.RegisterAsync(resolved.Label).AsTask().GetAwaiter().GetResult();
         }
 
         return report;
     }
 
-    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision) => Complete(LineProtocol.Write(text, Options.Request(precision)));
+    public WriteReport WriteLines(ReadOnlySpan<byte> text, LineProtocolPrecision precision)
+    {
+        WriteReport report = LineProtocol.Write(text, OwnRequest(precision));
+        if (report.Databases.Count > 0)
+        {
+            RegisterAsync(report).AsTask().GetAwaiter().GetResult();
+        }
+
+        return Complete(report);
+    }
 
     private WriteReport Complete(WriteReport report)
     {
@@ -238,14 +247,18 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(stream);
         PipeReader body = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 128 << 10, leaveOpen: true));
-        LineProtocolRequest request = Options.Request(precision) with { MaxBodyBytes = long.MaxValue };
+        LineProtocolRequest request = OwnRequest(precision) with { MaxBodyBytes = long.MaxValue };
         WriteReport report = await WriteLinesAsync(body, request, cancellationToken).ConfigureAwait(false);
         await body.CompleteAsync().ConfigureAwait(false);
+        await RegisterAsync(report).ConfigureAwait(false);
         return report;
     }
 
-    public async ValueTask<WriteReport> WriteLinesAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken) =>
-        Rejections.Log(await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false));
+    public async ValueTask<WriteReport> WriteLinesAsync(PipeReader body, LineProtocolRequest request, CancellationToken cancellationToken)
+    {
+        request = Databases.IsUnified ? request with { Database = Databases.Resolve(request.Database.Name) } : request;
+        return Rejections.Log(await LineProtocol.WriteAsync(body, request, cancellationToken).ConfigureAwait(false));
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -260,6 +273,19 @@ internal sealed class OpenDatabase : IAsyncDisposable
         }
 
         Telemetry.Dispose();
+    }
+
+    // The lines of an application go to the default database, unless they are a dump whose comments name others.
+    private LineProtocolRequest OwnRequest(LineProtocolPrecision precision) => Databases.IsUnified
+        ? Options.Request(precision) with { Database = ResolvedDatabase.UnifiedDefault, TakesDatabasesFromComments = true, TakesPoliciesFromComments = true }
+        : Options.Request(precision);
+
+    private async ValueTask RegisterAsync(WriteReport report)
+    {
+        foreach (string name in report.Databases)
+        {
+            await Databases.RegisterAsync(name).ConfigureAwait(false);
+        }
     }
 
     private void StartForwarding(StorageServices services)

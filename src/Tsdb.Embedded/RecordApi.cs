@@ -48,7 +48,6 @@ internal static class RecordApi
         TimeSeriesDatabase database, Func<InfluxEngine, InfluxScript> script, InfluxQueryParameters parameters,
         [EnumeratorCancellation] CancellationToken stop)
     {
-        SharedNames.Advise(database, parameters.Database);
         InfluxEngine engine = database.Open.InfluxQL;
         await foreach (InfluxStatementResult part in InfluxParts.StreamAsync(engine, script(engine), parameters, stop).ConfigureAwait(false))
         {

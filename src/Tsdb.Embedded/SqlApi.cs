@@ -46,7 +46,6 @@ internal static class SqlApi
     private static async IAsyncEnumerable<RecordPart> StreamAsync(
         TimeSeriesDatabase database, string query, SqlRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
-        SharedNames.Advise(database, request.Database);
         await database.Open.TryLearnTagsAsync(repeats: false, stop).ConfigureAwait(false);
         using SqlCursor cursor = await TranslateErrorsAsync(Task.Run(() => database.Open.Sql.Open(query, request, stop), stop)).ConfigureAwait(false);
         string[] names = [.. cursor.Columns.Select(column => column.Name)];

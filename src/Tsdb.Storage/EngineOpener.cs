@@ -96,7 +96,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         ManifestKeeper manifest = Own(new ManifestKeeper(
             ManifestRecovery.Open(files, directory, _log, out ManifestRebuild? rebuild), tombstones, new PendingBlocks(files, directory)));
         new SeparateVolumes(files, directory).Record();
-        bool areLabels = Initialize(files, manifest);
+        (bool areLabels, bool isUnified) = Initialize(files, manifest);
         losses.Open();
         var deleted = new DeletedSamples(tombstones);
         var clock = new RetentionClock(services.Time, files, directory.Path, _log);
@@ -106,7 +106,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var sequence = new SequenceCounter();
         var logged = new LoggedRetention(_state, sequence, history, new RollupHold(options.RollupRules));
         var tenantRetention = new TenantRetention(history, _changes);
-        var policies = new PolicyRetention(options.PolicyEnforcement, history, _changes, _log);
+        var policies = new PolicyRetention(options.PolicyEnforcement, history, _changes, _log) { IsUnified = isUnified };
         PublishedBlocks published = Own(
             OpenBlocks(files, manifest, new SampleMasks([deleted, tenantRetention, policies]), new SampleMasks([deleted, logged.WithRollups])));
         RequireTierFor(published.Samples);
@@ -218,8 +218,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         return new StorageEngine(
             new StoredData(
-                appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels), schema, tenantRetention, policies,
-                losses, new RetentionChanger(retention, compaction, _changes), writers)
+                appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels, isUnified), schema, tenantRetention,
+                policies, losses, new RetentionChanger(retention, compaction, _changes), writers)
             {
                 Periods = retention,
             },
@@ -246,21 +246,23 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return part;
     }
 
-    // Returns whether databases are labels. That is decided before the first MANIFEST commit, after which the directory no longer counts as new.
-    private bool Initialize(IFileSystem files, ManifestKeeper manifest)
+    // Returns how databases are stored. That is decided before the first MANIFEST commit, after which the directory no longer counts as new.
+    private (bool AreLabels, bool IsUnified) Initialize(IFileSystem files, ManifestKeeper manifest)
     {
         if (manifest.State.ShardCount == 0)
         {
-            if (options.LabelsDatabasesWhenNew && !DatabaseFile.AreLabelsIn(files, directory.Path))
+            // A MANIFEST that was rebuilt without a WAL has no shard count either, but its blocks were written in the directory's own mode.
+            if (options.LabelsDatabasesWhenNew && manifest.State.Blocks.IsEmpty)
             {
-                StateCheckpoints.Replace(files, directory.Path, DatabaseFile.FormatOf(areLabels: true), []);
+                DatabaseFile.CreateLabeled(files, directory.Path, options.UnifiesDefaultWhenNew);
             }
 
             files.SyncAncestors(directory.Path);
             manifest.Commit(new ManifestEdit { ShardCount = options.ShardCount });
         }
 
-        return DatabaseFile.AreLabelsIn(files, directory.Path);
+        bool areLabels = DatabaseFile.AreLabelsIn(files, directory.Path);
+        return (areLabels, areLabels && UnifiedFile.IsIn(files, directory.Path));
     }
 
     private (SchemaStore, SoleWriters) OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses)

@@ -58,9 +58,12 @@ public sealed record StorageOptions
     /// <summary>The WAL fsync interval for writes with <see cref="Model.Writing.Durability.Interval"/>. 1 ms to 1 min. Default 100 ms.</summary>
     public TimeSpan WalSyncInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Whether samples in a newly created data directory get their InfluxDB database as the db label. Default false.</summary>
+    /// <summary>Whether samples in a newly created data directory get their database as the db label, which keeps the databases apart. Default true.</summary>
     /// <remarks>May change between runs: an existing directory keeps the mode it was created with (<see cref="Databases.DatabaseNames.AreLabels"/>).</remarks>
-    public bool LabelsDatabasesWhenNew { get; init; }
+    public bool LabelsDatabasesWhenNew { get; init; } = true;
+
+    /// <summary>False to create a directory as servers up to 0.6.0 did, without <see cref="Databases.UnifiedFile"/>. For their tests.</summary>
+    internal bool UnifiesDefaultWhenNew { get; init; } = true;
 
     /// <summary>How long samples are kept, by their timestamps. Null (the default) keeps them forever; otherwise 1 h to 200 years.</summary>
     /// <remarks>May change between runs; shortening it deletes data after <see cref="RetentionGrace"/>.</remarks>

@@ -1,10 +1,9 @@
 using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
-using Tsdb.Testing.Logging;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Named databases in a directory with default options, which already has a row with its own tag <c>db</c>.</summary>
+/// <summary>Named databases in a directory whose names share their series, and which already has a row with its own tag <c>db</c>.</summary>
 public sealed class NamedDatabaseTests
 {
     private static readonly Sale Shared = new("orders", new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero), 1, "shared");
@@ -18,7 +17,7 @@ public sealed class NamedDatabaseTests
     public async Task OpenAsync()
     {
         _directory = new TemporaryDirectory();
-        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
+        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path, new() { Storage = new() { LabelsDatabasesWhenNew = false } });
         _db.WriteRecord(Shared);
     }
 
@@ -27,20 +26,6 @@ public sealed class NamedDatabaseTests
     {
         await _db.DisposeAsync();
         _directory.Dispose();
-    }
-
-    [Test]
-    [NonParallelizable]
-    public async Task Read_NameWithoutRecords_SaysThatItReadsTheDefaultDatabase([Values] bool isSql)
-    {
-        using var errors = new CapturedStandardError();
-        _db.WriteRecord(Home, "home");
-
-        await ReadAsync("home", "tsdb");
-        Assert.That(errors.Text, Is.Empty);
-
-        await (isSql ? (Task)_db.QuerySqlAsync("SELECT * FROM sale", null, "hmoe") : ReadAsync("hmoe").AsTask());
-        Assert.That(errors.Text, Does.Contain("No record was written to the database \"hmoe\", so its queries read the default database"));
     }
 
     [Test]

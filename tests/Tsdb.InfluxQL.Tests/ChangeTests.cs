@@ -71,7 +71,7 @@ public sealed class ChangeTests
     public async Task Delete_BesideMetricsWithItsPrefix_LeavesThem(
         [Values(null, "", "tsdb")] string? label, [Values] bool isMetricOlder, [Values("job", "host")] string tag)
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => label is null ? options with { Storage = new() } : options);
+        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => label is null ? TestDatabase.Shared(options) : options);
         await test.WriteAsync(isMetricOlder ? "" : "process v=1 1", database: label ?? "");
         test.Database.Write("process_open_fds", DateTimeOffset.UnixEpoch, 12, (tag, "shop"));
         await test.WriteAsync("process v=2 2", database: label ?? "");
@@ -110,7 +110,7 @@ public sealed class ChangeTests
     [TestCase("DROP RETENTION POLICY autogen ON d")]
     public async Task Delete_WhereDatabasesAreNotLabels_NeedsAMeasurement(string statement)
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => options with { Storage = new() });
+        await using TestDatabase test = await TestDatabase.OpenAsync(configure: TestDatabase.Shared);
         test.Database.WriteLineProtocol("m,db=x v=1 0"u8);
 
         Assert.That(await test.RunAsync(statement), Does.Contain("all databases share their series"));

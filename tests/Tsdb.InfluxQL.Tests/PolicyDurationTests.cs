@@ -43,6 +43,8 @@ public sealed class PolicyDurationTests
     [TestCase($"{CreateShort}; ALTER RETENTION POLICY autogen ON d DURATION 2h", false)]
     [TestCase($"{CreateShort}; ALTER RETENTION POLICY short ON d DURATION 1h", true)]
     [TestCase("CREATE RETENTION POLICY ever ON d DURATION INF REPLICATION 1; ALTER RETENTION POLICY ever ON d DURATION 1h", true)]
+    [TestCase("ALTER RETENTION POLICY autogen ON tsdb DURATION 2h", true)]
+    [TestCase("CREATE RETENTION POLICY short ON tsdb DURATION 2h REPLICATION 1", false)]
     public async Task Duration_OfAnEmptyPolicy_NeedsAdminToChange(string statements, bool expected)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("");

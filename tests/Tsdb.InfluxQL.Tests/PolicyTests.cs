@@ -113,7 +113,7 @@ public sealed class PolicyTests
     [Test]
     public async Task Policies_WhereDatabasesAreNotLabels_BelongToOneDatabase()
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => options with { Storage = new() });
+        await using TestDatabase test = await TestDatabase.OpenAsync(configure: TestDatabase.Shared);
         await test.WriteAsync("m v=1 1", database: "");
 
         string defined = await test.RunAsync(

@@ -21,7 +21,8 @@ public sealed class SharedSeriesTests
     [TestCase(null, "CREATE RETENTION POLICY loose ON tsdb DURATION INF REPLICATION 1; DROP MEASUREMENT m", "^; $", "; ; ; m: 4 4i")]
     public async Task Statement_InOneDatabase_LeavesTheRowsOfOthers(string? database, string statement, string outcome, string remaining)
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync(configure: o => o with { Storage = new() { EnforceRetentionPolicies = true } });
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            configure: o => TestDatabase.Shared(o with { Storage = new() { EnforceRetentionPolicies = true } }));
         await test.WriteAsync("m v=1i 1", database: "");
         await test.RunAsync("CREATE RETENTION POLICY common ON tsdb DURATION INF REPLICATION 1; CREATE RETENTION POLICY own ON d DURATION INF REPLICATION 1");
         await test.WriteAsync("m v=2i 2", "common", database: "");

@@ -28,13 +28,16 @@ internal sealed class TestDatabase : IAsyncDisposable
             FileSystem = new InMemoryFileSystem(),
             TimeProvider = clock,
             ThrowOnRejectedLines = false,
-            Storage = new() { LabelsDatabasesWhenNew = true },
         };
         var test = new TestDatabase(await TimeSeriesDatabase.OpenAsync("/data", configure?.Invoke(options) ?? options), clock);
         await test.RunAsync("CREATE DATABASE d");
         await test.WriteAsync(lines);
         return test;
     }
+
+    /// <summary>Makes all databases share their series, as in an older directory of the library.</summary>
+    public static TimeSeriesDatabaseOptions Shared(TimeSeriesDatabaseOptions options) =>
+        options with { Storage = options.Storage with { LabelsDatabasesWhenNew = false } };
 
     /// <summary>Returns a result in one line: each table as <c>name,tag=value: rows</c>, with integers as <c>1i</c>, or else the error.</summary>
     public static string Print(InfluxStatementResult result) =>

@@ -32,7 +32,6 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
         {
             FileSystem = new InMemoryFileSystem(),
             TimeProvider = new FakeTimeProvider(new DateTimeOffset(2026, 6, 1, 0, 0, 0, TimeSpan.Zero)),
-            Storage = new() { LabelsDatabasesWhenNew = true },
         };
         var test = new TestDatabase(await TimeSeriesDatabase.OpenAsync("/data", configure?.Invoke(options) ?? options));
         await test.RunInfluxQLAsync("CREATE DATABASE d");

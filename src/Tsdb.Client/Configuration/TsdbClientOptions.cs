@@ -19,8 +19,8 @@ public sealed class TsdbClientOptions
     /// <summary>The tenant; null for that of the token.</summary>
     public string? Tenant { get; set; }
 
-    /// <summary>The database of samples, and of the records and InfluxQL of calls that name none; null for <c>tsdb</c>.</summary>
-    /// <remarks>PromQL and selectors, also those of deletions, span all databases unless they match the label <c>db</c>.</remarks>
+    /// <summary>The database of every call that names none, including PromQL, labels and deletions.</summary>
+    /// <remarks>With null, writes, records, InfluxQL and SQL use <c>tsdb</c>, and PromQL, labels and deletions of samples span all databases.</remarks>
     public string? Database { get; set; }
 
     /// <summary>

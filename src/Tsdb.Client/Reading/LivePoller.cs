@@ -7,7 +7,7 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Client.Reading;
 
 /// <summary>Follows a live query by long polling, so that it gets the retries and failover of any request. Not thread-safe.</summary>
-internal sealed class LivePoller(Connection connection, string query, string step)
+internal sealed class LivePoller(Connection connection, string query, string step, string? database)
 {
     private long? _lastId;
 
@@ -17,7 +17,8 @@ internal sealed class LivePoller(Connection connection, string query, string ste
     public async Task<List<TsdbResult>> PollAsync(CancellationToken cancellationToken)
     {
         var request = ApiRequest.Post(
-            "watch", "api/v1/stream/poll", ("query", query), ("step", step), ("last_event_id", _lastId?.ToString(CultureInfo.InvariantCulture)));
+            "watch", "api/v1/stream/poll",
+            ("query", query), ("step", step), ("db", database), ("last_event_id", _lastId?.ToString(CultureInfo.InvariantCulture)));
         return (await connection.SendAsync(request, cancellationToken).ConfigureAwait(false)).ReadJson(Read);
     }
 

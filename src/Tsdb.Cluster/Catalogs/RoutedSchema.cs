@@ -34,6 +34,9 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     public bool AreLabels => latest.Value.LabelsDatabases;
 
     /// <inheritdoc/>
+    public bool UnifiesDefault => latest.Value.UnifiesDefault;
+
+    /// <inheritdoc/>
     protected override SchemaState Cached => (Fixed ?? cache.Copy).Schema;
 
     // Set for a query that does without the authority.

@@ -247,6 +247,7 @@ public sealed partial class ClusterMember : IClusterRole
         if (_hasStarted && _replica.Wal is not null)
         {
             state.LabelsDatabases = _replica.Source.Database.Storage.Databases.AreLabels;
+            state.UnifiesDefault = _replica.Source.Database.Storage.Databases.UnifiesDefault;
             state.StoredBytes = Map.IsSettled ? 0 : _replica.Source.Database.Storage.LocalBytes; // visits every block
         }
 

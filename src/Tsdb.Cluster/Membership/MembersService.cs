@@ -129,11 +129,13 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
 
         ShardMap map = member.Map;
         bool addsSecondGroup = map is { IsSharded: false, Groups.IsEmpty: false } && map.FindGroup(request.Group) is null;
+        MemberState? primary = addsSecondGroup ? await CheckMembersAsync(map).ConfigureAwait(false) : null;
         var group = new GroupRequest(request.Group)
         {
             HasData = request.HasData,
             Restored = request.Restored.IsEmpty ? null : ShardSet.FromBitmap(request.Restored.Span),
-            LabelsDatabases = addsSecondGroup ? await CheckMembersAsync(map).ConfigureAwait(false) : request.LabelsDatabases,
+            LabelsDatabases = primary?.LabelsDatabases ?? request.LabelsDatabases,
+            UnifiesDefault = primary?.UnifiesDefault ?? request.UnifiesDefault,
         };
         return await JoinAsync(request.Member, group, context.CancellationToken).ConfigureAwait(false);
     }
@@ -161,8 +163,8 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
     private Member FindMember(string address) => member.Map.Members.FirstOrDefault(other => other.Address == address)
         ?? throw Reject($"Unknown member {address}; the members are {string.Join(", ", member.Map.Members.Select(other => other.Address))}.");
 
-    // A second group changes the format of the map. Returns the first group's default for the db label, which all groups then share.
-    private async Task<bool> CheckMembersAsync(ShardMap map)
+    // A second group changes the format of the map. Returns the state of the first group's primary: all groups store databases as it does.
+    private async Task<MemberState> CheckMembersAsync(ShardMap map)
     {
         (Member Member, MemberState? State, bool IsUp)[] members = await memberContext.ProbeAllAsync(map).ConfigureAwait(false);
         if (Array.Find(members, other => !other.IsUp).Member is { } down)
@@ -172,7 +174,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         }
 
         return Array.Find(members, other => other.Member == map.Home.Primary).State is { HasLabelsDatabases: true } primary
-            ? primary.LabelsDatabases
+            ? primary
             : throw new RpcException(new Status(StatusCode.Unavailable, "The primary has not opened its database yet."));
     }
 

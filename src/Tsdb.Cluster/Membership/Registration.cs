@@ -175,6 +175,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             HasData = hasData,
             Restored = restored is null ? ByteString.Empty : ByteString.CopyFrom(restored.Shards.Bitmap),
             LabelsDatabases = restored?.LabelsDatabases ?? (!hasData || DatabaseFile.AreLabelsIn(files, directory)),
+            UnifiesDefault = restored?.UnifiesDefault ?? (!hasData || UnifiedFile.IsIn(files, directory)),
         };
     }
 

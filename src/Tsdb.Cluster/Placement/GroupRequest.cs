@@ -14,4 +14,7 @@ internal sealed record GroupRequest(string Name)
 
     /// <summary>The value of <see cref="ShardMap.LabelsDatabases"/>, if this request makes the cluster sharded.</summary>
     public bool LabelsDatabases { get; init; }
+
+    /// <summary>The value of <see cref="ShardMap.UnifiesDefault"/>, if this request makes the cluster sharded.</summary>
+    public bool UnifiesDefault { get; init; }
 }

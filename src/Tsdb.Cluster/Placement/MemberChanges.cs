@@ -115,6 +115,7 @@ internal static class MemberChanges
         {
             IsSharded = true,
             LabelsDatabases = map.IsSharded ? map.LabelsDatabases : request.LabelsDatabases,
+            UnifiesDefault = map.IsSharded ? map.UnifiesDefault : request.UnifiesDefault,
             Owners = map.Owners.With(claimed, group.Number),
         };
         return request.HasData ? added.CleanUp(group.Number) : added;

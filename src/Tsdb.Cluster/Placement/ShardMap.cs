@@ -44,6 +44,9 @@ internal sealed record ShardMap
     /// <summary>In a sharded cluster: whether samples get the db label by default. Otherwise that depends on the age of the data directory.</summary>
     public bool LabelsDatabases { get; init; }
 
+    /// <summary>In a sharded cluster: whether the default database is stored without that label. It overrides the file UNIFIED of a newer group.</summary>
+    public bool UnifiesDefault { get; init; }
+
     /// <summary>The shard groups, ordered by number. Each has at least one member.</summary>
     public ImmutableArray<ShardGroup> Groups { get; init; } = [];
 

@@ -18,6 +18,7 @@ namespace Tsdb.Cluster.Placement;
 ///                u16 count of groups: u16 number, name, u8 flags, u32 epoch, 4 × u16 replica
 ///                1,024 × u16 owner, 1,024 × u16 target
 ///                u16 count of moves: u32 id, u16 source, u16 destination, 128-byte shard bitmap, u8 phase
+///     version 4: as version 3, in a cluster whose default database is unified
 ///     u32 CRC-32C of all preceding bytes
 /// </code>
 /// Authoritative: docs/formats.md#shard-map.
@@ -27,6 +28,7 @@ internal static class ShardMapFormat
     private const ushort PlainVersion = 1; // no removed members or settings
     private const ushort SingleGroupVersion = 2;
     private const ushort ShardedVersion = 3;
+    private const ushort UnifiedVersion = 4; // not a flag, which a member of 0.6.0 would clear when it changes the map
     private const int HeaderBytes = 16;
     private const int ShardBytes = 12;
     private const int ChecksumBytes = 4;
@@ -38,7 +40,13 @@ internal static class ShardMapFormat
     /// <exception cref="OverflowException">A string is longer than 65,535 bytes.</exception>
     public static byte[] Write(ShardMap map)
     {
-        ushort version = map.IsSharded ? ShardedVersion : map.Removed.IsEmpty && map.Settings.IsEmpty ? PlainVersion : SingleGroupVersion;
+        ushort version = map switch
+        {
+            { IsSharded: true, UnifiesDefault: true } => UnifiedVersion,
+            { IsSharded: true } => ShardedVersion,
+            { Removed.IsEmpty: true, Settings.IsEmpty: true } => PlainVersion,
+            _ => SingleGroupVersion,
+        };
         var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes);
         writer.Write(version);
@@ -68,7 +76,7 @@ internal static class ShardMapFormat
             });
         }
 
-        if (version == ShardedVersion)
+        if (version >= ShardedVersion)
         {
             WriteGroups(writer, map);
         }
@@ -95,7 +103,7 @@ internal static class ShardMapFormat
             Removed = version == PlainVersion ? [] : ReadList(reader, () => new Guid(reader.ReadBytes(IdBytes), bigEndian: true)),
             Settings = version == PlainVersion ? [] : ReadList(reader, () => new ClusterSetting(ReadText(reader), ReadList(reader, () => ReadText(reader)))),
         };
-        map = version == ShardedVersion ? ReadGroups(reader, map) : map;
+        map = version >= ShardedVersion ? ReadGroups(reader, map) with { UnifiesDefault = version == UnifiedVersion } : map;
         return map.Groups.All(group => group.ReplicaSet.IsValid)
             ? map
             : throw new CorruptionException(source, HeaderBytes, "The shard map has an invalid replica set.");
@@ -110,9 +118,9 @@ internal static class ShardMapFormat
         }
 
         ushort version = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        if (version is < PlainVersion or > ShardedVersion)
+        if (version is < PlainVersion or > UnifiedVersion)
         {
-            throw new CorruptionException(source, 0, $"The shard map has format version {version}; this program reads versions up to {ShardedVersion}.");
+            throw new CorruptionException(source, 0, $"The shard map has format version {version}; this program reads versions up to {UnifiedVersion}.");
         }
 
         int end = bytes.Length - ChecksumBytes;

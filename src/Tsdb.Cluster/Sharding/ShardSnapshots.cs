@@ -90,7 +90,8 @@ internal sealed class ShardSnapshots(GroupContext context)
             $"The cluster snapshot is incomplete. {error}{string.Concat(created.Select(snapshot => $" Delete {snapshot.Path} on {snapshot.Address}."))}");
     }
 
-    private ShardsFile Describe(GroupView group) => new(group.Name, group.Owned.Intersect(context.Held?.Complete ?? ShardSet.All), group.Map.LabelsDatabases);
+    private ShardsFile Describe(GroupView group) =>
+        new(group.Name, group.Owned.Intersect(context.Held?.Complete ?? ShardSet.All), group.Map.LabelsDatabases, group.Map.UnifiesDefault);
 
     // The primary first, so that successive backups share their blocks.
     private async Task<(GroupSnapshot? Snapshot, string? Error)> CreateAsync(GroupView group, CancellationToken cancellationToken)

@@ -50,7 +50,7 @@ internal static class WriteSettings
     public static Setting<bool?> AddDatabaseLabel { get; } = SettingTypes.FlagOrAuto(
         "Write:AddDatabaseLabel",
         "Store the `db` or `bucket` parameter as the label `db`. This keeps databases apart. `auto` uses the choice that the data directory was created " +
-        "with: true for a new one, false for one that predates this setting.");
+        "with, which is true for a new one.");
 
     public static Setting<long> MaxOtlpBytes { get; } = SettingTypes.Size(
         "Otlp:MaxRequestBytes", 32L << 20, 1L << 10, 1L << 30, "Maximum OTLP request, decompressed.");

@@ -28,7 +28,12 @@ internal sealed class SeriesLayout
             return;
         }
 
-        string? renamed = Database.Length == 0 ? null : _schema.DatabaseTags.GetValueOrDefault(field.Measurement)?.Label;
+        string? renamed = Database == _catalog ? _schema.DatabaseTags.GetValueOrDefault(field.Measurement)?.Label : null;
+        if (Database.Length == 0 && renamed is not null)
+        {
+            Database = SchemaNames.DefaultDatabase; // without a name, a target with an older directory would take the tag db for the database
+        }
+
         Label[] tags = [.. sent.Where(label => label.Name is not (LabelNames.MetricName or SchemaNames.FieldLabel))
             .Select(label => label.Name == renamed ? label with { Name = SchemaNames.DatabaseLabel } : label).OrderBy(tag => tag.Name, StringComparer.Ordinal)];
         if (LineText.CheckedKey(field.Measurement, tags) is (string key, true) && LineSyntax.IsKey(field.Name))

@@ -122,6 +122,12 @@ internal sealed class Deletions(StatementContext context)
             return;
         }
 
+        if (scope.IsUnifiedDefault && dropped.IsBase && _schema.UnownedMetrics(scope with { Policy = dropped.Label }, [], TimeRange.All).Any())
+        {
+            throw new StatementException(
+                $"the retention policy {dropped.Name} also holds the series of all other protocols, and cannot be dropped: use DELETE or DROP MEASUREMENT");
+        }
+
         var shared = new SharedSeries(scope, statement.Database, context);
         shared.RequireOwn(dropped);
         LabelMatcher[][] all = [DeletedSeries.All(scope with { Policy = dropped.Label })];

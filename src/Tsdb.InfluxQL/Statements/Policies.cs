@@ -220,6 +220,11 @@ internal sealed class Policies(StatementContext context)
             return false;
         }
 
+        if (scope.IsUnifiedDefault && changed.IsBase)
+        {
+            return true; // it will hold the scraped metrics too, even if it has none yet
+        }
+
         bool isUntouchedAutogen = before.Name == PolicyEntry.Autogen.Name && before.DurationNs == 0;
         bool isDefined = scope.Schema.DeclaredPolicies.ContainsKey(before.Key) && !isUntouchedAutogen;
         return (isDefined && enforcement != PolicyEnforcement.None) || _policies.HasData(scope, changed);

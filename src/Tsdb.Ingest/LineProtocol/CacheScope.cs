@@ -17,17 +17,19 @@ internal sealed class CacheScope
     /// <param name="isDerived">True for lines that are not relabeled.</param>
     /// <param name="extraTags">The tags that the request adds to each line.</param>
     /// <param name="writer">The database that writes to the shared series; null for none.</param>
+    /// <param name="isUnifiedDefault">True for the default database of a unified directory.</param>
     public CacheScope(
-        string database, string policy = "", long generation = 0, bool isDerived = false, RequestLabels? extraTags = null, string? writer = null)
+        string database, string policy = "", long generation = 0, bool isDerived = false, RequestLabels? extraTags = null, string? writer = null,
+        bool isUnifiedDefault = false)
     {
-        Writer = writer;
+        (Writer, IsUnifiedDefault) = (writer, isUnifiedDefault);
         ExtraTags = extraTags ?? RequestLabels.None;
         (Database, Policy, Generation, IsDerived) = (database, policy, generation, isDerived);
         (DatabaseUtf8, PolicyUtf8) = (Encoding.UTF8.GetBytes(database), Encoding.UTF8.GetBytes(policy));
         Hash = KeyDigest.ScopeOf(
         [
             .. Encoding.UTF8.GetBytes(writer ?? ""), Separator, .. DatabaseUtf8, Separator, .. PolicyUtf8, .. ExtraTags.Key,
-            .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0]),
+            .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0, isUnifiedDefault ? 1 : 0]),
         ]);
     }
 
@@ -35,6 +37,11 @@ internal sealed class CacheScope
     public static CacheScope None { get; } = new("");
 
     public string Database { get; }
+
+    public bool IsUnifiedDefault { get; }
+
+    /// <summary>True if the label <c>db</c>, or its absence, tells the database. A tag of that name would move its line to another, and is renamed.</summary>
+    public bool ReservesDatabaseLabel => Database.Length > 0 || IsUnifiedDefault;
 
     public string Policy { get; }
 

@@ -59,7 +59,8 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
         if (!_registered.TryGetValue(digest, out var known) || !known.Coverage.Contains(timestampNs))
         {
             string database = mapper.Scope.Database;
-            ResolvedDatabase.OfLabel(database).DeclareFirstPolicy(_catalog);
+            ResolvedDatabase resolved = mapper.Scope.IsUnifiedDefault ? ResolvedDatabase.UnifiedDefault : ResolvedDatabase.OfLabel(database);
+            resolved.DeclareFirstPolicy(_catalog);
             if (_catalog.ReadCached(database).Measurements.IsEmpty)
             {
                 _catalog.RegisterTag(database, TagEntry.AllRecorded);

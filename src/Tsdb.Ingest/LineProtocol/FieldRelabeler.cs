@@ -50,7 +50,7 @@ internal sealed class FieldRelabeler(Relabeling relabeling, LineProtocolOptions 
 
         bool IsKept(ReadOnlySpan<byte> name) => IsInternal(name)
             || (!isRenamed && name.SequenceEqual(LabelNames.MetricNameUtf8))
-            || (scope.Database.Length > 0 && Ascii.Equals(name, SchemaNames.DatabaseLabel));
+            || (scope.ReservesDatabaseLabel && Ascii.Equals(name, SchemaNames.DatabaseLabel));
     }
 
     private static bool IsInternal(ReadOnlySpan<byte> name) =>

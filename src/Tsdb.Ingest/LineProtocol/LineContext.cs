@@ -42,7 +42,7 @@ internal sealed class LineContext
         (_request, _newComments) = (request, target.Comments);
         (_catalog, _policy, _declaredCount, _isDerived) = (catalog, request.RetentionPolicy, 0, request.IsDerived);
         _database = request.Database;
-        _takesDatabases = request.TakesDatabasesFromComments && _database.Label.Length == 0;
+        _takesDatabases = request.TakesDatabasesFromComments && _database.Name.Length == 0;
         _takesPolicies = request.TakesPoliciesFromComments && string.IsNullOrEmpty(_policy) && catalog is not null;
         _databases = _databases.Count == 0 ? _databases : [];
         _listed.Clear();
@@ -58,10 +58,10 @@ internal sealed class LineContext
         string? policy = _database.PolicyLabel ?? (_catalog is null ? "" : _database.FindPolicy(_catalog, _policy)?.Label);
         (string database, string label, LacksPolicy) = (_database.Label, policy ?? "", policy is null);
         RequestLabels tags = _request?.ExtraTags ?? RequestLabels.None;
-        string? writer = _database.Writer;
-        bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.Writer)
-            == (database, label, generation, _isDerived, tags, writer);
-        return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, writer);
+        (string? writer, bool isUnified) = (_database.Writer, _database.IsUnifiedDefault);
+        bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.Writer, _scope.IsUnifiedDefault)
+            == (database, label, generation, _isDerived, tags, writer, isUnified);
+        return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, writer, isUnified);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>

@@ -11,7 +11,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// is named <c>value</c>, or else <c>field</c> if the measurement is named <c>prometheus</c>. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// If the request's database becomes the <c>db</c> label, a tag of that name is renamed to <c>exported_db</c>, as Prometheus does with conflicting labels.
+/// If the <c>db</c> label tells the request's database, a tag of that name is renamed to <c>exported_db</c>, as Prometheus does with conflicting labels.
 /// Keeping only one of the two would make series collide. For the same reason, <c>__field__</c> separates fields with one metric name, and <c>__rp__</c>
 /// retention policies. These two do not count toward the label limit.
 /// </remarks>
@@ -93,8 +93,8 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
             }
         }
 
-        _databaseTag = scope.Database.Length > 0 ? FindLabel(DatabaseName) : null;
-        if (_databaseTag is not null || (scope.Database.Length > 0 && FindLabel("exported_db"u8) is not null))
+        _databaseTag = scope.ReservesDatabaseLabel ? FindLabel(DatabaseName) : null;
+        if (_databaseTag is not null || (scope.ReservesDatabaseLabel && FindLabel("exported_db"u8) is not null))
         {
             TextRange name = Append([], DatabaseName);
             do

@@ -168,8 +168,15 @@ public interface ITsdb : IAsyncDisposable
     {
         var selection = new RecordSelection(typeof(T), filter);
         await SyncAsync(cancellationToken).ConfigureAwait(false); // a buffered record would survive the deletion
-        await selection.CheckTagsAsync(this, filter.Database, cancellationToken).ConfigureAwait(false);
-        await QueryInfluxQLAsync(selection.Delete, selection.Parameters, filter.Database, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await selection.CheckTagsAsync(this, filter.Database, cancellationToken).ConfigureAwait(false);
+            await QueryInfluxQLAsync(selection.Delete, selection.Parameters, filter.Database, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TsdbException error) when (error.ErrorCode == TsdbErrorCode.DatabaseNotFound)
+        {
+            // A database that does not exist yet has no records, as a read finds too.
+        }
     }
 
     /// <summary>Lists the label names of the series that match a selector, or of all series, in order.</summary>

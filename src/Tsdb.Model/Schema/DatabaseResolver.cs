@@ -7,19 +7,24 @@ namespace Tsdb.Model.Schema;
 
 /// <summary>Decides what the names of databases mean for one tenant, for all writes, queries, exports and deletions. Safe for concurrent use.</summary>
 /// <remarks>
-/// A database is labeled if the data directory keeps all databases as labels, or if it was separated. Any other is shared. docs/using/databases.md has the
-/// rules.
+/// A new data directory is unified: each database is a value of the label <c>db</c>, and the default one is its absence. In an older directory, a database
+/// is labeled if the directory keeps all databases as labels, or if it was separated. Any other is shared. docs/using/databases.md has the rules.
 /// </remarks>
 /// <param name="catalog">The tenant's catalog.</param>
 /// <param name="names">Its list of databases.</param>
 /// <param name="addsLabels">Overrides whether the data directory keeps databases as labels.</param>
 internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames names, bool? addsLabels = null)
 {
+    private static readonly ResolvedDatabase NamedDefault = ResolvedDatabase.UnifiedDefault with { Name = SchemaNames.DefaultDatabase };
+
     /// <summary>Gives a shared database series of its own, or throws. Null if this tenant cannot.</summary>
     public Action<string>? Separator { private get; init; }
 
     /// <summary>The databases that were created or written to, unordered.</summary>
     public IReadOnlyCollection<string> Listed => names.All;
+
+    /// <summary>True if a write to the default database is the same with and without its name.</summary>
+    public bool IsUnified => addsLabels is not false && names.UnifiesDefault;
 
     /// <summary>The default database.</summary>
     public ResolvedDatabase Default => Resolve(SchemaNames.DefaultDatabase);
@@ -37,7 +42,8 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
     {
         bool isDefault = requested is { Label: "", PolicyOwner: "" };
         bool isEntered = takesAnyName || (isDefault && IsSeparate(schema, name));
-        return isEntered ? ResolvedDatabase.OfLabel(name) with { PolicyLabel = requested.PolicyLabel } : requested;
+        bool staysDefault = requested.IsUnifiedDefault && IsDefault(name);
+        return isEntered && !staysDefault ? ResolvedDatabase.OfLabel(name) with { PolicyLabel = requested.PolicyLabel } : requested;
     }
 
     /// <summary>Returns false if the tag <c>db</c> with this value would move a line without a database label into a separate database.</summary>
@@ -48,6 +54,11 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
     public ResolvedDatabase Resolve(string? name, DatabaseRoute route = DatabaseRoute.Lines)
     {
         name ??= "";
+        if (IsDefault(name) && IsUnified)
+        {
+            return name.Length == 0 ? ResolvedDatabase.UnifiedDefault : NamedDefault;
+        }
+
         if (route == DatabaseRoute.Samples && name == SchemaNames.DefaultDatabase)
         {
             name = "";
@@ -71,7 +82,8 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
     }
 
     /// <summary>Returns the database that holds a stored series with this value of the database label. In the shared series, that label is a tag.</summary>
-    public ResolvedDatabase OfSeries(string label) => Resolve(IsLabeled(label) ? label : "", DatabaseRoute.Tables);
+    public ResolvedDatabase OfSeries(string label) =>
+        label.Length > 0 && IsLabeled(label) ? ResolvedDatabase.OfLabel(label) : Resolve("", DatabaseRoute.Tables);
 
     /// <summary>Returns the database of samples, with the label of their policy; null if they name none, and there is no default policy.</summary>
     /// <param name="name">The database.</param>
@@ -82,6 +94,11 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
     {
         long generation = await catalog.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
         ResolvedDatabase database = Resolve(name, DatabaseRoute.Samples);
+        if (database.IsUnifiedDefault && string.IsNullOrEmpty(policy))
+        {
+            return database with { PolicyLabel = "" }; // as for a request without parameters, or a scrape, whichever policy is the default
+        }
+
         if (database.FindPolicy(catalog, policy) is not { } found)
         {
             return null;
@@ -149,7 +166,7 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
     /// <exception cref="TsdbRecordException">It cannot be separated.</exception>
     public void Separate(string name)
     {
-        if (name is not ("" or SchemaNames.DefaultDatabase) && !IsLabeled(name))
+        if (!IsDefault(name) && !IsLabeled(name))
         {
             Separator?.Invoke(name);
         }
@@ -161,6 +178,8 @@ internal sealed class DatabaseResolver(ISchemaCatalog catalog, IDatabaseNames na
 
     /// <summary>Like <see cref="TryRegisterAsync"/>, but leaves a failure for the next write to report. Completes at once for a listed name.</summary>
     public ValueTask RegisterAsync(string name) => name.Length > 0 && !names.Contains(name) ? names.AddAsync(name) : ValueTask.CompletedTask;
+
+    private static bool IsDefault(string name) => name is "" or SchemaNames.DefaultDatabase;
 
     private static bool IsSeparate(ISchemaCatalog? schema, string name) => schema?.ReadCached(name).IsSeparate == true;
 

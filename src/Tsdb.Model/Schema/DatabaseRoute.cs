@@ -1,6 +1,6 @@
 namespace Tsdb.Model.Schema;
 
-/// <summary>The kinds of request, which released versions treat differently for the default database. docs/using/databases.md has the table.</summary>
+/// <summary>The kinds of request, which differ for the default database unless the directory is unified. docs/using/databases.md has the table.</summary>
 internal enum DatabaseRoute
 {
     /// <summary>Line protocol over HTTP, <c>SELECT INTO</c>, and all reads and deletions. A request without a name writes as the default database.</summary>

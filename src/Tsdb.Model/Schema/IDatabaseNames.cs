@@ -6,6 +6,9 @@ internal interface IDatabaseNames
     /// <summary>Whether the data directory was created to keep databases as labels.</summary>
     bool AreLabels { get; }
 
+    /// <summary>Whether the data directory was created to store the default database without a label, also if a write names it.</summary>
+    bool UnifiesDefault { get; }
+
     /// <summary>The names, unordered. With shard groups, this blocks for a call to another node.</summary>
     IReadOnlyCollection<string> All { get; }
 

@@ -7,13 +7,21 @@ internal sealed record ResolvedDatabase(string Name, bool IsShared)
 {
     private static readonly ResolvedDatabase Unlabeled = new("", IsShared: false);
 
+    /// <summary>The default database of a unified directory, for a request without a name.</summary>
+    public static ResolvedDatabase UnifiedDefault { get; } = new("", IsShared: false) { IsUnifiedDefault = true };
+
+    /// <summary>True for the default database where it has one set of series, without a label. Otherwise it is like any labeled database.</summary>
+    public bool IsUnifiedDefault { get; private init; }
+
     /// <summary>The value of the database label that writes add, which is also the key of their schema in the catalog; empty for none.</summary>
-    public string Label => IsShared ? "" : Name;
+    public string Label => IsShared || IsUnifiedDefault ? "" : Name;
 
     /// <summary>The values of the database label that reads select. Empty for a shared one, which reads <see cref="DatabaseResolver.Exclusion"/>.</summary>
+    /// <remarks>The policies are stored under the last one. A unified directory has <c>db="tsdb"</c> only where a sample brought that label.</remarks>
     public IReadOnlyList<string> ReadLabels => (IsShared, Name) switch
     {
         (true, _) => [],
+        _ when IsUnifiedDefault => [SchemaNames.DefaultDatabase, ""],
         (_, "" or SchemaNames.DefaultDatabase) => ["", SchemaNames.DefaultDatabase],
         _ => [Name],
     };
@@ -31,8 +39,15 @@ internal sealed record ResolvedDatabase(string Name, bool IsShared)
     public static ResolvedDatabase OfLabel(string? label) => string.IsNullOrEmpty(label) ? Unlabeled : new(label, IsShared: false);
 
     /// <summary>Returns true if the database has data from before it declared policies. The shared series count as older than any one's policies.</summary>
-    public bool PredatesPolicies(ISchemaCatalog catalog) =>
-        PolicyOwner.Length > 0 ? !catalog.ReadCached(Label).DeclaresPolicies(PolicyOwner) : catalog.PredatesPolicies(Label);
+    public bool PredatesPolicies(ISchemaCatalog catalog)
+    {
+        if (IsUnifiedDefault)
+        {
+            return false; // scraped samples declare no policy, but are no lines of an earlier release
+        }
+
+        return PolicyOwner.Length > 0 ? !catalog.ReadCached(Label).DeclaresPolicies(PolicyOwner) : catalog.PredatesPolicies(Label);
+    }
 
     /// <summary>Returns the policy that a write with a name goes to; null if it names none, and the default policy was dropped.</summary>
     public PolicyEntry? FindPolicy(ISchemaCatalog catalog, string? name)
@@ -56,7 +71,7 @@ internal sealed record ResolvedDatabase(string Name, bool IsShared)
     /// <summary>Records that all data of a new database has a known policy. Call before its samples are written.</summary>
     public void DeclareFirstPolicy(ISchemaCatalog catalog)
     {
-        if (catalog.ReadCached(Label).DeclaredPolicies.IsEmpty && !catalog.PredatesPolicies(Label))
+        if (catalog.ReadCached(Label).DeclaredPolicies.IsEmpty && (IsUnifiedDefault || !catalog.PredatesPolicies(Label)))
         {
             catalog.RegisterPolicy(Label, PolicyEntry.Autogen);
         }

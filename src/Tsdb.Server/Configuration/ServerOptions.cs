@@ -162,7 +162,6 @@ internal sealed record ServerOptions : EndpointOptions
                 NewSeriesHeapLimit = MemorySettings.NewSeriesHeapLimit.Default,
                 CollectGarbage = true,
                 ScrubBytesPerSecond = StorageSettings.ScrubRate.Default,
-                LabelsDatabasesWhenNew = true,
                 RetentionBytes = reader.Get(StorageSettings.RetentionBytes),
                 Tier = TierSettings.Read(reader),
             },

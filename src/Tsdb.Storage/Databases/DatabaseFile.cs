@@ -19,6 +19,20 @@ internal static class DatabaseFile
     public static bool AreLabelsIn(IFileSystem files, string directory) =>
         files.FileExists(Path.Combine(directory, Name)) || InventoryFiles.TryRead(files, directory)?.Files.Contains(Name) == true;
 
+    /// <summary>Makes a directory without data keep its databases as labels. Can be repeated after a crash.</summary>
+    public static void CreateLabeled(IFileSystem files, string directory, bool unifiesDefault)
+    {
+        if (!AreLabelsIn(files, directory))
+        {
+            StateCheckpoints.Replace(files, directory, FormatOf(areLabels: true), []);
+        }
+
+        if (unifiesDefault)
+        {
+            files.ReplaceListed(Path.Combine(directory, UnifiedFile.Name), UnifiedFile.Content);
+        }
+    }
+
     public static StateFormat FormatOf(bool areLabels) =>
         new(areLabels ? Name : UnlabeledName, 0x45534142_42445354, StateKind.Database, name => [RecordOf(name.ToArray())]); // "TSDBBASE"
 

@@ -14,15 +14,18 @@ internal sealed class DatabaseList : IDatabaseList
 
     private readonly StateLog _state;
 
-    public DatabaseList(StateLog state, bool areLabels)
+    public DatabaseList(StateLog state, bool areLabels, bool unifiesDefault)
     {
-        (_state, AreLabels) = (state, areLabels);
+        (_state, AreLabels, UnifiesDefault) = (state, areLabels, unifiesDefault);
         state.Observe(
             StateKind.Database, records => All = records.Aggregate(All, (all, next) => next.Value is null ? all.Remove(NameOf(next)) : all.Add(NameOf(next))));
     }
 
     /// <inheritdoc/>
     public bool AreLabels { get; }
+
+    /// <inheritdoc/>
+    public bool UnifiesDefault { get; }
 
     /// <summary>The names, unordered. Returns the same instance until they change.</summary>
     public ImmutableHashSet<string> All { get; private set; } = [];

@@ -25,6 +25,12 @@ public sealed class DatabaseNames : IDatabaseNames
     /// <summary>The number of names.</summary>
     public int Count => _stored.Of(_tenant.Tenant).Count;
 
+    /// <inheritdoc/>
+    bool IDatabaseNames.UnifiesDefault => UnifiesDefault;
+
+    /// <inheritdoc cref="IDatabaseNames.UnifiesDefault"/>
+    internal bool UnifiesDefault => _stored.UnifiesDefault;
+
     /// <summary>Adds and persists a name, unless there are already 1,000. If the disk write fails, the name may be lost on restart.</summary>
     /// <param name="name">The name; not empty.</param>
     public async ValueTask AddAsync(string name)

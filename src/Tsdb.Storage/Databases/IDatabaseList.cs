@@ -9,6 +9,9 @@ internal interface IDatabaseList
     /// <summary>Whether samples carry their database name in the db label.</summary>
     bool AreLabels { get; }
 
+    /// <inheritdoc cref="Model.Schema.IDatabaseNames.UnifiesDefault"/>
+    bool UnifiesDefault { get; }
+
     /// <summary>Returns the names of a tenant.</summary>
     ImmutableHashSet<string> Of(TenantId tenant);
 

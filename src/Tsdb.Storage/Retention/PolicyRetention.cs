@@ -29,6 +29,9 @@ internal sealed class PolicyRetention(PolicyEnforcement enforcement, RetentionHi
     /// <summary>False if the settings turn all durations off.</summary>
     public bool MayEnforce => enforcement != PolicyEnforcement.None;
 
+    /// <summary>True if the series without a database label are the default database, and so expire by its policies.</summary>
+    public bool IsUnified { private get; init; }
+
     /// <summary>Returns the policies that have a duration.</summary>
     public static IEnumerable<Limit> FiniteIn(SchemaState state) =>
         from table in state.Tables
@@ -101,9 +104,9 @@ internal sealed class PolicyRetention(PolicyEnforcement enforcement, RetentionHi
         changes.Record(TimeRange.All);
     }
 
-    // Without either label, the rule would also expire all that was written by other protocols.
+    // Where databases share their series, a rule without either label would also expire those of the others.
     private bool Applies(string database, PolicyEntry policy) =>
-        policy.IsEnforcedBy(enforcement) && policy.Data != BaseData.Unassigned && (database.Length > 0 || !policy.IsBase);
+        policy.IsEnforcedBy(enforcement) && policy.Data != BaseData.Unassigned && (IsUnified || database.Length > 0 || !policy.IsBase);
 
     private bool Applies(Limit limit) => Applies(limit.Database, limit.Policy);
 

@@ -51,6 +51,13 @@ internal static class StateFileTable
     public static StateFile Catalog { get; } =
         Checkpoint(SchemaFile.Format, "Fields, retention policies, continuous queries and dashboards may be missing or outdated");
 
+    public static StateFile Unified { get; } = new(UnifiedFile.Name, LossPolicy.Report, UnifiedFile.Check)
+    {
+        IsCopied = true,
+        Empty = () => UnifiedFile.Content,
+        Advice = "No data is affected: tsdb repair writes the file again",
+    };
+
     public static StateFile Startup { get; } =
         new("cluster/startup.json", LossPolicy.Refuse, (bytes, path) => ClusterFormats.DecodeStartup(bytes, path, _ => true))
         {
@@ -80,6 +87,7 @@ internal static class StateFileTable
         Catalog,
         DatabasesRow(areLabels: true),
         DatabasesRow(areLabels: false),
+        Unified,
         Log(TombstoneFile.Name, LossPolicy.Rebuild, CheckTombstones),
         Log(TombstoneFile.CopyName, LossPolicy.Rebuild, CheckTombstones),
         Checkpoint(MetadataFile.Format, "Metric metadata is missing until clients send it again"),

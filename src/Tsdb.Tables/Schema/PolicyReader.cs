@@ -22,6 +22,11 @@ internal sealed class PolicyReader(StatementContext context)
     /// <summary>Returns the declared policies, with what the index shows about the data of the base policy.</summary>
     public PolicyEntry[] Declared(Scope scope)
     {
+        if (scope.IsUnifiedDefault)
+        {
+            return [.. scope.Policies]; // its metrics without a field are those of other protocols, and belong to the base policy
+        }
+
         return [.. scope.Policies.Select(policy => policy is { IsBase: true, Data: BaseData.Own } && IsUnassigned(policy) ? Unassigned(policy) : policy)];
 
         // Release 0.3.0 gave the lines of its predecessors to the first default policy. They show as metrics that no field owns.
@@ -67,7 +72,8 @@ internal sealed class PolicyReader(StatementContext context)
             return found;
         }
 
-        Scope[] earlier = In(scopes.Where(scope => !scope.Schema.DeclaresPolicies(scope.Owner)), null) is [_, ..] some ? some : throw NotFound(name);
+        IEnumerable<Scope> undeclaring = scopes.Where(scope => !scope.IsUnifiedDefault && !scope.Schema.DeclaresPolicies(scope.Owner));
+        Scope[] earlier = In(undeclaring, null) is [_, ..] some ? some : throw NotFound(name);
         context.Notes.Advise(
             $"the retention policy {name} is not declared: the result covers all lines that were written before {database} declared policies");
         return earlier;

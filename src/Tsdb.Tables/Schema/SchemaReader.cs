@@ -16,6 +16,9 @@ namespace Tsdb.Tables.Schema;
 internal sealed class SchemaReader(StatementContext context)
 {
     private static readonly LabelMatcher WithoutFieldLabel = new(MatchType.Equal, SchemaNames.FieldLabel, "");
+    private static readonly LabelMatcher LabeledDefault = new(MatchType.Equal, SchemaNames.DatabaseLabel, SchemaNames.DefaultDatabase);
+
+    private bool? _hasLabeledDefault;
 
     /// <inheritdoc cref="SeriesSelection.IncludesRetained"/>
     public bool IncludesRetained { private get; init; }
@@ -35,6 +38,11 @@ internal sealed class SchemaReader(StatementContext context)
     private HashSet<string> AllLabels => field ??=
         [.. Store.Series.LabelNames(Selection([], TimeRange.All), context.Stop), .. Store.TypedSeries.LabelNames(Selection([], TimeRange.All), context.Stop)];
 
+    // A unified directory has db="tsdb" only if a sample brought that label, or a block of an older directory was recovered from the tier.
+    // The notes are dropped: the lookup covers all time, and the statement reports what is unreadable in its own range.
+    private bool HasLabeledDefault => _hasLabeledDefault ??= ((ISeriesSource[])[Store.Series, Store.TypedSeries]).Any(source =>
+        source.LabelValues(LabelNames.MetricName, Selection([LabeledDefault], TimeRange.All) with { Limit = 1, Notes = new() }, context.Stop).Count > 0);
+
     /// <summary>Returns the database of a statement, or else that of the request.</summary>
     public string DatabaseName(string? named) => named ?? context.Database
         ?? (Store.Databases.Default.IsShared
@@ -53,9 +61,13 @@ internal sealed class SchemaReader(StatementContext context)
     public Scope[] ScopesOf(string database)
     {
         ResolvedDatabase resolved = Store.Databases.Resolve(database);
-        return resolved.IsShared
-            ? [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = resolved.PolicyOwner, Exclusion = Store.Databases.Exclusion }]
-            : [.. resolved.ReadLabels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)))];
+        if (resolved.IsShared)
+        {
+            return [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = resolved.PolicyOwner, Exclusion = Store.Databases.Exclusion }];
+        }
+
+        IEnumerable<string> labels = resolved.IsUnifiedDefault && !HasLabeledDefault ? [resolved.Label] : resolved.ReadLabels;
+        return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)) { IsUnifiedDefault = resolved.IsUnifiedDefault })];
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>
@@ -65,7 +77,8 @@ internal sealed class SchemaReader(StatementContext context)
             : throw new StatementException($"database not found: {database}") { IsDatabaseMissing = true };
 
     public bool Exists(Scope scope) =>
-        scope.Database is null or "" || !scope.Schema.Measurements.IsEmpty || Store.Databases.Listed.Contains(scope.Database) || HasSeries(scope);
+        scope.Database is null or "" or SchemaNames.DefaultDatabase
+        || !scope.Schema.Measurements.IsEmpty || Store.Databases.Listed.Contains(scope.Database) || HasSeries(scope);
 
     public bool HasSeries(Scope scope, params LabelMatcher[] matchers) => ValuesOf(scope, LabelNames.MetricName, matchers, limit: 1).Any();
 

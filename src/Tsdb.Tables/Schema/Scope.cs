@@ -17,6 +17,9 @@ internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Sc
     /// <inheritdoc cref="PolicyEntry.Owner"/>
     public string Owner { get; init; } = "";
 
+    /// <inheritdoc cref="ResolvedDatabase.IsUnifiedDefault"/>
+    public bool IsUnifiedDefault { get; init; }
+
     /// <summary>True if the database label is a tag like any other.</summary>
     public bool IsDatabaseATag { get; init; } = Database is null;
 
@@ -26,7 +29,8 @@ internal sealed record Scope(string? Database, string? Policy, DatabaseSchema Sc
     public IReadOnlyList<PolicyEntry> Policies => Schema.PoliciesOf(Owner);
 
     /// <summary>True if the series without a policy label may hold lines of a release that recorded neither their policy nor their fields.</summary>
-    public bool MayHoldEarlierLines => Database is null || Schema.DeclaredPolicies.IsEmpty || Policies.Any(policy => policy.Data != BaseData.Own);
+    public bool MayHoldEarlierLines =>
+        !IsUnifiedDefault && (Database is null || Schema.DeclaredPolicies.IsEmpty || Policies.Any(policy => policy.Data != BaseData.Own));
 
     public IEnumerable<LabelMatcher> Matchers()
     {

@@ -77,6 +77,15 @@ public sealed class ShardMapFormatTests
     }
 
     [Test]
+    public void FourthGoldenFile_IsTheThirdMapWithAUnifiedDefault()
+    {
+        byte[] bytes = File.ReadAllBytes(Path.Combine(Path.GetDirectoryName(ThirdGoldenPath)!, "shard-map-4.bin"));
+
+        Assert.That(ShardMapFormat.Write(ThirdGolden with { UnifiesDefault = true }), Is.EqualTo(bytes));
+        Assert.That(ShardMapFormat.Write(ShardMapFormat.Read(bytes, "map")), Is.EqualTo(bytes));
+    }
+
+    [Test]
     public void Write_Map_Takes12Kilobytes() => Assert.That(ShardMapFormat.Write(A.Map(members: 3)), Has.Length.LessThan(12_600));
 
     [Test]

@@ -39,7 +39,8 @@ public sealed class GroupRecordsTests
         const string Golden = "0ad383c0ec080000090201000000000000"
             + "0c0001071163757272656e7400000000000000010c73a1e8a2cb4ce5"
             + "0c000004117365656e00000000000000010c73a1e8a2cb4ce5";
-        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync("/data", new() { FileSystem = new InMemoryFileSystem() });
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(
+            "/data", new() { FileSystem = new InMemoryFileSystem(), Storage = new() { LabelsDatabasesWhenNew = false } }); // the hash is of a shared policy
         await database.QueryInfluxQLAsync("CREATE DATABASE d WITH DURATION 1h NAME p");
         (StateLog written, StateLog read) = (new(), new());
         Register(written, 258).Record(adoptsNewer: false);

@@ -33,7 +33,7 @@ public sealed class WideIntegerTests
     [SetUp]
     public void Start()
     {
-        _cluster = new SimulatedCluster(5, seed: 1, isSharded: true, new StorageOptions { LabelsDatabasesWhenNew = true });
+        _cluster = new SimulatedCluster(5, seed: 1, isSharded: true);
         _cluster.RunUntil(_cluster.Servers[0].Running!.Member.Commands.MoveAsync(A.Shards("512-1023"), "2", CancellationToken.None), "there is no quorum");
         _cluster.RunUntil(() => _cluster.Map.IsSettled, "the move does not end");
         Assert.That(Write(First, timeNs: 1), Is.EqualTo(Hosts));

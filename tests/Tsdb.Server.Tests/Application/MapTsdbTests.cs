@@ -97,7 +97,8 @@ public sealed class MapTsdbTests
     public async Task Write_ToDatabasesThatShareTheirSeries_SeparatesOnRequestAndIsOtherwiseLogged()
     {
         await using TestApplication app = await TestApplication.StartAsync(
-            _ => { }, host => host.MapTsdb("/tsdb", options => options.AllowWrites = true).AllowAnonymous());
+            builder => builder.Services.PostConfigure<Embedded.TimeSeriesDatabaseOptions>(o => o.Storage = o.Storage with { LabelsDatabasesWhenNew = false }),
+            host => host.MapTsdb("/tsdb", options => options.AllowWrites = true).AllowAnonymous());
 
         Assert.That(await app.SendAsync("POST /tsdb/write?db=a&separate=true", "m v=7,s=\"own\" 1"), Is.EqualTo("204 "));
         Assert.That(await app.SendAsync("POST /tsdb/api/v2/write?bucket=a/autogen", "m v=8 2"), Is.EqualTo("204 "));

@@ -14,7 +14,6 @@ internal sealed class LineProtocolCase
         _case = element;
         Number = number.ToString(CultureInfo.InvariantCulture);
         IsRejected = element.TryGetProperty("error", out _);
-        HasDatabaseTag = Points.Any(point => point.GetProperty("tags").EnumerateArray().Any(tag => Text(tag[0]) == "db"));
     }
 
     /// <summary>The case's unique number. It is sent as the database name, so the <c>db</c> label identifies the case that wrote a sample.</summary>
@@ -30,9 +29,6 @@ internal sealed class LineProtocolCase
     public bool IsDeliberatelyAccepted =>
         IsRejected && (_case.GetProperty("error").GetProperty("class").GetString() is "missing-tag-value" or "bad-comment" || Body[0] == '\t');
 
-    /// <summary>True if a line has its own <c>db</c> tag, in which case the request must not specify a database.</summary>
-    public bool HasDatabaseTag { get; }
-
     public byte[] Body => _case.TryGetProperty("text", out JsonElement text)
         ? System.Text.Encoding.UTF8.GetBytes(text.GetString()!)
         : _case.GetProperty("text_b64").GetBytesFromBase64();
@@ -43,8 +39,7 @@ internal sealed class LineProtocolCase
         get
         {
             string precision = _case.GetProperty("precision").GetString()!;
-            string database = HasDatabaseTag ? "" : Number;
-            return Number[^1] % 2 == 0 ? $"/write?precision={precision}&db={database}" : $"/api/v2/write?precision={precision}&bucket={database}";
+            return Number[^1] % 2 == 0 ? $"/write?precision={precision}&db={Number}" : $"/api/v2/write?precision={precision}&bucket={Number}";
         }
     }
 
@@ -81,13 +76,10 @@ internal sealed class LineProtocolCase
         yield return ("__name__", measurement == "prometheus" && field != "value" ? field : field == "value" ? measurement : $"{measurement}_{field}");
         foreach (JsonElement tag in point.GetProperty("tags").EnumerateArray())
         {
-            yield return (Text(tag[0]), Text(tag[1]));
+            yield return (Text(tag[0]) is "db" ? "exported_db" : Text(tag[0]), Text(tag[1]));
         }
 
-        if (!HasDatabaseTag)
-        {
-            yield return ("db", Number);
-        }
+        yield return ("db", Number);
     }
 
     // Returns null for the corpus's default time, for which the server uses its own clock.

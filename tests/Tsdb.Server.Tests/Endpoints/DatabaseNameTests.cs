@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Storage;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Endpoints;
@@ -10,6 +11,7 @@ public sealed class DatabaseNameTests
 
     public enum Kind
     {
+        New,
         Labeled,
         Shared,
         Separated,
@@ -19,13 +21,7 @@ public sealed class DatabaseNameTests
     public async Task Write_ThenReadExportAndDelete_AgreeOnTheName([Values] Kind kind)
     {
         using var directory = new TemporaryDirectory();
-        if (kind != Kind.Labeled)
-        {
-            await using TimeSeriesDatabase library = await TimeSeriesDatabase.OpenAsync(directory.Path);
-            library.WriteRecord(new Seed(1), kind == Kind.Separated ? "home" : null);
-        }
-
-        await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory.Path));
+        await using RunningServer server = await StartAsync(directory, kind);
         foreach (string route in (string[])["lines", "table", "samples"])
         {
             foreach (string name in (string[])["", "tsdb", "home"])
@@ -33,6 +29,74 @@ public sealed class DatabaseNameTests
                 await CheckAsync(server, kind, route, name);
             }
         }
+    }
+
+    [TestCase(Kind.New, 1)]
+    [TestCase(Kind.Labeled, 2)] // each writer continues the series that it had before the upgrade
+    public async Task Point_WithAndWithoutTheDefaultName_IsOneInANewDirectory(Kind kind, int rows)
+    {
+        using var directory = new TemporaryDirectory();
+        await using RunningServer server = await StartAsync(directory, kind);
+        foreach (string route in (string[])["lines", "table", "samples"])
+        {
+            await WriteAsync(server, route, "m", "");
+            await WriteAsync(server, route, "m", "tsdb");
+        }
+
+        await server.PostFormAsync("/query?db=tsdb", ("q", "SELECT * INTO m FROM m GROUP BY *"));
+        await server.WriteAsync("/write?precision=s", $"# CONTEXT-DATABASE:tsdb\nm,unit=7 value=1.5 {Time}");
+        await server.WriteAsync("/api/v1/import/prometheus", $"m{{unit=\"7\",db=\"tsdb\"}} 1.5 {Time}000\n");
+
+        Assert.That(await QueryAsync(server, "tsdb", "SELECT count(*) AS n FROM m"), Is.EqualTo($"n\n{rows}\n"));
+        Assert.That((await server.GetAsync($"/api/v1/query?query=count(m)&time={Time}")).Result, Does.Contain($"\"{rows}\""));
+    }
+
+    [TestCase("/api/v1/export?format=lp", "/write")]
+    [TestCase("/api/v1/export?typed=true&match[]={unit=\"7\"}", "/api/v1/import")]
+    public async Task Export_OfAnOlderDirectory_IsContinuedInANewOne(string export, string import)
+    {
+        string line = $"m,db=orders,unit=7 value=1.5,note=\"a\" {Time}";
+        using var directory = new TemporaryDirectory();
+        await using RunningServer older = await StartAsync(directory, Kind.Labeled);
+        await using RunningServer server = await RunningServer.StartAsync();
+        await older.WriteAsync("/write?precision=s&db=tsdb", line);
+
+        Response imported = await server.WriteAsync(import, (await older.GetAsync(export)).Text);
+        Assert.That(await QueryAsync(server, "tsdb", "SELECT db, value, note FROM m"), Is.EqualTo("db,value,note\norders,1.5,a\n"), imported.Text);
+
+        await server.WriteAsync("/write?precision=s&db=tsdb", line);
+        Assert.That(await QueryAsync(server, "tsdb", "SELECT count(*) AS n FROM m"), Is.EqualTo("n\n1\n"));
+    }
+
+    [TestCase("home", "tsdb work")]
+    [TestCase("tsdb", "home work")]
+    [TestCase("unused", "tsdb home work")]
+    public async Task DeleteSeries_WithADatabase_LeavesTheOthers(string name, string remaining)
+    {
+        await using RunningServer server = await RunningServer.StartAsync();
+        foreach (string database in (string[])["tsdb", "home", "work"])
+        {
+            await server.WriteAsync($"/write?db={database}", $"m,of={database} value=1");
+        }
+
+        Response response = await server.PostFormAsync("/api/v1/admin/tsdb/delete_series", ("match[]", "m"), ("match[]", "m{db=\"work\"}"), ("db", name));
+
+        Assert.That(response.Status, Is.EqualTo(204), response.Text);
+        IEnumerable<string?> left = (await server.GetAsync("/api/v1/label/of/values")).Data.EnumerateArray().Select(value => value.GetString());
+        Assert.That(left, Is.EquivalentTo(remaining.Split(' ')));
+    }
+
+    [TestCase("home", "shares its series")]
+    [TestCase("", "must not be empty")]
+    public async Task DeleteSeries_WithANameThatLimitsNothing_IsRejected(string name, string reason)
+    {
+        await using RunningServer server = await RunningServer.StartAsync(("Write:AddDatabaseLabel", "false"));
+        await server.WriteAsync("/write?db=work", "m value=1");
+
+        Response response = await server.PostFormAsync("/api/v1/admin/tsdb/delete_series", ("match[]", "m"), ("db", name));
+
+        Assert.That((response.Status, response.Text.Contains(reason, StringComparison.Ordinal)), Is.EqualTo((400, true)), response.Text);
+        Assert.That(await QueryAsync(server, "work", "SELECT count(*) AS n FROM m"), Is.EqualTo("n\n1\n"));
     }
 
     [Test]
@@ -59,6 +123,18 @@ public sealed class DatabaseNameTests
         Assert.That((plain.Status, plain.Text.Count('\n')), Is.EqualTo((200, count)));
         Assert.That(plain.Header("Warning"), Does.Contain("left out: the NaN samples of rpc"));
         Assert.That(typed.Text, Does.Contain("\"warnings\":[]").And.Contain("hint: left out: the NaN samples of rpc"));
+    }
+
+    private static async Task<RunningServer> StartAsync(TemporaryDirectory directory, Kind kind)
+    {
+        if (kind != Kind.New)
+        {
+            var older = new StorageOptions { LabelsDatabasesWhenNew = kind == Kind.Labeled, UnifiesDefaultWhenNew = false };
+            await using TimeSeriesDatabase library = await TimeSeriesDatabase.OpenAsync(directory.Path, new() { Storage = older });
+            library.WriteRecord(new Seed(1), kind == Kind.Separated ? "home" : null);
+        }
+
+        return await RunningServer.StartAsync(("DataDirectory", directory.Path));
     }
 
     private static async Task CheckAsync(RunningServer server, Kind kind, string route, string name)
@@ -88,7 +164,7 @@ public sealed class DatabaseNameTests
     private static bool AddsLabel(Kind kind, string route, string name) => (kind, name) switch
     {
         (Kind.Labeled, "tsdb") => route != "samples",
-        (Kind.Labeled or Kind.Separated, "home") => true,
+        (not Kind.Shared, "home") => true,
         _ => false,
     };
 

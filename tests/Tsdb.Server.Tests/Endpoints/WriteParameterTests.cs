@@ -33,9 +33,10 @@ public sealed class WriteParameterTests
             await WriteAsync(protocol, $"apart_{protocol}", query, value);
         }
 
+        string own = protocol == "line" ? ",own" : "own,"; // the tag of a line stays a tag, and the label of a sample names its database
         Assert.That(
             await ExportAsync($"apart_{protocol}", "db,exported_db,__rp__,a"),
-            Is.EquivalentTo((string[])["x,own,,a,0", "y,own,,a,1", "x,own,year,a,2", "own,,,b,3", "x,z,,c,4", "own,,,a,5"]));
+            Is.EquivalentTo((string[])["x,own,,a,0", "y,own,,a,1", "x,own,year,a,2", $"{own},,b,3", "x,z,,c,4", $"{own},,a,5"]));
     }
 
     [TestCaseSource(nameof(Protocols))]
@@ -43,7 +44,7 @@ public sealed class WriteParameterTests
     {
         await WriteAsync(protocol, $"same_{protocol}", "db=&rp=autogen&extra_label=&precision=ms&extra_filters[]=up&start=", 1);
 
-        Assert.That(await ExportAsync($"same_{protocol}", "db,__rp__,a"), Is.EqualTo((string[])["own,,a,1"]));
+        Assert.That(await ExportAsync($"same_{protocol}", "db,__rp__,a"), Is.EqualTo((string[])[protocol == "line" ? ",,a,1" : "own,,a,1"]));
     }
 
     [Test]

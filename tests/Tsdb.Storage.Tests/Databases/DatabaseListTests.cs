@@ -8,7 +8,7 @@ public sealed class DatabaseListTests
     private const string Folder = "/data";
 
     private static readonly string[] Two = ["küche", "telegraf"];
-    private static readonly StorageOptions Labelling = new() { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20, LabelsDatabasesWhenNew = true };
+    private static readonly StorageOptions Labelling = new() { MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 };
 
     [TestCase(false)]
     [TestCase(true)]
@@ -32,6 +32,7 @@ public sealed class DatabaseListTests
             await using EngineHarness opened = await EngineHarness.OpenAsync(files, options: Labelling, folder: folder);
             Assert.That(opened.Engine.Databases.All, Is.EquivalentTo(Two), folder);
             Assert.That(opened.Engine.Databases.AreLabels, Is.EqualTo(beginsLabelled), "a data directory keeps its initial mode");
+            Assert.That(opened.Engine.Databases.UnifiesDefault, Is.EqualTo(beginsLabelled), folder);
         }
     }
 
@@ -50,8 +51,23 @@ public sealed class DatabaseListTests
         foreach (InMemoryFileSystem image in images)
         {
             await using EngineHarness opened = await EngineHarness.OpenAsync(image, options: Labelling);
-            Assert.That(opened.Engine.Databases.AreLabels, Is.True);
+            Assert.That((opened.Engine.Databases.AreLabels, opened.Engine.Databases.UnifiesDefault), Is.EqualTo((true, true)));
         }
+    }
+
+    [Test]
+    public async Task Open_WithoutTheFileUnified_KeepsTheModeOfItsCreation([Values] bool wasCreatedWithIt)
+    {
+        var files = new InMemoryFileSystem();
+        await (await EngineHarness.OpenAsync(files, options: Labelling with { UnifiesDefaultWhenNew = wasCreatedWithIt })).DisposeAsync();
+        if (wasCreatedWithIt)
+        {
+            Assert.That(Convert.ToHexStringLower(files.ReadAllBytes($"{Folder}/UNIFIED")), Is.EqualTo("54534442554e49460100000002fc326f"));
+            files.DeleteFile($"{Folder}/UNIFIED");
+        }
+
+        await using EngineHarness opened = await EngineHarness.OpenAsync(files, options: Labelling);
+        Assert.That(opened.Engine.Databases.UnifiesDefault, Is.EqualTo(wasCreatedWithIt));
     }
 
     [Test]

@@ -23,7 +23,7 @@ public sealed class SeparationMarkerTests
     public async Task OpenAsync()
     {
         _directory = new TemporaryDirectory();
-        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
+        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path, new() { Storage = new() { LabelsDatabasesWhenNew = false } });
         _db.WriteRecord(Row);
         _db.WriteRecord(Row, "archive");
     }

@@ -132,7 +132,7 @@ internal static class ImportVerb
     private static Task<TimeSeriesDatabase> OpenAsync(string directory, bool allowsUnlocked, CancellationToken cancellationToken)
     {
         ServerOption.RejectTenantForDirectory();
-        var storage = new StorageOptions { LabelsDatabasesWhenNew = true, AllowUnlockedFolder = allowsUnlocked }; // the server labels them, too
+        var storage = new StorageOptions { AllowUnlockedFolder = allowsUnlocked };
         var silent = new NullLoggerFactory(); // by default, rejected lines go to standard error, where the import reports them itself
         var options = new TimeSeriesDatabaseOptions { Storage = storage, LoggerFactory = silent, MaintainOnClose = false }; // it lacks the server's retention
         options.Storage = DirectorySettings.Apply(options.Storage, directory);

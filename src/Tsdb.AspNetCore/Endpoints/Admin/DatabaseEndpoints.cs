@@ -36,7 +36,8 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
             "later are kept, even at the same timestamps. A request with an unknown, empty or repeated parameter deletes nothing.",
             DocumentedParameters.Match with { IsRequired = true },
             DocumentedParameters.Start,
-            DocumentedParameters.End);
+            DocumentedParameters.End,
+            new DocumentedParameter("db", "The only database to delete from. Default: all."));
         routes.MapCommand("/api/v1/admin/tsdb/clean_tombstones", context => host.Database.ReclaimAsync(context.RequestAborted), PostAndPut).Documented(
             "Administration", "Reclaims the disk space of deleted samples", "Returns 204 when no block contains deleted samples.")
             .WithMetadata(AnyDatabase);
@@ -60,8 +61,9 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
 
     private async Task DeleteAsync(HttpContext context)
     {
-        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context));
-        await host.For(context).DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
+        TimeSeriesDatabase database = host.For(context);
+        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context), database.Open);
+        await database.DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
     }
 }
 

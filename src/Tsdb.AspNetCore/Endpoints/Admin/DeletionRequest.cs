@@ -1,5 +1,7 @@
+using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 
@@ -12,29 +14,48 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
 {
     private const string Start = "start";
     private const string End = "end";
+    private const string Database = "db";
 
-    private static readonly string[] Known = [SelectorParameter.Name, Start, End, TenantRequests.Parameter, "u", "p"];
+    private static readonly string[] Known = [SelectorParameter.Name, Start, End, Database, TenantRequests.Parameter, "u", "p"];
 
     private static readonly long MaxDateMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     private const long EndOfTimeMs = 9_200_000_000_000_000_000; // from about here, a time is Prometheus' minimum or maximum time, however the client rounds it
 
     /// <summary>Parses and validates a deletion request.</summary>
-    /// <exception cref="RequestException">A parameter is unknown, empty, repeated or invalid, or there is no selector.</exception>
-    public static DeletionRequest Read(RequestParameters parameters)
+    /// <exception cref="RequestException">A parameter is unknown, empty, repeated or invalid, there is no selector, or the database is shared.</exception>
+    public static DeletionRequest Read(RequestParameters parameters, OpenDatabase open)
     {
         if (parameters.Names.FirstOrDefault(name => !Known.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
             throw new RequestException(
                 StatusCodes.Status400BadRequest,
-                $"unknown parameter \"{unknown}\": a deletion accepts only {SelectorParameter.Name}, {Start} and {End}. Nothing was deleted.");
+                $"unknown parameter \"{unknown}\": a deletion accepts only {SelectorParameter.Name}, {Start}, {End} and {Database}. Nothing was deleted.");
         }
 
         CheckTime(parameters, Start);
         CheckTime(parameters, End);
-        return new DeletionRequest(SelectorParameter.ReadRequired(parameters, mayMatchAll: true), MetadataRange.Read(parameters));
+        DatabaseScope? scope = ReadScope(parameters, open);
+        return new DeletionRequest(SelectorParameter.ReadRequired(parameters, mayMatchAll: true).Within(scope), MetadataRange.Read(parameters));
     }
 
-    private static void CheckTime(RequestParameters parameters, string name)
+    private static DatabaseScope? ReadScope(RequestParameters parameters, OpenDatabase open)
+    {
+        if (ReadSingle(parameters, Database, "delete in all databases") is not { } name)
+        {
+            return null;
+        }
+
+        var scope = new DatabaseScope(name, open);
+        if (scope.IsShared)
+        {
+            throw RequestException.InvalidParameter(
+                Database, $"{name} shares its series with other databases in this data directory; to delete those of all, name no database");
+        }
+
+        return scope;
+    }
+
+    private static string? ReadSingle(RequestParameters parameters, string name, string effectOfOmission)
     {
         IReadOnlyList<string> values = parameters.All(name);
         if (values.Count > 1)
@@ -44,13 +65,20 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
 
         if (values is [""])
         {
-            throw RequestException.InvalidParameter(name, "must not be empty; omit it to leave the range unbounded");
+            throw RequestException.InvalidParameter(name, $"must not be empty; omit it to {effectOfOmission}");
         }
+
+        return values is [var value] ? value : null;
+    }
+
+    private static void CheckTime(RequestParameters parameters, string name)
+    {
+        string? text = ReadSingle(parameters, name, "leave the range unbounded");
 
         // Catches milliseconds passed as seconds, which would be later than any sample.
         if (Math.Abs((decimal)parameters.Time(name, 0)) is var distance && distance > MaxDateMs && distance < EndOfTimeMs)
         {
-            throw RequestException.InvalidParameter(name, $"{values[0]} is beyond the year 9999; expected Unix seconds or RFC 3339");
+            throw RequestException.InvalidParameter(name, $"{text} is beyond the year 9999; expected Unix seconds or RFC 3339");
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class InfluxOmissions(OpenDatabase database, SeriesSelection[] s
         Omission durations = Durations();
         var queries = new Omission("continuousQueries", "Continuous queries omitted", "copy them from SHOW CONTINUOUS QUERIES");
         var roles = new Omission("policyRoles", "Databases whose policies share series or lack a default or base, which an import changes", "use tsdb backup");
-        foreach (string name in only is not null && !database.Databases.Resolve(only).IsShared ? [only] : database.Data.Schema.Databases)
+        foreach (string name in only is not null && database.Databases.Resolve(only) is { IsShared: false } own ? [own.Label] : database.Data.Schema.Databases)
         {
             DatabaseSchema schema = database.Data.Schema.Read(name);
             durations.Add(schema.Policies.Where(policy => policy.DurationNs > 0).Select(policy => Name(name, policy.Name)));

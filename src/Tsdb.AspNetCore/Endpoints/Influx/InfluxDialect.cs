@@ -6,7 +6,7 @@ namespace Tsdb.AspNetCore.Endpoints.Influx;
 /// <summary>The differences between the write endpoints of InfluxDB 1, 2 and 3. Immutable.</summary>
 internal sealed record InfluxDialect
 {
-    private const string StoredAsLabel = "Stored as the label db, unless Write:AddDatabaseLabel disables that or the data directory predates the label.";
+    private const string StoredAsLabel = "Stored as the label db, except for tsdb, unless Write:AddDatabaseLabel or an older data directory disables that.";
     private const string DetectedByDefault = "Default: detected from the first timestamp (Write:DetectPrecision).";
 
     /// <summary>Parses a precision; false if the dialect does not support it.</summary>
@@ -26,6 +26,7 @@ internal sealed record InfluxDialect
             new("precision", $"The timestamp unit: n, ns, u, us, µ, ms, s, m or h. {DetectedByDefault}"),
             new("db", $"The database. {StoredAsLabel}"),
             new("rp", "The retention policy. Default, also for an undeclared one: the default policy of the database."),
+            new("separate", "true to give the database its own series, in an application whose older data directory shares them."),
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
             new("p", "Accepted and ignored."),

@@ -69,7 +69,7 @@ internal static class TypedLine
 
         ResolvedDatabase database = request.Databases?.OfSeries(labels[SchemaNames.DatabaseLabel]) ?? ResolvedDatabase.OfLabel(null);
         string? databaseTag = request.Schema?.FindDatabaseTag(database, MeasurementOf(labels));
-        string point = PointOf(labels, typed, isDatabaseLabel: database.Label.Length > 0, databaseTag);
+        string point = PointOf(labels, typed, isDatabaseLabel: database.Label.Length > 0 || database.IsUnifiedDefault, databaseTag);
         request.Points.Add(Encoding.UTF8.GetBytes(point), number, database with { PolicyLabel = labels[SchemaNames.PolicyLabel] });
         return null;
     }

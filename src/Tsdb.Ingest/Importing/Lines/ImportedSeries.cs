@@ -1,7 +1,9 @@
+using System.Text;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.Importing.Lines;
 
@@ -15,6 +17,7 @@ namespace Tsdb.Ingest.Importing.Lines;
 internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, SeriesHandleCache cache) : ILabelReceiver
 {
     private readonly LabelChecker _labels = new(limits);
+    private bool _isUnifiedDefault;
     private byte _variant;
     private SeriesHandleCursor _cursor;
 
@@ -37,6 +40,7 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     public void Begin(ImportRequest request)
     {
         _cursor = default;
+        _isUnifiedDefault = request.Databases is { IsUnified: true } && string.IsNullOrEmpty(request.Resolved?.Label);
         _labels.Request = request.Labels ?? (request is { ExtraLabels.Count: 0, Resolved: null } ? RequestLabels.None : new RequestLabels(
             request.ExtraLabels, request.Resolved?.Label ?? "", request.Resolved?.PolicyLabel ?? "", !string.IsNullOrEmpty(request.RetentionPolicy)));
         cache.Scope = _labels.Request.Scope;
@@ -61,7 +65,12 @@ internal sealed class ImportedSeries(SampleSink sink, SeriesLimits limits, Serie
     public void BeginLabels() => _labels.Begin();
 
     /// <summary>Adds a label, unless an extra label of the request overrides it.</summary>
-    public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => _labels.Add(name, value);
+    /// <remarks>The export of an older directory has <c>db="tsdb"</c>. Without that label, later writes to the default database continue its series.</remarks>
+    public SeriesFault AddLabel(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        bool namesDefault = _isUnifiedDefault && Ascii.Equals(name, SchemaNames.DatabaseLabel) && Ascii.Equals(value, SchemaNames.DefaultDatabase);
+        return namesDefault ? SeriesFault.None : _labels.Add(name, value);
+    }
 
     /// <summary>Ends the labels of a series.</summary>
     /// <param name="canonical">All of them, in canonical form, valid until the next series begins.</param>

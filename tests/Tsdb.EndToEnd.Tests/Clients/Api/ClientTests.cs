@@ -96,6 +96,50 @@ public sealed class ClientTests
     }
 
     [Test]
+    public async Task ConnectionString_Database_LimitsQueriesLabelsAndDeletions([Values("client_staging", "tsdb")] string name)
+    {
+        string metric = $"orders_of_{name}";
+        await using var own = new TsdbClient($"{Server};Database={name}");
+        await using var other = new TsdbClient($"{Server};Database=client_production");
+        await using var all = new TsdbClient(Server);
+        own.Write(metric, Time, 1, ("shop", "a"));
+        other.Write(metric, Time, 10, ("shop", "b"), ("region", "north"));
+        await own.SyncAsync();
+        await other.SyncAsync();
+
+        string sum = $"sum(last_over_time({metric}[1m] @ {Time.ToUnixTimeSeconds()}))";
+        Assert.That((await all.QueryAsync(sum)).Series.Single().Value, Is.EqualTo(11));
+        Assert.That((await own.QueryAsync(sum)).Series.Single().Value, Is.EqualTo(1));
+        Assert.That((await own.QueryRangeAsync(sum, Time, Time, Short)).Series.Single().Value, Is.EqualTo(1));
+        Assert.That(await own.WatchAsync(sum, Short).Take(2).Select(result => result.Series.Single().Value).ToListAsync(), Is.EqualTo([1, 1]));
+        Assert.That(await own.LabelNamesAsync(metric), Does.Contain("shop").And.Not.Contain("region"));
+        Assert.That(await own.LabelValuesAsync("shop", metric), Is.EqualTo(["a"]));
+
+        await own.DeleteAsync(metric);
+        Assert.That((await all.QueryAsync(sum)).Series.Single().Value, Is.EqualTo(10));
+    }
+
+    [Test]
+    public async Task RecordAndSample_WithEqualTags_MatchInPromQL()
+    {
+        await using var client = new TsdbClient(Server);
+        client.WriteRecord(new ClientBill("a", Time, 25));
+        client.Write("client_limit", Time, 100, ("shop", "a"));
+
+        Assert.That((await client.QueryAsync("client_bill_amount / client_limit", Time)).Series.Single().Value, Is.EqualTo(0.25));
+    }
+
+    [Test]
+    public async Task DeleteRecords_BeforeTheDatabaseExists_DoesNothing()
+    {
+        await using var client = new TsdbClient($"{Server};Database=client_unwritten");
+
+        await client.DeleteRecordsAsync<Note>(new());
+
+        Assert.That((await client.QueryInfluxQLAsync("SHOW DATABASES")).ToString(), Does.Not.Contain("client_unwritten"));
+    }
+
+    [Test]
     public async Task Dispose_WrongPath_KeepsTheBatchAndReportsItsLoss()
     {
         var client = new TsdbClient(new TsdbClientOptions { Endpoints = [new($"{Server}elsewhere")], SyncTimeout = Short });
@@ -280,4 +324,6 @@ public sealed class ClientTests
             return response;
         }
     }
+
+    private sealed record ClientBill([property: TsdbTag] string Shop, DateTimeOffset Time, double Amount);
 }

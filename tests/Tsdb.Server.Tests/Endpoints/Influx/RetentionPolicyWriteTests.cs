@@ -18,7 +18,7 @@ public sealed class RetentionPolicyWriteTests
     [TestCase("a", "/write?db=d&rp=year", "__rp__=year db=d")]
     [TestCase("b", "/write?db=d&rp=autogen", "db=d")]
     [TestCase("c", "/write?db=d&rp=undeclared", "__rp__=undeclared db=d")]
-    [TestCase("d", "/write?db=tsdb&rp=", "db=tsdb")]
+    [TestCase("d", "/write?db=tsdb&rp=", "")]
     [TestCase("e", "/api/v2/write?bucket=d/year", "__rp__=year db=d")]
     [TestCase("f", "/api/v2/write?bucket=d/", "db=d")]
     [TestCase("g", "/api/v2/write?bucket=new/autogen", "db=new")]
