@@ -92,9 +92,9 @@ async function createFirstToken(name: string, bootstrapSecret: string): Promise<
 
 function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => void }) {
   const [newToken, setNewToken] = useState<CreatedToken>();
-  const create = async ({ name, allow, expires, tenant, bootstrapSecret }: Record<string, string>) => {
+  const create = async ({ name = "", allow, expires, tenant, bootstrapSecret = "" }: Record<string, string>) => {
     const response = isFirst
-      ? await createFirstToken(name!, bootstrapSecret!)
+      ? await createFirstToken(name, bootstrapSecret)
       : await call<CreatedToken>("POST", path, { name, allow, expires: expires || undefined, tenant: tenant?.replaceAll(" ", "") || undefined });
     setNewToken(response);
 
