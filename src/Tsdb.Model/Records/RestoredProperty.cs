@@ -57,7 +57,9 @@ internal sealed class RestoredProperty(RecordProperty property, int index, Field
     }
 
     public string DescribeDifference() => $"The property {property} cannot be set to its stored value. " +
-        (setter is null ? "Give it a setter, which may be private, a constructor parameter, or [TsdbIgnore]." : "Its setter changes the value: give its field the name of the property.") +
+        (setter is null
+            ? "Give it a setter, which may be private, a constructor parameter, or [TsdbIgnore]."
+            : "Its setter changes the value: give its field the name of the property.") +
         UndeclaredMembers.Advice(property.Info.ReflectedType!);
 
     private bool TryRead(RecordColumns columns, object?[] row, out object? value)
