@@ -48,12 +48,12 @@ public sealed class FirstWeekTests
     [TestCase("EXPLAIN ANALYZE SELECT 1", "EXPLAIN shows the plan")]
     [TestCase("SELECT v 'value' FROM m", "needs AS")]
     [TestCase("SELECT date_bin(INTERVAL '0 second', time) FROM m", "in Grafana, set the minimum interval")]
-    public void Query_Rejected_NamesTheRemedy(string query, string remedy) =>
-        Assert.That(() => _test.Query(query), Throws.Exception.With.Message.Contain(remedy));
-
     [TestCase("SELECT to_char(time, 'YYYY-MM-DD') FROM m", "write '%Y-%m-%d")]
     [TestCase("SELECT to_timestamp(extract(epoch FROM time)::int / 60 * 60) FROM m", "use to_timestamp_seconds")]
     [TestCase("SELECT to_timestamp(1774781250)", "use to_timestamp_seconds")]
+    public void Query_Rejected_NamesTheRemedy(string query, string remedy) =>
+        Assert.That(() => _test.Query(query), Throws.Exception.With.Message.Contain(remedy));
+
     [TestCase("SELECT to_timestamp(to_unixtime(time) * 1000000000), to_char(time, '%F') FROM m", null)]
     [TestCase("SELECT date_bin_gapfill('1 minute', time), locf(avg(v)) FROM m WHERE time >= '1970-01-01' AND time < '1970-01-02' GROUP BY 1", "range earlier")]
     public void Query_ThatMeansSomethingElseHere_HasAHint(string query, string? remedy) =>

@@ -67,9 +67,9 @@ internal static class CallBinder
         }
 
         Expr[] arguments = Array.ConvertAll<Node, Expr>(node.Arguments, isFill ? binder.BindItem : binder.Bind);
-        if (CallHints.Find(node, arguments) is { } hint)
+        if (MistakenCalls.Find(node, arguments) is { } mistake)
         {
-            binder.Session.Context.Notes.Advise(hint);
+            throw node.At.Error(mistake);
         }
 
         return isFill
