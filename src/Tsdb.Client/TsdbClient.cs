@@ -13,7 +13,6 @@ using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
-using static Tsdb.Client.Reading.PromArguments;
 
 namespace Tsdb.Client;
 
@@ -34,6 +33,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private readonly WriteClock _clock;
     private readonly ClientTelemetry _telemetry;
     private readonly Connection _connection;
+    private readonly PromRequests _requests;
     private readonly SampleBuffer _buffer;
     private readonly BatchSender _sender;
     private readonly Notices _notices;
@@ -65,7 +65,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _logger = _options.LoggerFactory.CreateLogger<TsdbClient>();
         _clock = new WriteClock(_options.TimeProvider);
         _telemetry = new ClientTelemetry(_options.TimeProvider);
-        _connection = new Connection(_options, _telemetry, _logger);
+        (_connection, _requests) = (new Connection(_options, _telemetry, _logger), new PromRequests(_options.Database));
         _buffer = new SampleBuffer(_options, _connection);
         _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
@@ -78,9 +78,6 @@ public sealed class TsdbClient : ITsdb, IDisposable
             _sending = Task.Run(() => _sender.RunAsync(_stop.Token));
         }
     }
-
-    // Limits a request of the Prometheus API to the client's database. Without one, the parameter is omitted.
-    private (string Name, string? Value) Scope => ("db", _options.Database);
 
     /// <inheritdoc/>
     public void Write(string metric, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
@@ -153,7 +150,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     public Task<TsdbResult> QueryAsync(string query, DateTimeOffset at, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        return EvaluateAsync(ApiRequest.Post("query", "api/v1/query", ("query", query), ("time", RoundedUp(at)), Scope), cancellationToken);
+        return EvaluateAsync(_requests.Query(query, at), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -163,9 +160,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ArgumentNullException.ThrowIfNull(query);
         ArgumentOutOfRangeException.ThrowIfLessThan(step, TimeSpan.FromMilliseconds(1));
         ApiArguments.CheckRange(start, end);
-        var request = ApiRequest.Post(
-            "query_range", "api/v1/query_range", ("query", query), ("start", RoundedUp(start)), ("end", RoundedUp(end)), ("step", Duration(step)), Scope);
-        return EvaluateAsync(request, cancellationToken);
+        return EvaluateAsync(_requests.QueryRange(query, start, end, step), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -181,7 +176,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
             // The server starts with its most recent step, which may be a whole step old: it only provides the position. The first result's time
             // is taken beforehand, so that it precedes the later steps however long the poll takes.
             DateTimeOffset start = _clock.Now;
-            var poller = new LivePoller(_connection, query, Duration(step), _options.Database);
+            var poller = new LivePoller(_connection, _requests, query, step);
             await poller.PollAsync(stop).ConfigureAwait(false);
             yield return await QueryAsync(query, start, stop).ConfigureAwait(false);
             while (true)
@@ -255,13 +250,11 @@ public sealed class TsdbClient : ITsdb, IDisposable
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelNamesAsync(string? selector = null, CancellationToken cancellationToken = default) =>
-        ListAsync(ApiRequest.Post("labels", "api/v1/labels", ("match[]", selector), Scope), cancellationToken);
+        ListAsync(_requests.LabelNames(selector), cancellationToken);
 
     /// <inheritdoc/>
     public Task<TsdbStringCollection> LabelValuesAsync(string name, string? selector = null, CancellationToken cancellationToken = default) =>
-        ListAsync(
-            ApiRequest.Get("label_values", $"api/v1/label/{PathSegment(ApiArguments.LabelName(name))}/values", ("match[]", selector), Scope),
-            cancellationToken);
+        ListAsync(_requests.LabelValues(ApiArguments.LabelName(name), selector), cancellationToken);
 
     /// <inheritdoc/>
     /// <remarks>The range includes the whole milliseconds of its start and end. The token needs the permission <c>admin</c>.</remarks>
@@ -272,10 +265,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
         _records.ReleaseAll();
-        var request = ApiRequest.Post(
-            "delete", "api/v1/admin/tsdb/delete_series",
-            ("match[]", selector), ("start", Seconds(start?.ToUnixTimeMilliseconds())), ("end", Seconds(end?.ToUnixTimeMilliseconds())), Scope);
-        ApiResponse response = await _connection.SendAsync(request with { HasNoResult = true }, cancellationToken).ConfigureAwait(false);
+        ApiResponse response = await _connection.SendAsync(_requests.Delete(selector, start, end), cancellationToken).ConfigureAwait(false);
         if (response.Status != HttpStatusCode.NoContent)
         {
             throw response.ToError();

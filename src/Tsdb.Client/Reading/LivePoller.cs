@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Tsdb.Client.Transport;
@@ -7,7 +6,7 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Client.Reading;
 
 /// <summary>Follows a live query by long polling, so that it gets the retries and failover of any request. Not thread-safe.</summary>
-internal sealed class LivePoller(Connection connection, string query, string step, string? database)
+internal sealed class LivePoller(Connection connection, PromRequests requests, string query, TimeSpan step)
 {
     private long? _lastId;
 
@@ -16,9 +15,7 @@ internal sealed class LivePoller(Connection connection, string query, string ste
     /// <exception cref="UnavailableException">No node responded; the next call resumes.</exception>
     public async Task<List<TsdbResult>> PollAsync(CancellationToken cancellationToken)
     {
-        var request = ApiRequest.Post(
-            "watch", "api/v1/stream/poll",
-            ("query", query), ("step", step), ("db", database), ("last_event_id", _lastId?.ToString(CultureInfo.InvariantCulture)));
+        ApiRequest request = requests.Poll(query, step, _lastId);
         return (await connection.SendAsync(request, cancellationToken).ConfigureAwait(false)).ReadJson(Read);
     }
 

@@ -27,7 +27,7 @@ public sealed class VerifyVerbTests
         Dictionary<string, string> before = _database.ReadFiles();
 
         Assert.That(await RunAsync(readsSamples), Is.Zero, _console.Text);
-        Assert.That(_console.Text, Does.Contain("Read 1 blocks, 1 WAL segments, 1 checkpoints and 3 other files").And.Contain("No corruption found."));
+        Assert.That(_console.Text, Does.Contain("Read 1 blocks, 1 WAL segments, 1 checkpoints and 5 other files").And.Contain("No corruption found."));
         Assert.That(_database.ReadFiles(), Is.EqualTo(before));
     }
 
