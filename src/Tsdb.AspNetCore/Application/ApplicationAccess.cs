@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authorization;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
@@ -9,7 +10,7 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.AspNetCore.Application;
 
 /// <summary>Authorization in an application, which decides who may call. The <see cref="TsdbEndpointOptions"/> of a route decide what. Immutable.</summary>
-internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousGuard anonymous, CsrfGuard csrf) : IAccessPolicy
+internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousGuard anonymous, CsrfGuard csrf, IDatabaseHost host) : IAccessPolicy
 {
     private const string Remedy = "Call RequireAuthorization or AllowAnonymous on the result of MapTsdb.";
 
@@ -31,9 +32,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousG
             throw new RequestException(StatusCodes.Status403Forbidden, $"This route is disabled: set {option} in the options of MapTsdb.");
         }
 
-        // As on a server without tenants, Grafana's header is ignored except for deletions.
-        if ((policy.Permission == AccessRights.Admin || context.Request.RequiresTenant())
-            && context.Request.NamedTenant() is { } named && named != context.Tenant().Name)
+        if (host.MustHonorTenant(context, context.Tenant()) && context.Request.NamedTenant() is { } named && named != context.Tenant().Name)
         {
             throw new RequestException(StatusCodes.Status404NotFound, $"Unknown tenant {named}: an application serves only the default tenant.");
         }

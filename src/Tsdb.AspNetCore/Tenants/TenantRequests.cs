@@ -9,7 +9,7 @@ internal static class TenantRequests
     /// <summary>The tenant header of Grafana, Mimir and Loki.</summary>
     public const string Header = "X-Scope-OrgID";
 
-    /// <summary>This server's own tenant header, which is honored even if no tenants exist.</summary>
+    /// <summary>This server's own tenant header, which is never ignored.</summary>
     public const string OwnHeader = "X-Tsdb-Tenant";
 
     /// <summary>The tenant parameter, for links and for clients that cannot set headers.</summary>
@@ -23,12 +23,9 @@ internal static class TenantRequests
     public static string? NamedTenant(this HttpRequest request) =>
         Reconcile(Reconcile(request.Headers[Header], request.Headers[OwnHeader]), request.Query[Parameter]) is { Length: > 0 } name ? name : null;
 
-    /// <summary>Returns true if a request names its tenant in a way that applies even where there are no tenants.</summary>
-    public static bool RequiresTenant(this HttpRequest request) => request.Headers.ContainsKey(OwnHeader) || request.Query.ContainsKey(Parameter);
-
     /// <summary>Returns the error for a tenant that does not exist.</summary>
     public static RequestException Unknown(string name) =>
-        new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create.");
+        new(StatusCodes.Status404NotFound, $"Unknown tenant {name}: create it with tsdb tenant create, or name no tenant.");
 
     private static string? Reconcile(string? one, string? other) =>
         string.IsNullOrEmpty(one) ? other

@@ -34,7 +34,8 @@ public sealed class StoppedUpgradeTests
         await CheckAsync(nodes, firstGroup: 1, Rows);
 
         await DeleteGroupAsync(nodes, 1);
-        await WriteRowsAsync(nodes, second: 2);
+        await WriteRowsAsync(nodes, second: 2, tenant: "anonymous"); // as a sender for Mimir, whose header these releases ignored
+        Assert.That((await nodes[1].TrySendAsync("POST /query?db=plant&q=DROP MEASUREMENT valve", tenant: "anonymous")).Status, Is.EqualTo(404));
         await CheckAsync(nodes, firstGroup: 2, 2 * Rows);
         if (nodes.IsSharded)
         {
@@ -78,8 +79,8 @@ public sealed class StoppedUpgradeTests
         release.Pack(nodes.Path);
     }
 
-    private static async Task WriteRowsAsync(ReleasedNodes nodes, int second) => await nodes[1].SendAsync(
-        "POST /write?db=plant&precision=s", ShardedCluster.Lines(Rows, row => $"valve,id={row} turns=1i,state=\"open\" {1_748_822_400 + second}"));
+    private static async Task WriteRowsAsync(ReleasedNodes nodes, int second, string? tenant = null) => await nodes[1].SendAsync(
+        "POST /write?db=plant&precision=s", ShardedCluster.Lines(Rows, row => $"valve,id={row} turns=1i,state=\"open\" {1_748_822_400 + second}"), tenant);
 
     private static async Task DeleteGroupAsync(ReleasedNodes nodes, int group)
     {

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Tsdb.Testing;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 

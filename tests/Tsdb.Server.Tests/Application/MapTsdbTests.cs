@@ -145,6 +145,10 @@ public sealed class MapTsdbTests
         Assert.That(await _app.SendAsync(request, body), Does.StartWith("403").And.Contain(expected));
 
     [Test]
+    public async Task Write_ForAnotherTenant_IsRejected() =>
+        Assert.That(await _app.SendAsync("POST /ops/tsdb/write", "foreign level=1", Operator, "X-Scope-OrgID: other"), Does.StartWith("404"));
+
+    [Test]
     public async Task Delete_WithOptIn_DeletesOnlyForTheSameOriginAndTenant()
     {
         const string Delete = "POST /ops/tsdb/api/v1/admin/tsdb/delete_series?match[]=old_level";

@@ -50,11 +50,13 @@ public sealed class TenantSelectionTests
     }
 
     [Test]
-    public async Task Header_ServerWithoutTenants_IsIgnored()
+    public async Task Header_ServerWithoutTenants_IsRejected()
     {
         await using TenantHarness harness = await TenantHarness.StartAsync();
 
-        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "anonymous")).Status, Is.EqualTo(204));
+        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "anonymous")).Status, Is.EqualTo(404));
+        Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "anonymous")).Text, Does.Contain("Unknown tenant anonymous"));
+        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "default")).Status, Is.EqualTo(204));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v1/admin/tsdb/delete_series?match[]=m", tenant: "shop")).Status, Is.EqualTo(404));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v2/delete?bucket=b&tenant=shop")).Status, Is.EqualTo(404));
         Assert.That(

@@ -1,6 +1,5 @@
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
-using Tsdb.Model.Files;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;

@@ -48,7 +48,7 @@ internal sealed class StatementGuard(IAccessPolicy access, CsrfGuard csrf)
             throw new RequestException(StatusCodes.Status403Forbidden, "A browser must send statements that change data with POST.");
         }
 
-        // A server without tenants ignores their names, but must not delete the default tenant's data for another.
+        // An older directory without tenants ignores their names, but must not delete the default tenant's data for another.
         if (needed.HasFlag(AccessRights.Admin) && (context.Request.NamedTenant() ?? parameters.Find(TenantRequests.Parameter)) is { } named
             && named != context.Tenant().Name)
         {

@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Access.Registering;
@@ -8,7 +9,7 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Resolves the tenant of a request. Routes that are not tenant-scoped get no tenant, and so cannot access any samples.</summary>
-internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access, TenantTable tenants)
+internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access, TenantTable tenants, IDatabaseHost host)
 {
     private static readonly UrlOnlyParameter InUrl = new(TenantRequests.Parameter);
 
@@ -17,9 +18,7 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
     {
         if (RoutePolicy.Of(context).Scope == RouteScope.Tenant)
         {
-            // Clients configured for Mimir always send a tenant. A server without tenants ignores it, except for deletions.
-            bool honorNames = tenants.AreInUse || RoutePolicy.Of(context).Permission == AccessRights.Admin
-                || context.Request.RequiresTenant();
+            bool honorNames = tenants.AreInUse || host.MustHonorTenant(context, tenants.Default);
             context.Features.Set(honorNames || access.IsEnforced ? Choose(context, honorNames ? context.Request.NamedTenant() : null) : tenants.Default);
             context.Features.Set(InUrl);
             if (tenants.AreInUse)

@@ -114,7 +114,8 @@ public sealed class InfluxAccessTests
         Assert.That(await server.RowsAsync("SELECT * FROM m"), Is.EqualTo("[[0,1]]"));
         Assert.That(await DropAsync("GET", "", "User-Agent", "python-requests/2"), Is.EqualTo(200));
         Assert.That(await server.RowsAsync("SELECT * FROM m"), Is.Empty);
-        Assert.That(logging.Logger.Messages.Count(entry => entry.Message.EndsWith(": rejected or failed", StringComparison.Ordinal)), Is.EqualTo(4));
+        int audited = logging.Logger.Messages.Count(entry => entry.Message.EndsWith(": rejected or failed", StringComparison.Ordinal));
+        Assert.That(audited, Is.EqualTo(3), "the unknown tenant is rejected before the statement is read");
         Assert.That(logging.Logger.Messages.Select(entry => entry.Message), Has.One.EndsWith("GET /query db=d q=DROP MEASUREMENT m: 200"));
 
         async Task<int> DropAsync(string method, string more, string header, string value)
