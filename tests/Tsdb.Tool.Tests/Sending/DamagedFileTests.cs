@@ -49,7 +49,7 @@ public sealed class DamagedFileTests
     private static async Task<(string Stored, string? Error)> ImportAsync(Stream file, Dictionary<string, string> parameters)
     {
         using var directory = new TemporaryDirectory();
-        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory.Path);
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory.Path, new() { ThrowOnRejectedLines = false });
         await using var target = new DirectoryLineTarget(database, new SendStats(), TimeProvider.System);
         string? error = null;
         try

@@ -36,7 +36,8 @@ public sealed class InfluxDatabaseTests
         if (isOld)
         {
             // Simulates a data directory that predates Write:AddDatabaseLabel.
-            await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory["data"], new() { Storage = new() { LabelsDatabasesWhenNew = false } });
+            await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(
+                directory["data"], new() { Storage = new() { LabelsDatabasesWhenNew = false } });
         }
 
         await using RunningServer server = await RunningServer.StartAsync(("DataDirectory", directory["data"]), ("Write:AddDatabaseLabel", setting));
