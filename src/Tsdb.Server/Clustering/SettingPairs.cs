@@ -8,7 +8,10 @@ namespace Tsdb.Server.Clustering;
 internal static class SettingPairs
 {
     public static ClusterSetting[] ToSettings(IEnumerable<(string Key, IReadOnlyList<string> Values)> pairs) =>
-        [.. StoredPolicySetting.Write(pairs.Select(pair => new StoredSetting(pair.Key, pair.Values, []))).Select(one => new ClusterSetting(one.Key, one.Values))];
+    [
+        .. StoredPolicySetting.Write(pairs.Select(pair => new StoredSetting(pair.Key, pair.Values, [])))
+            .Select(stored => new ClusterSetting(stored.Key, stored.Values)),
+    ];
 
     public static (string Key, IReadOnlyList<string> Values)[] Of(IEnumerable<ClusterSetting> settings) =>
         [.. StoredPolicySetting.Read([.. settings.Select(one => new StoredSetting(one.Name, one.Values, []))]).Select(one => (one.Key, one.Values))];
