@@ -48,6 +48,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         });
         _otlp = new(() => new OtlpWriter(data.Appender, storage.Series, data.Metadata, options.Otlp, limits, metrics)
         {
+            Separate = SeparateSeriesOf(data),
             Exemplars = data.Exemplars,
             Relabeling = options.Relabeling,
         });
@@ -82,7 +83,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling);
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
         _remoteWrite = new(() => new RemoteWriter(root.RemoteWrite, target) { Claims = ClaimsOf(data) });
-        _otlp = new(() => new OtlpWriter(root.Otlp, target));
+        _otlp = new(() => new OtlpWriter(root.Otlp, target, SeparateSeriesOf(data)));
         _import = new(() => new ImportWriter(root.Import, target) { Points = WritePointsAsync, Databases = Databases, Catalog = data.Schema });
         Samples = root.Samples.For(tenant, data.Appender);
         Reader = new RawSampleReader(data.Series);
@@ -300,6 +301,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
         await Databases.RegisterAsync(request.Database.Name).ConfigureAwait(false);
         return await LineProtocol.WriteAsync(lines, request, cancellationToken).ConfigureAwait(false);
     }
+
+    private SeparateSeries SeparateSeriesOf(ITenantData data) => new(data.Series, Tenant.Id, Options.TimeProvider);
 
     private DatabaseResolver CreateResolver() =>
         new(Data.Schema, Data.Databases, Options.AddDatabaseLabel) { Separator = name => DatabaseSeparation.Ensure(this, name) };

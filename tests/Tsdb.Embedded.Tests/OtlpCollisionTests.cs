@@ -1,83 +1,120 @@
+using System.Text.RegularExpressions;
 using Tsdb.Ingest.Otlp;
 using static Tsdb.Embedded.Tests.OtlpHarness;
 
 namespace Tsdb.Embedded.Tests;
 
-/// <summary>Distinct streams that map to one series are reported, with the setting that separates them.</summary>
+/// <summary>Distinct streams that map to one series are kept apart, and a sender that restarts keeps its series.</summary>
 public sealed class OtlpCollisionTests
 {
-    private const string Resources = "Otlp:PromoteResourceAttributes";
-
-    [TestCase(Gauge, "'asInt':{0}", "m: 60=1")]
-    [TestCase(Counter, "'asInt':{0}", "m_total: 60=1")]
-    [TestCase(Histogram, "'count':{0}", "m_bucket{le='+Inf'}: 60=1; m_count: 60=1")]
-    [TestCase(Exponential, "'count':{0},'zeroCount':{0}", "m: 60=1")]
-    [TestCase(Summary, "'count':{0}", "m_count: 60=1; m_sum: 60=0")]
-    public async Task Write_HostsWithoutServiceAtOneTime_KeepsTheFirstAndRejectsTheOthers(string kind, string fields, string expected)
+    [TestCase(Gauge, "'asInt':{0}", "m")]
+    [TestCase(Counter, "'asInt':{0}", "m_total")]
+    [TestCase(Histogram, "'count':{0}", "m_count")]
+    [TestCase(Exponential, "'count':{0},'zeroCount':{0}", "m")]
+    [TestCase(Summary, "'count':{0}", "m_count")]
+    public async Task Write_HostsWithoutService_KeepTheirSeriesWhicheverIsFirstAfterARestart(string kind, string fields, string name)
     {
         await using OtlpHarness bed = await OpenAsync();
-        string[] hosts = [.. Enumerable.Range(1, 3).Select(i => Resource($"host.name={i}", kind, Point(0, 60, string.Format(null, fields, i))))];
-        OtlpReport together = await bed.WriteAsync(hosts);
-        OtlpReport alone = await bed.WriteAsync(hosts[2]); // its series is cached by now
-        OtlpReport retry = await bed.WriteAsync(hosts[0]);
-        Assert.That((together.RejectedPoints, alone.RejectedPoints, retry.Message, await bed.ReadAsync()), Is.EqualTo((2, 1, "", expected)));
-        Assert.That(new[] { together.Message, alone.Message }, Has.All.Contains(Resources));
+        string Host(int host, int second) => Resource($"host.name={host}", kind, Point(0, second, string.Format(null, fields, host)));
+
+        List<OtlpReport> reports = [await bed.WriteAsync(Host(1, 60), Host(2, 60), Host(3, 60)), await bed.WriteAsync(Host(3, 60))];
+        await bed.Database.CompactAsync();
+        await bed.RestartAsync();
+        reports.Add(await bed.WriteAsync(Host(3, 120), Host(2, 120), Host(1, 120)));
+
+        Assert.That(reports.Select(report => report.Message), Has.All.Empty);
+        Assert.That(
+            (await ReadAsync(bed)).Where(series => series.Split(':', '{')[0] == name),
+            Is.EqualTo([$"{name}: 60=1 120=1", $"{name}{{host_name='2',*}}: 60=2 120=2", $"{name}{{host_name='3',*}}: 60=3 120=3"]));
     }
 
-    [TestCase("host.name=a", "host.name=b", "AB", TestName = "hosts without a service")]
-    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "ABA", TestName = "replicas that alternate")]
-    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "AABBA", TestName = "replicas that alternate in batches")]
-    public async Task Write_StreamsAtDifferentTimes_AreStoredWithAWarning(string a, string b, string order)
+    // Each point is sender:start:time:value. A start of - is absent.
+    [TestCase("host.name=a", "host.name=b", "A:-:0:1000 B:-:30:0 A:-:60:1060 B:-:90:60",
+        "m_total: 0=1000 60=1060; m_total{host_name='b',*}: 30=0 90=60", TestName = "hosts without a service")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-:0:0 B:-:30:1000 A:-:60:60 B:-:90:1060",
+        "m_total{host_name='b',job='s',*}: 30=1000 90=1060; m_total{job='s'}: 0=0 60=60", TestName = "a replica with a higher total")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-:0:1000 B:-:30:0 A:-:60:1060 B:-:90:60 A:-:120:1120",
+        "m_total{host_name='a',job='s',*}: 60=1060 120=1120; m_total{job='s'}: 0=1000 30=0 90=60", TestName = "a replica that looks like a restart")]
+    [TestCase("service.name=s,process.pid=1", "service.name=s,process.pid=2", "A:-9000:0:5 B:-8000:30:1000 A:-9000:60:6",
+        "m_total{job='s',*}: 30=1000; m_total{job='s'}: 0=5 60=6", TestName = "processes that have both run for long")]
+    [TestCase("service.name=s,process.pid=1", "service.name=s,process.pid=2", "A:0:60:1 B:70:130:5 B:70:190:6",
+        "m_total{job='s'}: 60=1 130=5 190=6", TestName = "a restart")]
+    [TestCase("process.pid=1", "process.pid=2", "A:-:60:1 B:-:130:5 B:-:190:6", "m_total: 60=1 130=5 190=6", TestName = "a restart without start times")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-9000:60:3 B:50:110:5 B:50:170:6",
+        "m_total{job='s'}: 60=3 110=5 170=6", TestName = "a rolling deployment")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "B:70:130:5 A:0:60:9 B:70:190:6",
+        "m_total{job='s'}: 60=9 130=5 190=6", TestName = "a late export of the predecessor")]
+    [TestCase("service.name=s,service.version=1", "service.name=s,service.version=2", "A:0:60:9 B:70:130:5 A:140:200:1",
+        "m_total{job='s'}: 60=9 130=5 200=1", TestName = "a rollback")]
+    [TestCase("host.name=a,os.version=1", "host.name=a,os.version=2", "A:-9000:60:900 B:-9001:130:970",
+        "m_total: 60=900 130=970", TestName = "a Collector that continues the host's counter")]
+    public async Task Write_TwoSenders_AreSeparatedOnlyIfBothRun(string a, string b, string points, string expected)
     {
         await using OtlpHarness bed = await OpenAsync();
-        OtlpReport? last = null;
-        for (int i = 0; i < order.Length; i++)
+        foreach (string[] parts in points.Split(' ').Select(point => point.Split(':')))
         {
-            last = await bed.WriteAsync(Resource(order[i] == 'A' ? a : b, Gauge, Point(null, 10 * i, "'asInt':1")));
+            string point = Point(parts[1] == "-" ? null : int.Parse(parts[1], null), int.Parse(parts[2], null), $"'asInt':{parts[3]}");
+            Assert.That((await bed.WriteAsync(Resource(parts[0] == "A" ? a : b, Counter, point))).Message, Is.Empty);
         }
 
-        Assert.That((last!.RejectedPoints, (await bed.ReadAsync()).Split("=1").Length - 1), Is.EqualTo((0, order.Length)));
-        Assert.That(last.Message, Does.StartWith("data points stored in a series that another stream also writes to: 1; ").And.Contain(Resources));
+        Assert.That(string.Join("; ", await ReadAsync(bed)), Is.EqualTo(expected));
     }
 
     [Test]
-    public async Task Write_ProcessThatRestartsOrReordersAttributes_IsNoCollision()
+    public async Task Write_SeparatedHost_KeepsTheLabelsOfItsOtherSeries()
     {
         await using OtlpHarness bed = await OpenAsync();
-        OtlpReport[] reports =
-        [
-            await bed.WriteAsync(Resource("service.name=s,process.pid=1", Counter, Point(0, 60, $"'asInt':1,{Attributes("a=1,b=2")}"))),
-            await bed.WriteAsync(Resource("process.pid=1,service.name=s", Counter, Point(0, 60, $"'asInt':1,{Attributes("b=2,a=1")}"))),
-            await bed.WriteAsync(Resource("service.name=s,process.pid=2", Counter, Point(70, 130, $"'asInt':1,{Attributes("a=1,b=2")}"))),
-            await bed.WriteAsync(Resource("service.name=s,process.pid=2", Counter, Point(70, 190, $"'asInt':1,{Attributes("a=1,b=2")}"))),
-        ];
-        Assert.That(reports.Select(report => report.Message), Has.All.Empty);
+        string Disk(string name, int second) => Point(0, second, $"'asInt':1,{Attributes($"disk={name}")}");
+        foreach (int second in (int[])[60, 120])
+        {
+            await bed.WriteAsync(Resource("host.name=a", Gauge, Disk("x", second)), Resource("host.name=b", Gauge, $"{Disk("x", second)},{Disk("y", second)}"));
+            await bed.RestartAsync();
+        }
+
+        // The label is stored, so its value must be the same in every release.
+        Assert.That(
+            await bed.ReadAsync(),
+            Is.EqualTo("m{disk='x',host_name='b',otel_stream='49ce1ce000000000'}: 60=1 120=1; m{disk='x'}: 60=1 120=1; m{disk='y'}: 60=1 120=1"));
     }
 
-    [TestCase("host.name=b", "", "m.n", Resources, "m_n{host_name='a'}: 60=1; m_n{host_name='b'}: 60=2")]
-    [TestCase("host.name=a", "'name':'x','version':'2','attributes':[{'key':'k.l','value':{'intValue':3}}]", "m.n", "Otlp:PromoteScopeMetadata",
-        "m_n: 60=1; m_n{otel_scope_k_l='3',otel_scope_name='x',otel_scope_version='2'}: 60=2")]
-    [TestCase("host.name=a", "", "m_n", "Otlp:TranslationStrategy", null)]
-    public async Task Write_WithTheSettingThatTheReportNames_SeparatesTheStreams(
-        string resource, string scope, string name, string setting, string? expected)
+    [Test]
+    public async Task Write_ReorderedAttributes_AreOneStream()
     {
-        string[] request =
-        [
-            Resource("host.name=a", Gauge, Point(0, 60, "'asInt':1"), name: "m.n"),
-            Resource(resource, Gauge, Point(0, 60, "'asInt':2"), scope, name),
-        ];
-        await using OtlpHarness unset = await OpenAsync();
-        OtlpReport report = await unset.WriteAsync(request);
-        Assert.That((report.RejectedPoints, report.Message.Contains(setting, StringComparison.Ordinal)), Is.EqualTo((1, true)), report.Message);
+        await using OtlpHarness bed = await OpenAsync();
+        await bed.WriteAsync(Resource("service.name=s,process.pid=1", Counter, Point(0, 60, $"'asInt':1,{Attributes("a=1,b=2")}")));
+        await bed.WriteAsync(Resource("process.pid=1,service.name=s", Counter, Point(0, 60, $"'asInt':1,{Attributes("b=2,a=1")}")));
+        Assert.That(await bed.ReadAsync(), Is.EqualTo("m_total{a='1',b='2',job='s'}: 60=1"));
+    }
 
-        await using OtlpHarness bed = await OpenAsync(setting switch
-        {
-            Resources => new OtlpOptions { PromoteResourceAttributes = ["host.name"] },
-            "Otlp:PromoteScopeMetadata" => new OtlpOptions { PromoteScopeMetadata = true },
-            _ => new OtlpOptions { Translation = OtlpTranslation.NoTranslation },
-        });
-        Assert.That((await bed.WriteAsync(request)).Message, Is.Empty);
-        Assert.That(await bed.ReadAsync(), expected is null ? Does.Match("60=1.*; .*60=2|60=2.*; .*60=1") : Is.EqualTo(expected));
+    [TestCase("host.name=b", "", true, "m{host_name='a'}: 60=1; m{host_name='b'}: 60=2")]
+    [TestCase("host.name=a", "'name':'x','version':'2','attributes':[{'key':'k.l','value':{'intValue':3}}]", false,
+        "m: 60=1; m{otel_scope_k_l='3',otel_scope_name='x',otel_scope_version='2'}: 60=2")]
+    public async Task Write_WithPromotedLabels_NeedsNoOthers(string resource, string scope, bool promotesHost, string expected)
+    {
+        var options = new OtlpOptions { PromoteResourceAttributes = promotesHost ? ["host.name"] : [], PromoteScopeMetadata = !promotesHost };
+        await using OtlpHarness bed = await OpenAsync(options);
+        await bed.WriteAsync(Resource("host.name=a", Gauge, Point(0, 60, "'asInt':1")), Resource(resource, Gauge, Point(0, 60, "'asInt':2"), scope));
+        Assert.That(await bed.ReadAsync(), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Write_TwoScopesWithOneMetric_AreSeparated()
+    {
+        await using OtlpHarness bed = await OpenAsync();
+        await bed.WriteAsync(Enumerable.Range(1, 3).Select(i => Resource("service.name=s", Gauge, Point(0, 60, $"'asInt':{i}"), $"'name':'library{i}'")));
+        Assert.That(await ReadAsync(bed), Is.EqualTo(["m{job='s',*}: 60=2", "m{job='s',*}: 60=3", "m{job='s'}: 60=1"]));
+    }
+
+    [Test]
+    public async Task Write_NamesOfOneSenderWithOneTranslation_RejectsThoseThatWouldAlternate()
+    {
+        await using OtlpHarness bed = await OpenAsync();
+        string Metric(string name, int second) => Resource("host.name=a", Gauge, Point(0, second, $"'asInt':{second}"), name: name);
+
+        OtlpReport report = await bed.WriteAsync(Metric("m.n", 60), Metric("m_n", 60), Metric("m_n", 70), Metric("m.n", 80), Metric("m_n", 90));
+
+        Assert.That((report.RejectedPoints, await bed.ReadAsync()), Is.EqualTo((2, "m_n: 60=60 70=70 90=90")));
+        Assert.That(report.Message, Does.Contain("Otlp:TranslationStrategy"));
     }
 
     [Test]
@@ -88,4 +125,8 @@ public sealed class OtlpCollisionTests
         OtlpReport report = await bed.WriteAsync(Resource("service.instance.id=1", Gauge, points));
         Assert.That((report.RejectedPoints, report.Message.Contains("overrides", StringComparison.Ordinal)), Is.EqualTo((1, true)));
     }
+
+    // A star stands for the label otel_stream.
+    private static async Task<string[]> ReadAsync(OtlpHarness bed) =>
+        [.. Regex.Replace(await bed.ReadAsync(), "otel_stream='[0-9a-f]{16}'", "*").Split("; ").Order(StringComparer.Ordinal)];
 }

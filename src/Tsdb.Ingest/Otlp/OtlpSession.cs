@@ -27,9 +27,9 @@ internal sealed class OtlpSession
     {
         Sink = sink;
         _totals = new DeltaTotals(stored, sink, ledgers);
-        _collisions = new StreamCollisions(owners);
         _labels = new LabelChecker(limits);
         var creator = new SeriesCreator(sink, _labels, _totals, options);
+        _collisions = new StreamCollisions(owners, creator, sink);
         _points = new PointSink(sink, tree, creator, _totals, _collisions);
         _reader = new RequestReader(_points, Sink, options);
         _deferred = new DeferredPoints(_totals);
@@ -40,13 +40,13 @@ internal sealed class OtlpSession
 
     /// <summary>Reads a message and appends its valid samples.</summary>
     /// <exception cref="MalformedMessageException">The message is malformed. If it is long, samples before the error may have been written.</exception>
-    public void Write(ReadOnlySpan<byte> message, RequestLabels labels, WriteTarget target)
+    public void Write(ReadOnlySpan<byte> message, RequestLabels labels, WriteTarget target, SeparateSeries separate)
     {
         _labels.Request = labels;
         Sink.Begin(target);
         Sink.Tally.BytesRead = message.Length;
         Sink.AwaitMetadata();
-        _points.Begin(message.Length);
+        _points.Begin(message.Length, separate);
         try
         {
             if (!_reader.TryRead(message, labels.Key, out int position))
@@ -101,19 +101,12 @@ internal sealed class OtlpSession
         long written = Sink.Tally.SamplesWritten + Sink.Tally.HistogramsWritten;
         long rejected = _points.RejectedPoints + _totals.RejectedPoints
             + (Sink.Batch.Routed is { } routed ? routed.RejectedFloats + routed.RejectedHistograms + routed.RejectedDeferred : 0);
-        if (rejected == 0 && _collisions.InterleavedPoints == 0)
+        if (rejected == 0)
         {
             return new OtlpReport(written, 0, "");
         }
 
-        string[] parts =
-        [
-            .. Describe("rejected data points", rejected, Sink.Errors),
-            .. Describe("data points stored in a series that another stream also writes to", _collisions.InterleavedPoints, _collisions.Examples),
-        ];
+        string[] parts = [$"rejected data points: {rejected}", .. Sink.Errors.Select(error => $"{error.Series}: {error.Reason}")];
         return new OtlpReport(written, rejected, string.Join("; ", parts)) { Collisions = [.. _collisions.Examples] };
     }
-
-    private static IEnumerable<string> Describe(string what, long count, IEnumerable<SeriesError> errors) =>
-        count == 0 ? [] : [$"{what}: {count}", .. errors.Select(error => $"{error.Series}: {error.Reason}")];
 }

@@ -45,6 +45,7 @@ public sealed class OtlpWriter
         limits.Validate();
         _target = new WriteTarget(appender, metadata);
         _metrics = metrics;
+        Separate = new SeparateSeries(series, appender.Tenant, TimeProvider.System);
         var ledgers = new DeltaLedgers();
         var owners = new SeriesOwners(appender.ShardCount);
         StartTimes? starts = options.KeepStartTimes ? new StartTimes() : null;
@@ -58,7 +59,8 @@ public sealed class OtlpWriter
     }
 
     /// <summary>Creates a writer for another tenant of the same engine, which shares the buffers and the limit of the cache.</summary>
-    internal OtlpWriter(OtlpWriter shared, WriteTarget target) => (_target, _metrics, _sessions) = (target, shared._metrics, shared._sessions);
+    internal OtlpWriter(OtlpWriter shared, WriteTarget target, SeparateSeries separate) =>
+        (_target, _metrics, _sessions, Separate) = (target, shared._metrics, shared._sessions, separate);
 
     /// <summary>The exemplar store; null discards exemplars.</summary>
     public IExemplarStore? Exemplars
@@ -66,6 +68,9 @@ public sealed class OtlpWriter
         get => _target.Exemplars;
         init => _target = _target with { Exemplars = value };
     }
+
+    /// <summary>The tenant's series that tell senders apart.</summary>
+    internal SeparateSeries Separate { private get; init; }
 
     /// <summary>Changes or drops series; null for none.</summary>
     internal Relabeling? Relabeling
@@ -92,7 +97,7 @@ public sealed class OtlpWriter
         OtlpSession session = idle.Rent();
         try
         {
-            session.Write(message.Span, labels, _target);
+            session.Write(message.Span, labels, _target, Separate);
             await session.Sink.WaitAsync(durability, cancellationToken).ConfigureAwait(false);
             return session.Finish();
         }

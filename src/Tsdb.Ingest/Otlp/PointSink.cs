@@ -12,7 +12,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="tree">The series cache.</param>
 /// <param name="creator">Resolves uncached series.</param>
 /// <param name="totals">Accumulates deltas.</param>
-/// <param name="collisions">Detects streams that share a series.</param>
+/// <param name="collisions">Keeps the streams of a series apart.</param>
 internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator creator, DeltaTotals totals, StreamCollisions collisions)
 {
     private readonly PointExemplars _exemplars = new(sink, creator);
@@ -34,13 +34,16 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     /// <summary>The <see cref="StreamId.Scope"/> of the points that follow.</summary>
     public uint Scope { get; set; }
 
+    /// <summary>Set if the last point was not taken, and is to be read again as <see cref="MetricContext.Separated"/>. The caller resets it.</summary>
+    public bool NeedsSeparateSeries { get; set; }
+
     /// <summary>Begins a request of the given size.</summary>
-    public void Begin(int messageBytes)
+    public void Begin(int messageBytes, SeparateSeries stored)
     {
-        RejectedPoints = 0;
+        (RejectedPoints, NeedsSeparateSeries) = (0, false);
         creator.Begin(messageBytes);
         totals.Begin();
-        collisions.Begin();
+        collisions.Begin(stored);
     }
 
     /// <summary>Appends samples and deltas if many have accumulated.</summary>
@@ -106,7 +109,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     {
         SeriesHandle? series = TryFindSeries(context, point, context.Node, out ReadOnlySpan<SeriesHandle> found) ? found[0] : null;
         bool isRead = series is not null || TryCreate(context, point, attributeTag, out series);
-        if (series is not { } known || !Admits(context, point, attributeTag, known))
+        if (series is not { } known || !Admits(context, point, attributeTag, known, histogram.Count))
         {
             return isRead;
         }
@@ -140,8 +143,8 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         ReadOnlySpan<byte> bounds)
     {
         // The count series represents the whole point, since points with other bounds or quantiles share it.
-        SeriesHandle count = series[context.Metric.Kind == MetricKind.Summary ? 0 : (bounds.Length / sizeof(double)) + 1];
-        if (!IsAddable(context, point, attributeTag, values) || !Admits(context, point, attributeTag, count))
+        int count = context.Metric.Kind == MetricKind.Summary ? 0 : (bounds.Length / sizeof(double)) + 1;
+        if (!IsAddable(context, point, attributeTag, values) || !Admits(context, point, attributeTag, series[count], values[count], isCount: true))
         {
             return true;
         }
@@ -197,7 +200,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
     private bool TryTakeCumulative(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
     {
-        if (!Admits(context, point, attributeTag, series))
+        if (!Admits(context, point, attributeTag, series, context.Metric.Kind == MetricKind.Counter ? value : double.NaN))
         {
             return true;
         }
@@ -209,7 +212,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
 
     private bool TryTakeDelta(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double value)
     {
-        if (!IsAddable(context, point, attributeTag, [value]) || !Admits(context, point, attributeTag, series))
+        if (!IsAddable(context, point, attributeTag, [value]) || !Admits(context, point, attributeTag, series, total: double.NaN))
         {
             return true;
         }
@@ -248,20 +251,21 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return true;
     }
 
-    private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series)
+    // isCount is true if the series is the _count of a point that has several.
+    private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double total, bool isCount = false)
     {
         long timeMs = point.TimeMs;
         SeriesFault fault = point.TimeNs == 0 ? SeriesFault.MissingTime : sink.CheckTime(timeMs);
-        if (fault == SeriesFault.None && !point.IsStale && series.IsStored())
-        {
-            // Deltas of all streams add up to one total, so they count as one stream.
-            StreamId stream = context.Metric.Temporality == Temporality.Delta ? default : new StreamId(_stream.Resource, _stream.Point, Scope);
-            fault = collisions.TryRenew(series, stream, timeMs) ? SeriesFault.None : CheckCollision(context, point, attributeTag, series, stream);
-        }
-
         if (fault != SeriesFault.None)
         {
             Reject(context, point, attributeTag, fault);
+            return false;
+        }
+
+        StreamId owner = StreamCollisions.OwnerOf(context, new StreamId(_stream.Resource, _stream.Point, Scope));
+        bool isOwner = !series.IsStored() || collisions.TryRenew(series, owner, timeMs, point.StartNs, (float)total);
+        if (!isOwner && !TryClaim(context, point, attributeTag, series, (float)total, isCount))
+        {
             return false;
         }
 
@@ -270,15 +274,25 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)] // for the same reason as Reject
-    private SeriesFault CheckCollision(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream)
+    private bool TryClaim(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, float total, bool isCount)
     {
-        SeriesFault fault = collisions.Check(series, stream, point, out SeriesFault undescribed);
-        if (undescribed != SeriesFault.None)
+        StreamId stream = _stream with { Scope = Scope };
+        NeedsSeparateSeries = context.SeparateScope is null && collisions.IsSeparate(context, point, attributeTag, series, stream, isCount ? "_count"u8 : []);
+        if (NeedsSeparateSeries || point.IsStale)
         {
-            collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), sink.Reason(undescribed));
+            return !NeedsSeparateSeries;
         }
 
-        return fault;
+        var claim = new StreamPoint { Stream = stream, TimeMs = point.TimeMs, StartNs = point.StartNs, Total = total };
+        SeriesFault fault = collisions.Claim(context, claim, series, out bool isSeparate);
+        if (fault != SeriesFault.None)
+        {
+            collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), fault);
+            Reject(context, point, attributeTag, fault);
+        }
+
+        NeedsSeparateSeries = isSeparate;
+        return fault == SeriesFault.None && !isSeparate;
     }
 
     private readonly ref struct PointText(SeriesCreator creator, MetricContext context, ReadOnlySpan<byte> attributes, uint attributeTag) : ISeriesLabels

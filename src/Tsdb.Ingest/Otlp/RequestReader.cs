@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
@@ -24,6 +25,9 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
 
     /// <summary>The sibling offset of a resource's <c>target_info</c> node.</summary>
     private const ulong InfoSibling = SeriesTree.Siblings - 1;
+
+    /// <summary>The sibling offset of the parent of a metric's separate series.</summary>
+    private const ulong SeparateSibling = 1;
 
     /// <summary>The parent of the nodes for request labels: a sibling of the root, so that no resource can have their key.</summary>
     private const ulong LabelsParent = 1;
@@ -162,6 +166,11 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
                 return false;
             }
 
+            if (points.NeedsSeparateSeries && !TryTakeSeparately(context, point))
+            {
+                return false;
+            }
+
             points.AppendIfLarge();
         }
 
@@ -175,6 +184,14 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
         MetricKind.Summary => _summaries.TryTake(context, point),
         _ => _numbers.TryTake(context, point),
     };
+
+    [MethodImpl(MethodImplOptions.NoInlining)] // its context would enlarge the frame of the loop over all points
+    private bool TryTakeSeparately(in MetricContext context, ReadOnlySpan<byte> point)
+    {
+        points.NeedsSeparateSeries = false;
+        ulong node = points.Node(BitConverter.GetBytes(points.Scope), context.Node + SeparateSibling, out _);
+        return TryTakePoint(context.Separated(node, points.Scope), point);
+    }
 
     private bool TryRejectPoints(in MetricContext context, SeriesFault fault)
     {

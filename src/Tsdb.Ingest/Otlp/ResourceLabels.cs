@@ -24,10 +24,12 @@ internal sealed class ResourceLabels(OtlpOptions options)
     /// <summary>The <see cref="StreamId.Resource"/> of the resource read last.</summary>
     public uint Hash { get; private set; }
 
+    /// <summary>A hash of the attributes that name the host or the container.</summary>
+    public uint MachineHash { get; private set; }
+
     /// <summary>True if its attributes are too many or too large.</summary>
     public bool IsOverLimit => _reader.IsOverLimit;
 
-    /// <summary>Whether names may have any characters.</summary>
     /// <summary>The label of an attribute.</summary>
     public byte[] LabelOf(byte[] attribute) => options.LabelOf(attribute);
 
@@ -56,6 +58,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
         _job = service is null || serviceNamespace is null ? service : [.. serviceNamespace, (byte)'/', .. service];
         _instance = Find("service.instance.id"u8);
         Hash = ((uint)AttributeReader.Hash(_attributes, seed: 0) << 1) | (_job is null && _instance is null ? 0u : 1);
+        MachineHash = (uint)AttributeReader.Hash([.. _attributes.Where(static attribute => NamesMachine(attribute.Name))], seed: 0);
         _labels.Clear();
         foreach ((byte[] name, byte[] value) in _attributes)
         {
@@ -80,6 +83,16 @@ internal sealed class ResourceLabels(OtlpOptions options)
         AddIdentity(labels);
     }
 
+    /// <summary>Adds the labels that tell a sender apart from another one with the same series. The host's name is there for people to read.</summary>
+    public void AddSenderTo(LabelList labels, uint scope)
+    {
+        labels.Set(Encoding.UTF8.GetBytes(SeparateSeries.Label), Encoding.UTF8.GetBytes(new StreamId(Hash, Point: 0, scope).Sender));
+        if (Find("host.name"u8) is { } host)
+        {
+            labels.AddIfAbsent(LabelOf([.. "host.name"u8]), host);
+        }
+    }
+
     /// <summary>Builds the labels of <c>target_info</c>. Returns false if there are no non-identifying attributes, or neither job nor instance.</summary>
     public bool TryDescribe(LabelList labels)
     {
@@ -102,6 +115,9 @@ internal sealed class ResourceLabels(OtlpOptions options)
 
     private static bool IsIdentity(ReadOnlySpan<byte> name) =>
         name.SequenceEqual("service.name"u8) || name.SequenceEqual("service.namespace"u8) || name.SequenceEqual("service.instance.id"u8);
+
+    private static bool NamesMachine(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual("host.name"u8) || name.SequenceEqual("host.id"u8) || name.SequenceEqual("k8s.pod.name"u8) || name.SequenceEqual("container.id"u8);
 
     private void AddIdentity(LabelList labels)
     {

@@ -76,11 +76,19 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
 
         _resource.AddTo(_labels);
         _scope.AddTo(_labels);
+        if (context.SeparateScope is { } scope)
+        {
+            _resource.AddSenderTo(_labels, scope);
+        }
+
         _labelBudget -= _labels.SizeBytes;
         Stream = new StreamId(_resource.Hash, (uint)AttributeReader.Hash(pairs, _metricHash), Scope: 0);
         _isDelta = context.Metric.Temporality == Temporality.Delta;
         return true;
     }
+
+    /// <summary>Returns the <see cref="ResourceLabels.MachineHash"/> of a metric's resource.</summary>
+    public uint MachineOf(in MetricContext context) => _resource.TryRead(context.Resource) ? _resource.MachineHash : 0;
 
     /// <summary>Returns the metric family name; empty if it exceeds the limit.</summary>
     public byte[] FamilyOf(in MetricMessage metric) => IsOverLimit(metric) ? []

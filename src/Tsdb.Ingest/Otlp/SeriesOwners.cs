@@ -3,33 +3,27 @@ using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Tracks which stream last wrote to each series, to detect distinct streams that map to one series. Safe for concurrent use.</summary>
+/// <summary>Gives each series to one stream at a time (docs/decisions/0143). Safe for concurrent use.</summary>
 /// <remarks>
-/// A direct-mapped table of at most 16 MiB, allocated by page. Series are numbered in creation order, so a request like an earlier one reads it sequentially.
-/// Of two series in one slot the later one is tracked. Only a change of owner takes the lock.
+/// A direct-mapped table of at most 20 MiB, allocated by page. Series are numbered in creation order, so a request like an earlier one reads it sequentially.
+/// Of two series in one slot the later one is tracked. The points of an owner take no lock.
 /// </remarks>
 /// <param name="shardCount">Shards of the engine.</param>
 internal sealed class SeriesOwners(int shardCount)
 {
     private const int SlotBits = 19;
     private const int PageBits = 10;
-    private const long UnrelatedMs = 60 * 60 * 1000; // streams further apart than this are not concurrent
-    private const uint AlternationSeconds = 15 * 60; // one change of owner is a restart; a second one within this time is a collision
+    private const int MaxRivals = 1 << 20;
 
     private readonly Slot[]?[] _pages = new Slot[1 << (SlotBits - PageBits)][];
     private readonly Lock _gate = new();
-    private uint _lastRequest;
 
-    /// <summary>Returns a number for a new request.</summary>
-    public uint NextRequest() => Interlocked.Increment(ref _lastRequest);
+    // The streams that have lost a series to another one; true for those that have a series of their own instead.
+    private readonly Dictionary<(SeriesHandle Series, StreamId Stream), bool> _rivals = [];
 
-    /// <summary>Records a data point if its stream already owns the series, as it does for nearly all points; otherwise call <see cref="Claim"/>.</summary>
-    /// <param name="series">Its series.</param>
-    /// <param name="stream">Its stream.</param>
-    /// <param name="timeMs">Its time.</param>
-    /// <param name="request">The number of its request.</param>
+    /// <summary>Records a data point if its stream already owns the series, as it does for nearly all points; otherwise call <see cref="TryClaim"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, uint request)
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total)
     {
         uint index = IndexOf(series);
         if (_pages[index >> PageBits] is not { } page)
@@ -38,38 +32,68 @@ internal sealed class SeriesOwners(int shardCount)
         }
 
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
-        if (slot.Tag != TagOf(series) || slot.Stream != stream)
+        if (slot.Tag != TagOf(series) || slot.Owner.Stream != stream)
         {
             return false;
         }
 
-        slot.TimeMs = Math.Max(slot.TimeMs, timeMs);
-        slot.Request = request;
+        if (timeMs >= slot.Owner.TimeMs)
+        {
+            (slot.Owner.TimeMs, slot.Owner.StartNs, slot.Owner.Total) = (timeMs, startNs, total);
+        }
+
         return true;
     }
 
-    /// <summary>Records a data point that <see cref="TryRenew"/> did not, and returns how it overlaps with other streams.</summary>
-    /// <param name="series">Its series.</param>
-    /// <param name="stream">Its stream.</param>
+    /// <summary>Returns true if a point may be stored in a series, and false if another stream is writing to that.</summary>
+    /// <param name="series">The series.</param>
     /// <param name="point">The point.</param>
-    /// <param name="request">The number of its request.</param>
-    /// <param name="other">The other stream, if there is an overlap.</param>
-    public StreamOverlap Claim(SeriesHandle series, StreamId stream, in PointFields point, uint request, out StreamId other)
+    /// <param name="hasService">True if its resource names a service.</param>
+    /// <param name="other">The other stream.</param>
+    public bool TryClaim(SeriesHandle series, in StreamPoint point, bool hasService, out StreamId other)
     {
         uint index = IndexOf(series);
         Slot[] page = _pages[index >> PageBits] ?? LazyInitializer.EnsureInitialized(ref _pages[index >> PageBits], static () => new Slot[1 << PageBits]);
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
-        var claim = new Slot { Tag = TagOf(series), Stream = stream, Request = request, TimeMs = point.TimeMs };
         lock (_gate)
         {
-            other = slot.Stream;
-            if (slot.Tag != claim.Tag || slot.Stream == stream)
+            other = slot.Owner.Stream;
+            if (slot.Tag != TagOf(series) || other == point.Stream)
             {
-                slot = claim;
-                return StreamOverlap.None;
+                slot = new Slot { Tag = TagOf(series), Owner = point };
+                return true;
             }
 
-            return Contest(ref slot, claim, point.StartMs);
+            if (point.RunsBeside(slot.Owner, hasService, isRival: _rivals.ContainsKey((series, point.Stream))))
+            {
+                return false;
+            }
+
+            if (point.TimeMs > slot.Owner.TimeMs)
+            {
+                AddRival(series, other, isSeparate: false);
+                slot.Owner = point;
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>Records that a stream has its own series in place of this one.</summary>
+    public void Separate(SeriesHandle series, StreamId stream)
+    {
+        lock (_gate)
+        {
+            AddRival(series, stream, isSeparate: true);
+        }
+    }
+
+    /// <summary>Returns true if <see cref="Separate"/> was called, unless that has been forgotten.</summary>
+    public bool IsSeparate(SeriesHandle series, StreamId stream)
+    {
+        lock (_gate)
+        {
+            return _rivals.GetValueOrDefault((series, stream));
         }
     }
 
@@ -77,34 +101,19 @@ internal sealed class SeriesOwners(int shardCount)
 
     private uint IndexOf(SeriesHandle series) => unchecked((series.Series.Value * (uint)shardCount) + series.Shard) & ((1 << SlotBits) - 1);
 
-    private static StreamOverlap Contest(ref Slot owner, Slot claim, long startMs)
+    private void AddRival(SeriesHandle series, StreamId stream, bool isSeparate)
     {
-        if (claim.TimeMs == owner.TimeMs)
+        if (_rivals.Count == MaxRivals)
         {
-            return StreamOverlap.SameTimestamp;
+            _rivals.Clear(); // the separate series are found again in storage
         }
 
-        claim.ChangedSeconds = unchecked((uint)(claim.TimeMs / 1000));
-        bool isConcurrent = Math.Abs(claim.TimeMs - owner.TimeMs) <= UnrelatedMs
-            && (claim.Request == owner.Request
-                || claim.TimeMs < owner.TimeMs
-                || (startMs > 0 && startMs < owner.TimeMs)
-                || (owner.ChangedSeconds != 0 && unchecked(claim.ChangedSeconds - owner.ChangedSeconds) <= AlternationSeconds)
-                || (claim.Stream.Resource != owner.Stream.Resource && !claim.Stream.HasService));
-        if (claim.TimeMs > owner.TimeMs)
-        {
-            owner = claim;
-        }
-
-        return isConcurrent ? StreamOverlap.Interleaved : StreamOverlap.None;
+        _rivals[(series, stream)] = isSeparate;
     }
 
     private struct Slot
     {
-        public long TimeMs; // of the owner's newest point
-        public StreamId Stream;
+        public StreamPoint Owner;
         public uint Tag;
-        public uint Request;
-        public uint ChangedSeconds; // when the owner replaced another stream; 0 if it did not
     }
 }

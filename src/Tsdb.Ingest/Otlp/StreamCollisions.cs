@@ -1,64 +1,115 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Ingest.Otlp;
 
-/// <summary>Finds the points of a request that share a series with another stream. Not thread-safe; reused.</summary>
+/// <summary>Decides what becomes of a point whose stream does not own its series. Not thread-safe; reused.</summary>
 /// <param name="owners">The streams of all requests.</param>
-internal sealed class StreamCollisions(SeriesOwners owners)
+/// <param name="creator">Builds the labels of a point.</param>
+/// <param name="sink">Relabels them.</param>
+internal sealed class StreamCollisions(SeriesOwners owners, SeriesCreator creator, SampleSink sink)
 {
     private readonly HashSet<SeriesFault> _causes = [];
     private readonly List<SeriesError> _examples = [];
     private readonly SeriesText _text = new();
-    private uint _request;
+    private SeparateSeries? _stored;
+    private (StreamId Sender, HashSet<LabelSet> Series)? _found; // the points of a sender follow each other in a request
 
-    /// <summary>Points that were stored between those of another stream.</summary>
-    public long InterleavedPoints { get; private set; }
-
-    /// <summary>The first series for each cause.</summary>
+    /// <summary>The first rejected series for each cause.</summary>
     public IReadOnlyList<SeriesError> Examples => _examples;
 
-    /// <summary>Begins a request.</summary>
-    public void Begin()
+    /// <summary>Begins a request of the tenant that has these separate series.</summary>
+    public void Begin(SeparateSeries stored)
     {
-        _request = owners.NextRequest();
-        InterleavedPoints = 0;
+        (_stored, _found) = (stored, null);
         _causes.Clear();
         _examples.Clear();
     }
 
-    /// <summary>Records a point whose stream already owns its series; false if it needs <see cref="Check"/>.</summary>
+    /// <inheritdoc cref="SeriesOwners.TryRenew"/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs) => owners.TryRenew(series, stream, timeMs, _request);
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total) =>
+        owners.TryRenew(series, stream, timeMs, startNs, total);
 
-    /// <summary>Checks a point; returns the fault to reject it for if it would overwrite another stream's sample.</summary>
-    /// <param name="series">Its series.</param>
-    /// <param name="stream">Its stream.</param>
+    /// <summary>Returns true if a point's stream already has a series of its own, in place of the one with the usual labels.</summary>
+    /// <param name="context">Its metric.</param>
     /// <param name="point">The point.</param>
-    /// <param name="undescribed">The cause of its collision if that is new in this request; the caller then calls <see cref="Describe"/>.</param>
-    public SeriesFault Check(SeriesHandle series, StreamId stream, in PointFields point, out SeriesFault undescribed)
+    /// <param name="attributeTag">The tag of its attributes.</param>
+    /// <param name="series">The series with the usual labels.</param>
+    /// <param name="stream">Its stream.</param>
+    /// <param name="suffix">What follows the metric's name in that series.</param>
+    public bool IsSeparate(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream, ReadOnlySpan<byte> suffix)
     {
-        undescribed = SeriesFault.None;
-        StreamOverlap overlap = owners.Claim(series, stream, point, _request, out StreamId other);
-        if (overlap == StreamOverlap.None)
+        if (owners.IsSeparate(series, OwnerOf(context, stream)))
+        {
+            return true;
+        }
+
+        StreamId sender = stream with { Point = 0 };
+        if (_found?.Sender != sender)
+        {
+            _found = (sender, _stored!.Of(sender.Sender, point.TimeMs));
+        }
+
+        HashSet<LabelSet> stored = _found.Value.Series;
+        bool isStored = stored.Count > 0
+            && creator.TryBegin(context.Separated(context.Node, stream.Scope), point.Attributes, attributeTag)
+            && creator.BuildLabels(suffix, [], "", out ReadOnlySpan<byte> labels) == SeriesFault.None
+            && sink.Relabel(ref labels) == SeriesFault.None
+            && stored.Contains(LabelSet.FromTrusted(labels));
+        if (isStored)
+        {
+            owners.Separate(series, OwnerOf(context, stream));
+        }
+
+        return isStored;
+    }
+
+    /// <summary>Claims a series for a point. Returns the fault to reject it for, if another stream is writing there and no label tells them apart.</summary>
+    /// <param name="context">Its metric.</param>
+    /// <param name="point">The point.</param>
+    /// <param name="series">Its series.</param>
+    /// <param name="isSeparate">True if the point needs a series of its own instead.</param>
+    public SeriesFault Claim(in MetricContext context, StreamPoint point, SeriesHandle series, out bool isSeparate)
+    {
+        StreamId stream = point.Stream;
+        (point.Stream, point.Machine) = (OwnerOf(context, stream), creator.MachineOf(context));
+        isSeparate = false;
+        if (owners.TryClaim(series, point, stream.HasService, out StreamId other))
         {
             return SeriesFault.None;
         }
 
-        SeriesFault cause = stream.Point != other.Point ? SeriesFault.NameCollision
-            : stream.Resource != other.Resource ? SeriesFault.ResourceCollision
-            : SeriesFault.ScopeCollision;
-        undescribed = _causes.Add(cause) ? cause : SeriesFault.None;
-        InterleavedPoints += overlap == StreamOverlap.Interleaved ? 1 : 0;
-        return overlap == StreamOverlap.SameTimestamp ? cause : SeriesFault.None;
+        if (point.Stream.Resource == other.Resource && point.Stream.Scope == other.Scope)
+        {
+            return SeriesFault.NameCollision;
+        }
+
+        if (context.SeparateScope is not null)
+        {
+            return SeriesFault.SenderCollision;
+        }
+
+        owners.Separate(series, point.Stream);
+        _stored!.Add(stream.Sender);
+        isSeparate = true;
+        return SeriesFault.None;
     }
 
-    /// <summary>Adds an example.</summary>
-    public void Describe<TLabels>(scoped TLabels labels, string reason)
+    /// <summary>Adds an example, unless the request has one for this cause.</summary>
+    public void Describe<TLabels>(scoped TLabels labels, SeriesFault cause)
         where TLabels : struct, ISeriesLabels, allows ref struct
     {
-        labels.AddTo(_text);
-        _examples.Add(new SeriesError(_text.Take(), reason));
+        if (_causes.Add(cause))
+        {
+            labels.AddTo(_text);
+            _examples.Add(new SeriesError(_text.Take(), sink.Reason(cause)));
+        }
     }
+
+    /// <summary>Returns the stream as an owner. The deltas of all streams add up to one total, so they count as one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static StreamId OwnerOf(in MetricContext context, StreamId stream) => context.Metric.Temporality == Temporality.Delta ? default : stream;
 }

@@ -9,4 +9,7 @@ internal readonly record struct StreamId(uint Resource, uint Point, uint Scope)
 {
     /// <summary>True if the resource gives its series a <c>job</c> or <c>instance</c> label.</summary>
     public bool HasService => (Resource & 1) != 0;
+
+    /// <summary>Names its resource and scope in a label. Stored series depend on it, so those hashes must never change.</summary>
+    public string Sender => $"{Resource:x8}{Scope:x8}";
 }

@@ -39,11 +39,8 @@ internal static class SeriesFaultText
         SeriesFault.TooManyLabelBytes =>
             $"the series labels exceed the limit of {OtlpLimits.MaxLabelExpansion} times the request size (at least {OtlpLimits.MinLabelBytes} bytes): " +
             "send smaller requests or promote fewer attributes",
-        SeriesFault.ResourceCollision =>
-            "different resources map to this series: give each its own service.instance.id, or promote a distinguishing attribute, such as host.name, " +
-            "to a label (setting Otlp:PromoteResourceAttributes, --otlp-promote-resource-attributes host.name)",
-        SeriesFault.ScopeCollision =>
-            "different instrumentation scopes map to this series: add scope labels (setting Otlp:PromoteScopeMetadata, --otlp-promote-scope-metadata)",
+        SeriesFault.SenderCollision =>
+            "different resources or scopes map to this series, because relabeling drops the label otel_stream that tells them apart: keep that label",
         SeriesFault.NameCollision =>
             "metrics that differ in name, unit, type, temporality or attributes map to this series: rename one, or keep names unescaped (setting " +
             "Otlp:TranslationStrategy); the resource overrides the attributes job and instance (setting Otlp:KeepCollidingAttributes)",

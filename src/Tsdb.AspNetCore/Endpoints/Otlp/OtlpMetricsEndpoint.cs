@@ -22,7 +22,7 @@ internal sealed partial class OtlpMetricsEndpoint(IDatabaseHost host, EndpointOp
 
     private static readonly string[] Paths = [Path, "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics"];
 
-    private readonly ConcurrentDictionary<string, LogThrottle> _collisionLogs = []; // one for each of the 3 causes
+    private readonly ConcurrentDictionary<string, LogThrottle> _collisionLogs = []; // one for each cause
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)

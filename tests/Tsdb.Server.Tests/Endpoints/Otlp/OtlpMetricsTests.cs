@@ -61,22 +61,20 @@ public sealed class OtlpMetricsTests
     }
 
     [Test]
-    public async Task Post_StreamsThatShareASeries_AreReportedAndLoggedOnce()
+    public async Task Post_NamesThatShareASeries_AreReportedAndLoggedOnce()
     {
         var log = new ListLoggerFactory();
         await using RunningServer server = await RunningServer.StartLoggedAsync(log);
         List<string> rejected = [];
-        foreach ((string host, int second) in new[] { ("a", 1), ("b", 1), ("b", 2) })
+        foreach (string name in new[] { "pump.load", "pump_load", "pump_load" })
         {
-            string resource = $$$"""{"resource":{"attributes":[{"key":"host.name","value":{"stringValue":"{{{host}}}"}}]},"scopeMetrics""";
-            string json = Request("load").Replace("{\"scopeMetrics", resource).Replace("1700000000", $"170000000{second}");
-            using var content = new StringContent(json, new MediaTypeHeaderValue(Json));
+            using var content = new StringContent(Request(name), new MediaTypeHeaderValue(Json));
             Response response = await Response.OfAsync(await server.Client.PostAsync("/v1/metrics", content));
             rejected.Add(response.Text == "{}" ? "" : response.Json.GetProperty("partialSuccess").GetProperty("rejectedDataPoints").GetString()!);
         }
 
-        Assert.That(rejected, Is.EqualTo(new[] { "", "1", "0" }));
-        Assert.That(log.Logger.Messages.Select(entry => entry.Message), Has.One.Contains("--otlp-promote-resource-attributes"));
+        Assert.That(rejected, Is.EqualTo(new[] { "", "1", "1" }));
+        Assert.That(log.Logger.Messages.Select(entry => entry.Message), Has.One.Contains("Otlp:TranslationStrategy"));
     }
 
     [Test]
