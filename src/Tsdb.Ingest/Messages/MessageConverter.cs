@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text.Unicode;
 using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Converting;
@@ -13,13 +14,13 @@ namespace Tsdb.Ingest.Messages;
 /// <summary>Converts the messages of one topic pattern to line protocol, each alone. Not thread-safe.</summary>
 /// <param name="pattern">The pattern.</param>
 /// <param name="limits">The limits of values.</param>
+/// <param name="times">Keeps rows with equal times apart.</param>
 /// <param name="openTable">Returns the table of a measurement.</param>
-internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limits, Func<string, CancellationToken, Task<IStoredTable>> openTable)
+internal sealed class MessageConverter(
+    TopicPattern pattern, MessageLimits limits, MessageTimes times, Func<string, CancellationToken, Task<IStoredTable>> openTable)
 {
     private const long RefreshNs = 10 * Timestamps.NsPerSecond; // how soon a corrected mapping or a dropped table is noticed
     private const int MaxTables = 1000;
-    private const string EqualTimeAdvice =
-        "it has the tags and time of an earlier one; add ?columns=NAME:tag:NEW_NAME for a member that tells them apart, or ?columns=NAME:field for the time";
 
     private readonly Dictionary<string, MessageTable> _tables = [];
     private long _refreshedNs;
@@ -45,14 +46,17 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
         {
             MessageTable table = await TableOfAsync(topic.Measurement, output.ReceivedNs, cancellationToken).ConfigureAwait(false);
             List<TableRow> rows = pattern.HasBareValues ? MessageRows.OfValue(payload, topic.Field) : MessageRows.Of(payload, topic.Field, table.Source);
-            RowPlacer placer = rows.Count > 1 ? new RowPlacer(new RecentPoints(rows.Count), overwrites: false) : table.SingleRows;
+            RowPlacer? ownRows = rows.Count > 1 ? new RowPlacer(new RecentPoints(rows.Count), overwrites: false) : null;
+            times.BeginMessage();
             foreach (TableRow row in rows)
             {
                 (MessageShape? shape, string? fault) =
                     row.Cells.Length == 0 ? (null, row.Error?.Reason) : await table.ShapeOfAsync(row, cancellationToken).ConfigureAwait(false);
-                long overwritten = table.SingleRows.DifferentRows;
-                shape?.Write(row, topic.Tags, limits, placer, output);
-                output.Faults.AddRange(table.SingleRows.DifferentRows == overwritten ? [] : [(MessageFault.EqualTime, EqualTimeAdvice)]);
+                if (shape?.Write(row, topic.Tags, limits, output) is { } timed)
+                {
+                    output.EndLine(await PlaceAsync(timed, table, ownRows, output, cancellationToken).ConfigureAwait(false));
+                }
+
                 output.Faults.AddRange(fault is null ? [] : [(MessageFault.Invalid, fault)]);
             }
         }
@@ -66,6 +70,33 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
         : !LineSyntax.IsMeasurement(topic.Measurement) ? $"\"{topic.Measurement}\" cannot be the name of a measurement"
         : !topic.Tags.TrueForAll(tag => LineSyntax.IsTagValue(tag.Value)) ? "a level of the topic has a line break or a final backslash, which a tag cannot"
         : null;
+
+    private static long Place(MessageRow row, RowPlacer placer, MessageLines output)
+    {
+        ulong series = XxHash3.HashToUInt64(output.Line.WrittenSpan[..^row.Fields.Length]);
+        return placer.Place(series, row.TimeNs, new PointUse(row.FieldBits, XxHash3.HashToUInt64(row.Fields)));
+    }
+
+    // ownRows spreads the rows of one message first, so that thousands with one time need no search each.
+    private async ValueTask<long> PlaceAsync(MessageRow row, MessageTable table, RowPlacer? ownRows, MessageLines output, CancellationToken cancellationToken)
+    {
+        row = ownRows is null ? row : row with { TimeNs = Place(row, ownRows, output) };
+        if (pattern.Request.Overwrites)
+        {
+            long before = table.Overwrites.DifferentRows;
+            Place(row, table.Overwrites, output);
+            output.Overwrites += table.Overwrites.DifferentRows - before;
+            return row.TimeNs;
+        }
+
+        if (await times.PlaceAsync(pattern.Database, table, row, cancellationToken).ConfigureAwait(false) is { } timeNs)
+        {
+            return timeNs;
+        }
+
+        output.Faults.Add((MessageFault.ReplacedTime, "too many other rows have its time, so the device's clock seems to stand still"));
+        return output.NextTimeNs();
+    }
 
     private async ValueTask<MessageTable> TableOfAsync(string measurement, long nowNs, CancellationToken cancellationToken)
     {

@@ -18,9 +18,6 @@ internal enum MessageFault
 
     /// <summary>The time of a row cannot be read, so it has the time of receipt.</summary>
     ReplacedTime,
-
-    /// <summary>The row overwrites other values of a recent message.</summary>
-    EqualTime,
 }
 
 /// <summary>The line protocol of one message, with a timestamp in nanoseconds on every line, and its faults. Reused; not thread-safe.</summary>
@@ -36,11 +33,14 @@ internal sealed class MessageLines
 
     public List<(MessageFault Kind, string Reason)> Faults { get; } = [];
 
+    /// <summary>The rows that overwrite other values of a recent one, as their pattern asks.</summary>
+    public long Overwrites { get; set; }
+
     public long ReceivedNs { get; private set; }
 
     public void Begin(long receivedNs)
     {
-        ReceivedNs = receivedNs;
+        (ReceivedNs, Overwrites) = (receivedNs, 0);
         Text.ResetWrittenCount();
         Faults.Clear();
     }

@@ -6,7 +6,6 @@ using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
-using Tsdb.Model.Collections;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
@@ -57,17 +56,18 @@ internal sealed class MessageShape
     /// <summary>Returns false if the row has a value in a column that had none, and so has no role yet.</summary>
     public bool Fits(TableRow row) => _undecided.Length == 0 || Array.TrueForAll(_undecided, index => CellValues.IsMissing(row.Cells[index]));
 
+    /// <summary>Writes the line of a row. Returns the row if it has its own time, in which case the caller ends the line.</summary>
     /// <param name="row">A row with these names.</param>
     /// <param name="tags">The tags of the topic.</param>
     /// <param name="limits">The limits of values.</param>
-    /// <param name="placer">Decides the time of a row with that of an earlier one.</param>
     /// <param name="output">Receives the line.</param>
-    public void Write(TableRow row, List<Label> tags, MessageLimits limits, RowPlacer placer, MessageLines output)
+    public MessageRow? Write(TableRow row, List<Label> tags, MessageLimits limits, MessageLines output)
     {
         ArrayBufferWriter<byte> line = output.Line;
         line.ResetWrittenCount();
         line.Write(_measurement);
         tags.ForEach(output.WriteTag);
+        List<Label> allTags = _cells.Tags.Length == 0 ? tags : [.. tags];
         foreach ((int index, TableColumn column, _) in _cells.Tags)
         {
             string value = row.Cells[index].ToString();
@@ -78,7 +78,8 @@ internal sealed class MessageShape
 
             if (LineSyntax.IsTagValue(value) && row.Cells[index].Text.Length <= limits.MaxTagBytes)
             {
-                output.WriteTag(new Label(column.StoredName, value));
+                allTags.Add(new Label(column.StoredName, value));
+                output.WriteTag(allTags[^1]);
             }
             else
             {
@@ -90,14 +91,19 @@ internal sealed class MessageShape
         WriteFields(row, tags, limits, output);
         if (line.WrittenCount > fieldsStart)
         {
-            long timeNs = ReadTime(row, output);
-            var use = new PointUse(_fieldBits, XxHash3.HashToUInt64(line.WrittenSpan[fieldsStart..]));
-            output.EndLine(placer.Place(XxHash3.HashToUInt64(line.WrittenSpan[..fieldsStart]), timeNs, use));
+            if (ReadTime(row, output) is { } timeNs)
+            {
+                return new MessageRow(allTags, line.WrittenSpan[(fieldsStart + 1)..].ToArray(), _fieldBits, timeNs);
+            }
+
+            output.EndLine(output.NextTimeNs());
         }
         else if (_cells.Fields.Length == 0 && _cells.Tags.Length > 0)
         {
             output.Faults.Add((MessageFault.Invalid, "the row has no field; give a column the role field"));
         }
+
+        return null;
     }
 
     private static TableMapping Map(TableRow row, TableRequest request)
@@ -169,7 +175,7 @@ internal sealed class MessageShape
             : _values.Write(cell, IsHexadecimal(cell, column) ? ColumnRole.String : FieldWriter.RoleOf(cell, column), _value);
     }
 
-    private long ReadTime(TableRow row, MessageLines output)
+    private long? ReadTime(TableRow row, MessageLines output)
     {
         string? fault = _mapping.Columns.Question is null ? null : "several members could be the time; add ?columns=NAME:time to the pattern";
         if (_mapping.Columns.TimeKeys.Count > 0)
@@ -199,9 +205,16 @@ internal sealed class MessageShape
             output.Faults.Add((MessageFault.ReplacedTime, fault));
         }
 
-        return output.NextTimeNs();
+        return null;
     }
 }
+
+/// <summary>A row that has its own time.</summary>
+/// <param name="Tags">All its tags.</param>
+/// <param name="Fields">Its fields in line protocol.</param>
+/// <param name="FieldBits">See <see cref="Model.Collections.PointUse.Fields"/>.</param>
+/// <param name="TimeNs">Its time.</param>
+internal readonly record struct MessageRow(List<Label> Tags, byte[] Fields, ulong FieldBits, long TimeNs);
 
 /// <summary>The limits beyond which a value would reject its whole line.</summary>
 internal sealed record MessageLimits(int MaxTagBytes, int MaxStringBytes);

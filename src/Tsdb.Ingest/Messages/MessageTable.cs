@@ -20,8 +20,12 @@ internal sealed class MessageTable(IStoredTable table, TableRequest request)
 
     public SourceOptions Source { get; } = request.Source;
 
-    /// <summary>Notices when a message overwrites a recent one. Moving it instead would store a redelivery twice.</summary>
-    public RowPlacer SingleRows { get; } = new(new RecentPoints(RecentRows), overwrites: true);
+    public IStoredTable Stored => table;
+
+    public string Measurement => request.Measurement;
+
+    /// <summary>Counts the rows that overwrite a recent one, for a pattern that asks for that.</summary>
+    public RowPlacer Overwrites => field ??= new(new RecentPoints(RecentRows), overwrites: true);
 
     /// <summary>Returns the shape of a row, or else why it has none.</summary>
     public async ValueTask<(MessageShape? Shape, string? Fault)> ShapeOfAsync(TableRow row, CancellationToken cancellationToken)

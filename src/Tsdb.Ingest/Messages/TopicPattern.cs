@@ -25,7 +25,8 @@ internal sealed class TopicPattern
     private static readonly string[] OptionNames =
     [
         DatabaseOption, TableRequest.MeasurementParameter, TableRequest.ColumnsParameter, ImportParameters.TimeZone, ImportParameters.Precision,
-        ImportParameters.TimeFormat, ImportParameters.DateOrder, ImportParameters.DecimalSeparator, SourceOptions.RowsParameter, PayloadOption,
+        ImportParameters.TimeFormat, ImportParameters.DateOrder, ImportParameters.DecimalSeparator, SourceOptions.RowsParameter, ImportParameters.Duplicates,
+        PayloadOption,
     ];
 
     private readonly string[] _levels;

@@ -26,13 +26,14 @@ internal sealed class MessageWriter
     private readonly TimeProvider _time;
     private readonly MessageConverter[] _converters; // by pattern
     private readonly MessageLines _lines = new();
+    private readonly MessageTimes _times = new();
     private readonly ArrayBufferWriter<byte>[] _pending; // by pattern
 
     public MessageWriter(MqttOptions options, ServerOptions server, DatabaseHost host, InProcessWriter writer, MqttReport report, TimeProvider time)
     {
         (_options, _host, _writer, _report, _time) = (options, host, writer, report, time);
         var limits = new MessageLimits(server.Write.Lines.MaxLabelValueBytes, server.Write.Lines.MaxStringBytes);
-        _converters = Array.ConvertAll(options.Patterns, one => new MessageConverter(one, limits, (name, stop) => OpenTableAsync(one, name, stop)));
+        _converters = Array.ConvertAll(options.Patterns, one => new MessageConverter(one, limits, _times, (name, stop) => OpenTableAsync(one, name, stop)));
         _pending = Array.ConvertAll(options.Patterns, _ => new ArrayBufferWriter<byte>());
     }
 
@@ -54,7 +55,12 @@ internal sealed class MessageWriter
         {
             await FlushAsync(pattern, cancellationToken);
         }
+
+        _times.Trim();
     }
+
+    /// <inheritdoc cref="MessageTimes.Reset"/>
+    public void ForgetRows() => _times.Reset();
 
     private (int Pattern, TopicMatch? Topic) Match(string topic)
     {

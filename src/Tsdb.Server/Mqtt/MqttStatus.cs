@@ -62,7 +62,7 @@ internal sealed record MqttPatternStatus(string Pattern)
     [Description("Rows whose own time could not be read, and which have the time of receipt.")]
     public long ReplacedTimes { get; set; }
 
-    [Description("Messages that overwrote a recent one with the same tags and time.")]
+    [Description("Rows that overwrote a recent one, as duplicates=overwrite asks.")]
     public long Overwrites { get; set; }
 
     public MqttExample? LastMessage { get; set; }

@@ -298,6 +298,7 @@ internal sealed class Subscription : IDisposable
         var strays = new StrayFilters(_options, _connection, _report, _time);
         Task deleting = Task.CompletedTask;
         int unacknowledged = 0;
+        _writer.ForgetRows();
         while (await _queue.TakeAsync(_aborted.Token) is [_, ..] batch)
         {
             List<Delivery> stored = await StoreBatchAsync(batch);

@@ -34,9 +34,11 @@ public sealed class MqttPayloadTests
         ("any/text", "[INFO] started", ["""text value="[INFO] started" now"""]),
         ("any/text", "temp=21.5 hum=40", ["""text value="temp=21.5 hum=40" now"""]),
         ("state/a", "Error code=5", ["""state,topic=a value="Error code=5" now"""]),
-        ("any/twice", """{"ts":1700000000,"v":1}""", []),
+        ("any/twice", """{"ts":1700000000,"v":1}""", ["twice v=1 1700000000000"]),
         ("any/twice", """{"ts":1700000000,"v":2}""", ["twice v=2 1700000000000"]),
         ("any/twice", """{"ts":1700000000,"v":2}""", []),
+        ("total/a", """{"ts":1700000000,"kwh":1}""", []),
+        ("total/a", """{"ts":1700000000,"kwh":2}""", ["total,topic=a kwh=2 1700000000000"]),
         ("any/batch", """[{"sensor":"a","v":1,"ts":1700000000},{"sensor":"b","v":2,"ts":1700000000}]""",
             ["""batch sensor="a",v=1 1700000000000""", """batch sensor="b",v=2 1700000000000"""]),
         ("lines/a", "# CONTEXT-DATABASE: other\ncpu,host=x load=1i 1700000000\r\ncpu,site=own load=2i\nlog text=\"a 1\nb\" 1700000000000",
@@ -58,7 +60,7 @@ public sealed class MqttPayloadTests
         [
             "zigbee2mqtt/{device}?db=home", "tele/zoned/SENSOR?db=home&measurement=zoned&timezone=Europe/Berlin", "tele/{device}/SENSOR?db=home",
             "shelly/{device}/status/+?db=home", "home/{room}/{field}?db=home", "any/{measurement}?db=home", "lines/{site}?db=home",
-            "state/+?db=home&payload=value",
+            "state/+?db=home&payload=value", "total/+?db=home&duplicates=overwrite",
         ];
         await using Broker broker = await Broker.StartAsync(_directory.Path);
         await using ServerProcess server = await Subscriber.StartAsync(_directory["data"], broker, topics, "--mqtt-protocol", protocol);

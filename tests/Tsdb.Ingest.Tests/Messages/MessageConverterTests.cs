@@ -28,7 +28,7 @@ public sealed class MessageConverterTests
         {
             var pattern = new TopicPattern(round % 2 == 0 ? "m/{device}?timezone=Europe/Berlin&columns=id:tag" : "m/{field}");
             var table = new MappingOnly();
-            var converter = new MessageConverter(pattern, new MessageLimits(100, 100), (_, _) => Task.FromResult<IStoredTable>(table));
+            var converter = new MessageConverter(pattern, new MessageLimits(100, 100), new(), (_, _) => Task.FromResult<IStoredTable>(table));
             for (int i = 0; i < 100; i++)
             {
                 string payload = Mutate(Seeds[random.Next(Seeds.Length)], random);

@@ -12,7 +12,7 @@ internal interface IStoredTable
     /// <summary>Saves a mapping durably, and returns true, if the stored one is still the expected. Null stands for none.</summary>
     Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken);
 
-    /// <summary>Returns the rows of an InfluxQL <c>SELECT</c> with <c>GROUP BY *</c>.</summary>
+    /// <summary>Returns the rows of an InfluxQL <c>SELECT</c>. They have their tags if it has <c>GROUP BY *</c>.</summary>
     /// <exception cref="UnreadableTableException">The caller may not read them, or the query has failed.</exception>
     IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken);
 

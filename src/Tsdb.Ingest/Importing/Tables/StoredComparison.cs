@@ -1,12 +1,9 @@
-using System.Globalization;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
-using System.Text;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Tables;
@@ -33,14 +30,6 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     private TimeRange _valuesRange = TimeRange.None;
     private long _allowedRows;
     private bool _isExact = true;
-
-    // A field with strings and numbers is read as each.
-    private (string Name, string Type)[] Fields => field ??=
-    [
-        .. from types in _request.Stored.Fields
-           from type in types.Select(type => type == FieldType.Text || types.Count(other => other != FieldType.Text) == 1 ? type : FieldType.Float64).Distinct()
-           select (types.Key, KeywordOf(type)),
-    ];
 
     /// <param name="own">The place of the import's rows.</param>
     /// <param name="selections">The rows to count.</param>
@@ -80,39 +69,8 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
         return _series.WithoutOthers(selection, stored);
     }
 
-    private static string KeywordOf(FieldType type) => type switch
-    {
-        FieldType.Text => "string",
-        FieldType.Bool => "boolean",
-        FieldType.Signed64 => "integer",
-        FieldType.Unsigned64 => "unsigned",
-        _ => "float",
-    };
-
     private static ulong KeyOf(ulong series, long timeNs, string field) =>
         XxHash3.HashToUInt64(MemoryMarshal.AsBytes<ulong>([series, (ulong)timeNs, XxHash3.HashToUInt64(MemoryMarshal.AsBytes(field.AsSpan()))]));
-
-    // Equal numbers are equal values, whatever their types.
-    private static ulong HashOf(ReadOnlySpan<byte> value) => value switch
-    {
-        [(byte)'"', ..] => XxHash3.HashToUInt64(value),
-        [(byte)'t', ..] => HashOf(1),
-        [(byte)'f', ..] => HashOf(0),
-        [.. var digits, (byte)'i' or (byte)'u'] => (ulong)Int128.Parse(digits, CultureInfo.InvariantCulture),
-        _ => HashOf(double.Parse(value, CultureInfo.InvariantCulture)),
-    };
-
-    private static ulong HashOf(FieldValue value) => value.Type switch
-    {
-        FieldType.Text => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(LineSyntax.Quote(value.AsString()))),
-        FieldType.Bool => HashOf(value.AsBoolean() ? 1 : 0),
-        FieldType.Signed64 => (ulong)value.AsInt64(),
-        FieldType.Unsigned64 => value.AsUInt64(),
-        _ => HashOf(value.AsDouble()),
-    };
-
-    private static ulong HashOf(double number) =>
-        double.IsInteger(number) && Math.Abs(number) < ulong.MaxValue ? (ulong)(Int128)number : BitConverter.DoubleToUInt64Bits(number);
 
     private void Allow() => _allowedRows = MinScannedRows + (ScannedRowsPerRow * rows.Outcome.Extent.Rows);
 
@@ -130,7 +88,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     private void Hold(ulong series, long timeNs, string field, ReadOnlySpan<byte> value)
     {
         int capacity = _values.Capacity;
-        _values[KeyOf(series, timeNs, field)] = HashOf(value);
+        _values[KeyOf(series, timeNs, field)] = ValueHash.Of(value);
         _valuesRange = _valuesRange.Hull(new TimeRange(timeNs, timeNs));
         if (_values.Capacity > capacity)
         {
@@ -146,7 +104,8 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
             (series, tags) = (row.Tags == tags ? series : _series.HashOf(row.Tags), row.Tags);
             for (int i = 0; i < row.Values.Length; i++)
             {
-                if (!row.Values[i].IsNull && _values.Remove(KeyOf(series, row.TimeNs, Fields[i].Name), out ulong hash) && hash != HashOf(row.Values[i]))
+                string field = _request.Stored.TypedFields[i].Name;
+                if (!row.Values[i].IsNull && _values.Remove(KeyOf(series, row.TimeNs, field), out ulong hash) && hash != ValueHash.Of(row.Values[i]))
                 {
                     changed++;
                 }
@@ -158,15 +117,10 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
         return changed;
     }
 
-    private IAsyncEnumerable<StoredRow> Select(RowSelection selection, string limit, CancellationToken cancellationToken)
-    {
-        string columns = string.Join(", ", Fields.Select(field => $"{LineSyntax.Quote(field.Name)}::{field.Type}"));
-        string times = string.Create(CultureInfo.InvariantCulture, $"time >= {selection.MinTimeNs} AND time <= {selection.MaxTimeNs}");
-        string condition = string.Join(" AND ", selection.TagConditions(_request.Stored.Tags).Prepend(times));
-        return selection.Range.IsEmpty || Fields is []
+    private IAsyncEnumerable<StoredRow> Select(RowSelection selection, string limit, CancellationToken cancellationToken) =>
+        selection.Range.IsEmpty || _request.Stored.TypedFields is []
             ? AsyncEnumerable.Empty<StoredRow>()
-            : table.SelectAsync($"SELECT {columns} FROM {LineSyntax.Quote(_request.Measurement)} WHERE {condition} GROUP BY *{limit}", cancellationToken);
-    }
+            : table.SelectAsync($"{_request.Stored.QueryOf(_request.Measurement, selection)} GROUP BY *{limit}", cancellationToken);
 
     private IAsyncEnumerable<StoredRow> Scan(RowSelection selection, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.Importing.Tables.Mapping;
@@ -11,6 +12,22 @@ internal sealed record StoredColumns(IReadOnlySet<string> Tags, ILookup<string, 
     public static StoredColumns None { get; } = new(new HashSet<string>(), Array.Empty<FieldType>().ToLookup(_ => ""), MappingJson: null);
 
     public SavedMapping Mapping { get; } = SavedMapping.Parse(MappingJson);
+
+    /// <summary>The columns of <see cref="QueryOf"/>. A field with strings and numbers is read as each.</summary>
+    public (string Name, string Type)[] TypedFields => field ??=
+    [
+        .. from types in Fields
+           from type in types.Select(type => type == FieldType.Text || types.Count(other => other != FieldType.Text) == 1 ? type : FieldType.Float64).Distinct()
+           select (types.Key, KeywordOf(type)),
+    ];
+
+    /// <summary>Returns the InfluxQL query for all values of some rows, up to the end of its condition. The table must have fields.</summary>
+    public string QueryOf(string measurement, RowSelection rows)
+    {
+        string columns = string.Join(", ", TypedFields.Select(field => $"{LineSyntax.Quote(field.Name)}::{field.Type}"));
+        string times = string.Create(CultureInfo.InvariantCulture, $"time >= {rows.MinTimeNs} AND time <= {rows.MaxTimeNs}");
+        return $"SELECT {columns} FROM {LineSyntax.Quote(measurement)} WHERE {string.Join(" AND ", rows.TagConditions(Tags).Prepend(times))}";
+    }
 
     /// <summary>Given a name and its inferred role, returns the role that the stored rows require; null if they require none.</summary>
     public ColumnRole? RoleOf(string name, ColumnRole inferred)
@@ -31,4 +48,13 @@ internal sealed record StoredColumns(IReadOnlySet<string> Tags, ILookup<string, 
         ColumnRole.String => FieldType.Text,
         _ => FieldType.Float64,
     });
+
+    private static string KeywordOf(FieldType type) => type switch
+    {
+        FieldType.Text => "string",
+        FieldType.Bool => "boolean",
+        FieldType.Signed64 => "integer",
+        FieldType.Unsigned64 => "unsigned",
+        _ => "float",
+    };
 }
