@@ -1,13 +1,16 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage;
+using Tsdb.Storage.Sending;
 using Tsdb.Storage.Threads;
 using Tsdb.Tables.Values;
 
@@ -27,6 +30,9 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     /// <summary>False if the caller must learn nothing about the stored values.</summary>
     public bool MayRead { get; init; } = true;
+
+    /// <summary>True if the directory forwards its data when its own program runs, although it was opened without that.</summary>
+    public bool IsForwardedLater { get; init; }
 
     /// <summary>Returns the stored mapping; null if there is none.</summary>
     public string? ReadMapping() => FindMapping(ReadSchemas()).Entry?.Json;
@@ -80,7 +86,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
         MayRead ? Select(query, cancellationToken).ToAsyncEnumerable() : throw new UnreadableTableException("that needs the read permission");
 
     /// <inheritdoc/>
-    /// <exception cref="MalformedMessageException">The deletion could not be exact.</exception>
+    /// <exception cref="MalformedMessageException">The deletion could not be exact, or the rows are forwarded.</exception>
     public async Task DeleteAsync(RowSelection rows, CancellationToken cancellationToken)
     {
         StoredColumns stored = await ReadColumnsAsync(cancellationToken).ConfigureAwait(false);
@@ -107,12 +113,34 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
             var statement = (DeleteStatement)open.InfluxQL.Parse(text, values: null).Statements[0];
             if (open.InfluxQL.SelectorsAsRead(statement, range, _name, policy, cancellationToken) is [_, ..] selectors)
             {
+                ThrowIfForwarded(selectors, range, cancellationToken);
                 await open.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (StatementException error)
         {
             throw new MalformedMessageException($"The stored rows cannot be replaced: {error.Message}.");
+        }
+    }
+
+    // Deletions are not forwarded, so the central server would have the old rows beside the new ones.
+    private void ThrowIfForwarded(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    {
+        ForwardedData? forwarded = open.Forwarder?.Data;
+        if (forwarded is null && !IsForwardedLater)
+        {
+            return;
+        }
+
+        IEnumerable<FirstSample> deleted =
+            selectors.SelectMany(matchers => FirstSample.In([open.Tenant.Series, open.Tenant.TypedSeries], matchers, range, cancellationToken));
+        if (deleted.Any(sample => forwarded?.Includes(sample.Series.Canonical) != false))
+        {
+            string ifStopped = forwarded is null ? $" If this directory does not forward any more, delete its file {ForwardFile.Name}." : "";
+            throw new MalformedMessageException(
+                "The stored rows cannot be replaced, because they are forwarded to a central server, which would keep them. To correct only values, import " +
+                "the file without replacing. Otherwise delete the rows both here and at the central server, as with DELETE FROM " +
+                $"{LineSyntax.Quote(measurement)} WHERE a time range and, there, this site's labels; then import the file.{ifStopped}");
         }
     }
 

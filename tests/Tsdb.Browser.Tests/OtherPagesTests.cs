@@ -58,7 +58,8 @@ public sealed class OtherPagesTests : WebPageTest
         using var directory = new TemporaryDirectory();
         string port = $"{PeerProcess.FreePort()}";
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}", "--mqtt-broker", $"mqtt://127.0.0.1:{port}",
+            directory["data"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}", "--forward-labels", "site=a",
+            "--mqtt-broker", $"mqtt://127.0.0.1:{port}",
             "--mqtt-topics", "tele/{device}/SENSOR");
         await OpenAsync(server.Client.BaseAddress!.AbsoluteUri + "?page=server");
         await Expect(Field("MQTT")).ToContainTextAsync("refused");

@@ -29,9 +29,11 @@ internal static class ForwardSettings
         "Forward:Token", "TOKEN", "an access token", "Access token for the target, which also selects the tenant there.");
 
     public static Setting<LabelSet> Labels { get; } = new(
-        "Forward:Labels", "NAME=VALUE,…", "labels such as site=a,line=2, or none", None, "Labels to add to each forwarded series that lacks them.")
+        "Forward:Labels", "NAME=VALUE,…", "labels such as site=a,line=2, or none", None,
+        "Labels that tell this site from others. They are added to each forwarded series. State `none` if no other source has the same series.")
     {
         Default = LabelSet.Empty,
+        DefaultRule = "required for a new target",
         Parse = (string text, out LabelSet value) =>
         {
             string[][] pairs = text == None ? [] : [.. text.Split(',').Select(pair => pair.Split('=', 2, StringSplitOptions.TrimEntries))];

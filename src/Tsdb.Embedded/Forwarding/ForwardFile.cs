@@ -15,7 +15,11 @@ internal sealed record ForwardFile(string Target, SendPosition Position, IReadOn
 {
     public const string Name = "FORWARD";
 
-    private const int Version = 1;
+    private const int KeptNamesVersion = 1;
+    private const int Version = 2;
+
+    /// <summary>See <see cref="ForwardedData.KeepsNames"/>.</summary>
+    public bool KeepsNames { get; init; }
 
     /// <summary>Returns a hash of the settings that decide what a target has. The token is not among them.</summary>
     public static string TargetOf(ForwardOptions options)
@@ -26,18 +30,24 @@ internal sealed record ForwardFile(string Target, SendPosition Position, IReadOn
 
     /// <exception cref="Model.Errors.CorruptionException">The file is corrupt, or has a newer version.</exception>
     public static ForwardFile Decode(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, json =>
-        json.GetProperty("version").GetInt32() != Version ? throw new FormatException("it was written by a newer version") : new ForwardFile(
-            json.GetProperty("target").ToString(),
-            PositionJson.Read(json),
-            [.. json.GetProperty("watched").EnumerateArray().Select(ReadSample)],
-            json.TryGetProperty("loss", out JsonElement loss) ? ReadLoss(loss) : null));
+    {
+        int version = json.GetProperty("version").GetInt32();
+        if (version is not (KeptNamesVersion or Version))
+        {
+            throw new FormatException("it was written by a newer version");
+        }
+
+        FirstSample[] watched = [.. json.GetProperty("watched").EnumerateArray().Select(ReadSample)];
+        ForwardingLoss? loss = json.TryGetProperty("loss", out JsonElement sum) ? ReadLoss(sum) : null;
+        return new ForwardFile(json.GetProperty("target").ToString(), PositionJson.Read(json), watched, loss) { KeepsNames = version == KeptNamesVersion };
+    });
 
     /// <summary>Returns false if the difference is worth a write to disk.</summary>
     public bool IsEquivalentTo(ForwardFile other) => Position.IsEquivalentTo(other.Position) && Watched.SequenceEqual(other.Watched) && Loss == other.Loss;
 
     public byte[] Encode() => ChecksummedJson.Encode(json =>
     {
-        json.WriteNumber("version", Version);
+        json.WriteNumber("version", KeepsNames ? KeptNamesVersion : Version);
         json.WriteString("target", Target);
         json.WriteNumber("timeNs", Position.TimeNs);
         PositionJson.Write(json, Position);

@@ -7,20 +7,29 @@ namespace Tsdb.Embedded.Forwarding;
 /// <remarks>After a change of <see cref="Url"/>, <see cref="Labels"/> or <see cref="Match"/>, all stored data is sent again.</remarks>
 public sealed record ForwardOptions
 {
+    private readonly LabelSet? _labels;
+
     /// <summary>The address of the server, such as <c>https://central:9201</c>; null (the default) for no forwarding.</summary>
     public Uri? Url { get; init; }
 
     /// <summary>An access token with the permission <c>write</c>, which also selects the tenant there; null for none.</summary>
     public string? Token { get; init; }
 
-    /// <summary>Labels that are added to each series that lacks them, such as <c>site="a"</c>.</summary>
-    public LabelSet Labels { get; init; } = LabelSet.Empty;
+    /// <summary>Labels that tell this site from others, such as <c>site="a"</c>. They are added to each series.</summary>
+    /// <remarks>
+    /// They must be set when a directory first forwards to a target: to <see cref="LabelSet.Empty"/> if no other source writes the same series there.
+    /// A series' own tag or field <c>site</c> arrives as <c>exported_site</c>.
+    /// </remarks>
+    public LabelSet Labels { get => _labels ?? LabelSet.Empty; init => _labels = value; }
 
     /// <summary>Series selectors, such as <c>{db="plant"}</c>, of which one must match; empty (the default) for all series.</summary>
     public IReadOnlyList<string> Match { get; init; } = [];
 
     /// <summary>Sends the requests, as with a client certificate; null for the default. It must not follow redirects, and is not disposed.</summary>
     public HttpMessageHandler? Handler { get; init; }
+
+    /// <summary>True if <see cref="Labels"/> was set, even to none.</summary>
+    internal bool StatesLabels => _labels is not null;
 
     /// <summary>Describes the options without the token.</summary>
     public override string ToString() => $"{nameof(ForwardOptions)} {{ Host = {Url?.Authority}, Labels = {Labels}, Match = [{string.Join(", ", Match)}] }}";

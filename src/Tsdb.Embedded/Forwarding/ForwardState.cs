@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Sending;
@@ -21,22 +23,38 @@ internal sealed class ForwardState
     private long _savedAt;
 
     /// <summary>Loads the state. Without a usable position, everything is owed.</summary>
-    public ForwardState(ForwardOptions options, ForwardedData data, WalSource wal, IFileSystem files, string directory, TimeProvider time, ILogger log)
+    /// <exception cref="DataFolderException">The directory has not forwarded to this target, and the options do not say which site it is.</exception>
+    public ForwardState(
+        ForwardOptions options, StorageEngine storage, DatabaseResolver databases, IFileSystem files, string directory, TimeProvider time, ILogger log)
     {
         (_files, _path, _target, _time) = (files, Path.Combine(directory, ForwardFile.Name), ForwardFile.TargetOf(options), time);
         ForwardFile? loaded = Load(out string? reason);
         ForwardFile? file = reason is null ? loaded : null;
+        bool isNewTarget = file is null && (loaded is not null || !files.FileExists(_path));
+        if (isNewTarget && !options.StatesLabels)
+        {
+            throw new DataFolderException(
+                directory,
+                "Forwarding to a new target needs Forward:Labels, or equal series of two sites would overwrite each other there. Set labels that tell this " +
+                "site from others, such as --forward-labels site=a. If no other source has its series, or the target already has them without labels, " +
+                "set it to none (in code, LabelSet.Empty).");
+        }
+
+        Data = new ForwardedData(storage, databases, options) { KeepsNames = file?.KeepsNames == true };
+        WalSource wal = storage.Log;
         reason ??= file!.Position.Wal is not null && SendProgress.Fits(wal, file.Position) ? null : "its position does not match the WAL";
         SendPosition position = file?.Position ?? new SendPosition(null, Timestamps.FromDateTimeOffset(time.GetUtcNow()), Shards: null);
         Progress = new SendProgress(wal, reason is null ? position : position with { Wal = null });
         Report = new ForwardReport(new ForwardingStatus { Url = options.Url!, Loss = loaded?.Loss }, time, log); // a corrected URL restores nothing
-        Expiry = new ExpiryWatch(data, Report, time) { Watched = file?.Watched ?? [] };
+        Expiry = new ExpiryWatch(Data, Report, time) { Watched = file?.Watched ?? [] };
         _saved = reason is null ? file : null;
         if (reason is not null)
         {
             Report.SendEverything(reason);
         }
     }
+
+    public ForwardedData Data { get; }
 
     public SendProgress Progress { get; }
 
@@ -54,7 +72,7 @@ internal sealed class ForwardState
 
     public void Save()
     {
-        var file = new ForwardFile(_target, Progress.Position, Expiry.Watched, Report.Status.Loss);
+        var file = new ForwardFile(_target, Progress.Position, Expiry.Watched, Report.Status.Loss) { KeepsNames = Data.KeepsNames };
         try
         {
             if (_saved?.IsEquivalentTo(file) != true)

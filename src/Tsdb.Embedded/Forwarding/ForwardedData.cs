@@ -13,12 +13,40 @@ namespace Tsdb.Embedded.Forwarding;
 /// <summary>The series that are forwarded: those of the default tenant that the selectors match. Safe for concurrent use.</summary>
 internal sealed class ForwardedData(StorageEngine storage, DatabaseResolver databases, ForwardOptions options)
 {
+    private const string RenamedPrefix = "exported_"; // as Prometheus names the conflicting labels of a scrape
+
     private readonly IReadOnlyList<LabelMatcher>[] _selectors = [.. options.Match.Select(SettingSelector.Parse)];
 
     public TenantStore Tenant { get; } = storage.Tenant(default);
 
-    /// <summary>The labels that series get unless they have them.</summary>
+    /// <summary>The labels that tell this site from others.</summary>
     public LabelSet AddedLabels => options.Labels;
+
+    /// <summary>
+    /// True if the target has this site's history from release 0.6.0, which renamed nothing: a series with its own tag <c>site</c> kept it, instead of getting
+    /// the added one. Other names would split those series there, and double what is sent again.
+    /// </summary>
+    public bool KeepsNames { get; init; }
+
+    /// <summary>Returns the name of a label or a field at the target: <c>exported_site</c> for <c>site</c>, if the label <c>site</c> is added.</summary>
+    /// <remarks>An own <c>exported_site</c> then becomes <c>exported_exported_site</c>, so that two series never get the same labels.</remarks>
+    public string NameAtTarget(string name)
+    {
+        for (string rest = name; !KeepsNames; rest = rest[RenamedPrefix.Length..])
+        {
+            if (AddedLabels[rest].Length > 0)
+            {
+                return RenamedPrefix + name;
+            }
+
+            if (!rest.StartsWith(RenamedPrefix, StringComparison.Ordinal))
+            {
+                break;
+            }
+        }
+
+        return name;
+    }
 
     public bool Includes(ReadOnlySpan<byte> labels)
     {

@@ -37,14 +37,13 @@ internal sealed class Forwarder : IAsyncDisposable
     public Forwarder(ForwardOptions options, StorageEngine storage, DatabaseResolver databases, string directory, bool storesStrings, StorageServices services)
     {
         (_storage, _time) = (storage, services.Time);
-        var data = new ForwardedData(storage, databases, options);
         var log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Forwarding"));
-        _state = new ForwardState(options, data, storage.Log, services.Files, directory, _time, log);
+        _state = new ForwardState(options, storage, databases, services.Files, directory, _time, log);
         storage.Log.EndOpeningHold();
         _client = new TargetClient(options, _time, services.Random);
         _link = new TargetLink(_client, _state.Report, _time, services.Random);
-        _backlog = new BacklogSender(storage, data, _state, _link, _time);
-        _live = new LiveSender(storage.Log, data, _state, _link, _time) { StoresStrings = storesStrings, OnDeferred = _backlog.OnDeferred };
+        _backlog = new BacklogSender(storage, Data, _state, _link, _time);
+        _live = new LiveSender(storage.Log, Data, _state, _link, _time) { StoresStrings = storesStrings, OnDeferred = _backlog.OnDeferred };
         var loop = new BackgroundLoop("forwarding", TimeSpan.Zero, _time, new Backoff(Tick, TimeSpan.FromMinutes(1)));
         using (ExecutionContext.SuppressFlow()) // the requests belong to no trace of the caller that opened the database
         {
@@ -61,6 +60,8 @@ internal sealed class Forwarder : IAsyncDisposable
             return _state.Report.Status with { OldestUnsentWrite = isBehind ? Timestamps.ToDateTimeOffset(position.SentBeforeNs) : null };
         }
     }
+
+    public ForwardedData Data => _state.Data;
 
     /// <inheritdoc cref="TargetClient.Id"/>
     public string Id => _client.Id;

@@ -11,6 +11,7 @@ internal sealed class SeriesLayout
 {
     private readonly DatabaseSchema _schema;
     private readonly string _catalog;
+    private readonly bool _hasSharedDatabaseTag;
     private readonly (TimeRange Range, FieldType Type)[] _types = [];
 
     public SeriesLayout(ForwardedSeries series, ForwardedData data)
@@ -18,12 +19,17 @@ internal sealed class SeriesLayout
         LabelSet labels = series.Labels;
         _catalog = data.DatabaseOf(labels);
         _schema = data.Tenant.Schema.Read(_catalog);
-        Database = LineSyntax.IsContextName(_catalog) ? _catalog : ""; // any other name arrives as a label
         Policy = labels[SchemaNames.PolicyLabel];
-        Label[] own = [.. labels.Where(label => label.Name != SchemaNames.PolicyLabel && (label.Name != SchemaNames.DatabaseLabel || Database.Length == 0))];
-        Label[] sent = [.. own.UnionBy(data.AddedLabels, label => label.Name)];
+        FieldEntry? field = FieldOf(series, _schema);
+        bool namesDatabase = _catalog.Length > 0 && LineSyntax.IsContextName(_catalog); // any other name arrives as a label
+
+        // Where databases share their series, db is an ordinary tag. In a line without a database, the target would take it for the database.
+        _hasSharedDatabaseTag = field is not null && _catalog.Length == 0 && labels[SchemaNames.DatabaseLabel].Length > 0 && !data.KeepsNames;
+        Database = namesDatabase ? _catalog : _hasSharedDatabaseTag ? SchemaNames.DefaultDatabase : "";
+        IEnumerable<Label> own = labels.Where(label => label.Name != SchemaNames.PolicyLabel && (label.Name != SchemaNames.DatabaseLabel || !namesDatabase));
+        Label[] sent = [.. own.Select(label => AtTarget(label, field, data)).UnionBy(data.AddedLabels, label => label.Name)];
         CommentLabels = LabelSet.Of([.. sent.Select(label => (label.Name, label.Value))]);
-        if (FieldOf(series, _schema) is not { } field)
+        if (field is null)
         {
             return;
         }
@@ -39,7 +45,7 @@ internal sealed class SeriesLayout
         if (LineText.CheckedKey(field.Measurement, tags) is (string key, true) && LineSyntax.IsKey(field.Name))
         {
             (RowKey, Field) = (key, field.Name);
-            FieldKey = System.Text.Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(field.Name)}=");
+            FieldKey = System.Text.Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(data.NameAtTarget(field.Name))}=");
             LacksMetricName = !series.IsTyped && !field.OwnsMetricName;
             HasIntegers = field.Types.Any(type => type.IsInteger);
             SharesTypedSeries = field.SharesTypedSeries;
@@ -59,6 +65,7 @@ internal sealed class SeriesLayout
     /// <summary>The measurement and tags of its lines; null if it is no field, or no line can express it.</summary>
     public string? RowKey { get; }
 
+    /// <summary>The name of its field at the site.</summary>
     public string Field { get; } = "";
 
     /// <summary>The field in a line, up to its value.</summary>
@@ -95,11 +102,20 @@ internal sealed class SeriesLayout
         // The first policy that a new database sees becomes its base policy, so that one is always named.
         PolicyEntry[] policies = LineExport.InOrder(_schema.Policies);
         string first = policies is [{ IsBase: true } found, ..] ? found.Name : PolicyEntry.UnassignedName;
-        string definitions = Database.Length > 0 && policies.Length > 1 ? LineExport.Define(Database, policies) : "";
+        string definitions = Database.Length > 0 && !_hasSharedDatabaseTag && policies.Length > 1 ? LineExport.Define(Database, policies) : "";
         string database = Database.Length > 0 ? $"# CONTEXT-DATABASE:{Database}\n" : "";
         string policy = Policy.Length > 0 ? $"# CONTEXT-RETENTION-POLICY:{Policy}\n" : "";
         return $"{definitions}{database}# CONTEXT-RETENTION-POLICY:{first}\n{policy}";
     }
+
+    // A field that is renamed also gives its series another metric name.
+    private static Label AtTarget(Label label, FieldEntry? field, ForwardedData data) => label.Name switch
+    {
+        LabelNames.MetricName when field is not null && data.NameAtTarget(field.Name) is var name && name != field.Name =>
+            label with { Value = SchemaNames.MetricName(field.Measurement, name) },
+        SchemaNames.FieldLabel when field is not null => label with { Value = data.NameAtTarget(field.Name) },
+        _ => label with { Name = data.NameAtTarget(label.Name) },
+    };
 
     // A metric that no field owns stays a metric at the target. So does a series whose labels contradict the catalog.
     private static FieldEntry? FieldOf(ForwardedSeries series, DatabaseSchema schema)

@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Replication;
@@ -11,10 +12,15 @@ namespace Tsdb.Storage.Sending;
 internal readonly record struct FirstSample(LabelSet Series, long TimeNs)
 {
     /// <summary>Returns one for each series that has a sample. Corrupt samples are skipped, and reported when they are to be sent.</summary>
-    public static IEnumerable<FirstSample> In(IEnumerable<ISeriesSource> sources, CoveredRange covered, CancellationToken cancellationToken)
+    public static IEnumerable<FirstSample> In(IEnumerable<ISeriesSource> sources, CoveredRange covered, CancellationToken cancellationToken) =>
+        In(sources, covered.Series.Matchers, covered.Range, cancellationToken);
+
+    /// <summary>Returns one for each matching series that has a sample in a range.</summary>
+    public static IEnumerable<FirstSample> In(
+        IEnumerable<ISeriesSource> sources, IReadOnlyList<LabelMatcher> matchers, TimeRange range, CancellationToken cancellationToken)
     {
-        var selection = new SeriesSelection(covered.Series.Matchers, covered.Range) { AsWritten = true, Ends = new(1, FromEnd: false), Notes = new() };
-        foreach (ISeriesSource source in covered.Range.IsEmpty ? [] : sources)
+        var selection = new SeriesSelection(matchers, range) { AsWritten = true, Ends = new(1, FromEnd: false), Notes = new() };
+        foreach (ISeriesSource source in range.IsEmpty ? [] : sources)
         {
             using ISeriesCursor cursor = source.Select(selection, cancellationToken);
             while (cursor.MoveNext())

@@ -104,7 +104,7 @@ public sealed partial class MonitoringFilesTests
         using var directory = new TemporaryDirectory();
         string unused = $"127.0.0.1:{PeerProcess.FreePort()}";
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--forward-url", $"http://{unused}", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#");
+            directory["data"], "--forward-url", $"http://{unused}", "--forward-labels", "site=a", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#");
         await Mqtt.Subscriber.UntilFailsAsync(server, "refused");
         (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
         string metrics = await server.Client.GetStringAsync("/metrics");

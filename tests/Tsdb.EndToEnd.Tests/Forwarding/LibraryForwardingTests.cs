@@ -33,7 +33,7 @@ public sealed class LibraryForwardingTests
     {
         TimeProvider = _clock,
         LoggerFactory = _log,
-        Forward = new() { Url = _target.Client.BaseAddress, Handler = _link },
+        Forward = new() { Url = _target.Client.BaseAddress, Handler = _link, Labels = LabelSet.Empty },
     };
 
     [SetUp]
@@ -204,7 +204,7 @@ public sealed class LibraryForwardingTests
             Write(db.ForTenant(new TenantId(7)), "m,kind=kept secret=\"x\",n=1 1");
         }
 
-        string[] first = ["m,kind=kept,site=a s=\"x\",v=1i 1", "m,kind=kept,site=own v=2i 1", "metric,site=a value=4 1"];
+        string[] first = ["m,exported_site=own,kind=kept,site=a v=2i 1", "m,kind=kept,site=a s=\"x\",v=1i 1", "metric,site=a value=4 1"];
         Assert.That(await RowsAsync(), Is.EqualTo(first));
         options.Forward = options.Forward with { Match = [] };
         await (await OpenAsync(options)).DisposeAsync();

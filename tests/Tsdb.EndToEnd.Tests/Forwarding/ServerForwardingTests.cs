@@ -28,7 +28,7 @@ public sealed class ServerForwardingTests
             await WriteEveryKindAsync(earlier, Site.NowNs - (1000 * Site.IntervalNs));
         }
 
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
         await Site.UntilSentAsync(source);
         await Exports.AssertEqualAsync(source, target, atLeast: 300);
 
@@ -49,7 +49,7 @@ public sealed class ServerForwardingTests
             await Site.WriteAsync(earlier, "m v=\"a\" 1");
         }
 
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
         await Site.WriteAsync(source, "m v=9007199254740995i 2\nm v=\"b\" 2\nm v=9007199254740997i 3");
         await Site.WriteAsync(source, "m v=\"c\" 3");
         await Site.UntilSentAsync(source);
@@ -65,7 +65,7 @@ public sealed class ServerForwardingTests
     public async Task Forward_OverwrittenIntegerThatHasReplacedAString_RemovesThatAtTheTarget([Values] bool isFromStorage)
     {
         await using ServerProcess target = await StartTargetAsync(false);
-        string[] forwarding = ["--forward-url", $"{target.Client.BaseAddress}"];
+        string[] forwarding = ["--forward-url", $"{target.Client.BaseAddress}", "--forward-labels", "none"];
         await Site.WriteAsync(target, "m v=\"on\" 1");
         await using (ServerProcess earlier = await ServerProcess.StartAsync(_directory["source"], isFromStorage ? [] : forwarding))
         {
@@ -98,7 +98,7 @@ public sealed class ServerForwardingTests
 
         Directory.Move(_directory["away"], block);
         await using ServerProcess target = await StartTargetAsync(false);
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
         await Site.UntilSentAsync(source);
 
         Assert.That(
@@ -123,7 +123,7 @@ public sealed class ServerForwardingTests
         }
 
         await using ServerProcess target = await StartTargetAsync(false);
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
         await Site.UntilSentAsync(source);
 
         Assert.That(
@@ -146,7 +146,8 @@ public sealed class ServerForwardingTests
         target.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync(target, "boss", "read,write,admin"));
         string token = await CreateTokenAsync(target, "first", "write");
         Task<ServerProcess> StartAsync() => ServerProcess.StartAsync(
-            _directory["source"], "--forward-url", $"{target.Client.BaseAddress}", "--forward-token", token, "--storage-memtable-bytes", "4MiB");
+            _directory["source"], "--forward-url", $"{target.Client.BaseAddress}", "--forward-labels", "none", "--forward-token", token,
+            "--storage-memtable-bytes", "4MiB");
         ServerProcess source = await StartAsync();
         try
         {
@@ -215,7 +216,7 @@ public sealed class ServerForwardingTests
         await File.WriteAllTextAsync(_directory["login"], "");
         await using PeerProcess nginx = await PeerProcess.StartAsync(
             ClientProgram.PathOf("nginx"), port, "/ready", "-p", _directory.Path, "-c", "nginx.conf", "-e", "stderr");
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"http://127.0.0.1:{port}/tsdb");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"http://127.0.0.1:{port}/tsdb");
 
         await Site.WriteAsync(source, Site.Rounds(Site.NowNs, 20, _random));
         await Site.UntilFailsAsync(source, "HTTP status 200, but a write returns 204");
@@ -237,7 +238,7 @@ public sealed class ServerForwardingTests
         Directory.CreateDirectory(_directory["disk"]);
         using SmallDisk disk = SmallDisk.TryMount(_directory["disk"], 64) ?? throw new IgnoreException("Mounting a small disk needs root.");
         int port = PeerProcess.FreePort();
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["disk/data"], "--forward-url", $"http://127.0.0.1:{port}");
+        await using ServerProcess source = await Site.StartAsync(_directory["disk/data"], $"http://127.0.0.1:{port}");
         await Site.WriteAsync(source, Site.Rounds(Site.NowNs, 200, _random));
         await Site.UntilFailsAsync(source, "refused");
 
@@ -255,7 +256,7 @@ public sealed class ServerForwardingTests
     public async Task Forward_TargetThatWouldChangeTheData_GetsNothingAndIsReported(string option, string setting, bool isReleasedTarget)
     {
         await using ServerProcess target = await StartTargetAsync(isReleasedTarget, option, "false");
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
 
         await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
 
@@ -267,7 +268,7 @@ public sealed class ServerForwardingTests
     public async Task Forward_ReleasedTargetWithAHigherLabelLimit_IsAccepted()
     {
         await using ServerProcess target = await StartTargetAsync(isReleased: true, "--write-max-label-value-bytes", "64KiB");
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}");
 
         await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
 
@@ -281,7 +282,7 @@ public sealed class ServerForwardingTests
         await using var cluster = new ClusterHarness();
         await cluster.StartAsync(1, "--write-store-strings", "false");
         ServerProcess replica = await cluster.StartAsync(2, "--write-store-strings", "false");
-        await using ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{replica.Client.BaseAddress}");
+        await using ServerProcess source = await Site.StartAsync(_directory["source"], $"{replica.Client.BaseAddress}");
 
         await Site.WriteAsync(source, Site.Oddities(Site.NowNs, _random));
 
@@ -305,7 +306,7 @@ public sealed class ServerForwardingTests
     public async Task Forward_AfterAChangeOfTheUrl_StillReportsTheLosses()
     {
         await using (ServerProcess target = await ServerProcess.StartAsync(_directory["target"], "--storage-retention", "1d"))
-        await using (ServerProcess source = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"{target.Client.BaseAddress}"))
+        await using (ServerProcess source = await Site.StartAsync(_directory["source"], $"{target.Client.BaseAddress}"))
         {
             await Site.WriteAsync(source, "m v=1 1700000000000000123");
             await Site.UntilAsync(source, status => status.TryGetProperty("loss", out _));
@@ -313,7 +314,7 @@ public sealed class ServerForwardingTests
             await source.WaitForExitAsync();
         }
 
-        await using ServerProcess changed = await ServerProcess.StartAsync(_directory["source"], "--forward-url", $"http://127.0.0.1:{PeerProcess.FreePort()}");
+        await using ServerProcess changed = await Site.StartAsync(_directory["source"], $"http://127.0.0.1:{PeerProcess.FreePort()}");
 
         JsonElement loss = (await Site.StatusAsync(changed)).GetProperty("loss");
         Assert.That($"{loss.GetProperty("values")} {loss.GetProperty("to")}", Does.StartWith("1 2023-11-14T22:13:20.0000002"));
@@ -321,6 +322,7 @@ public sealed class ServerForwardingTests
 
     [TestCase("--forward-url http://user:hunter2@127.0.0.1:1", "must have no user, password")]
     [TestCase("--forward-url user:hunter2@central", "must start with http")]
+    [TestCase("--forward-url http://127.0.0.1:1", "needs Forward:Labels")]
     [TestCase("--forward-url http://127.0.0.1:1 --forward-labels db=a", "cannot add db")]
     [TestCase("--forward-url http://127.0.0.1:1 --forward-labels site", "site=a")]
     [TestCase("--forward-url http://127.0.0.1:1 --forward-match rate(a[1m])", "not a series selector")]

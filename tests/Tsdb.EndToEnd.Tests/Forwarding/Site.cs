@@ -40,6 +40,10 @@ internal static class Site
 
         """;
 
+    /// <summary>Starts a server that forwards without labels, so that the target's export equals its own.</summary>
+    public static Task<ServerProcess> StartAsync(string directory, string url, params string[] arguments) =>
+        ServerProcess.StartAsync(directory, ["--forward-url", url, "--forward-labels", "none", .. arguments]);
+
     public static async Task<JsonElement> StatusAsync(ServerProcess source) =>
         (await source.Client.GetFromJsonAsync<JsonElement>("/api/v1/status/forwarding")).GetProperty("data");
 

@@ -24,6 +24,18 @@ public sealed class OwedRangesTests
     }
 
     [Test]
+    public void ForwardFile_OfVersion1_KeepsItsNamesAndItsVersion()
+    {
+        string text = System.Text.Encoding.UTF8.GetString(Golden).Replace("\"version\": 2", "\"version\": 1", StringComparison.Ordinal);
+        byte[] released = System.Text.Encoding.UTF8.GetBytes($"{text[..text.LastIndexOf(':')]}: \"d03f3a9e\"\n}}\n");
+
+        var file = ForwardFile.Decode(released, "example");
+
+        Assert.That((file.KeepsNames, ForwardFile.Decode(Golden, "example").KeepsNames), Is.EqualTo((true, false)));
+        Assert.That(file.Encode(), Is.EqualTo(released));
+    }
+
+    [Test]
     public void PositionFile_WithTheOwedRangesOfThatExample_HasVersion2()
     {
         byte[] bytes = PositionFile.Encode(new Dictionary<string, SendPosition> { ["central"] = ForwardFile.Decode(Golden, "example").Position });

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Tables;
@@ -41,7 +42,10 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
 
     /// <inheritdoc/>
     public IStoredTable OpenTable(TableRequest request, Action<string> note) =>
-        new ImportedTable(database.Open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement);
+        new ImportedTable(database.Open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement)
+        {
+            IsForwardedLater = File.Exists(Path.Combine(database.Open.Options.DataDirectory, ForwardFile.Name)),
+        };
 
     /// <inheritdoc/>
     public async Task CompleteAsync() => await database.SyncAsync();

@@ -50,7 +50,7 @@ public sealed class BlockedCallerTests
         using var directory = new TemporaryDirectory();
         TimeSeriesDatabase db = await TimeSeriesDatabase.OpenAsync(directory["data"]);
         await using ServerProcess target = await ServerProcess.StartAsync(directory["target"]);
-        var forwarding = new TimeSeriesDatabaseOptions { Forward = new() { Url = target.Client.BaseAddress } };
+        var forwarding = new TimeSeriesDatabaseOptions { Forward = new() { Url = target.Client.BaseAddress, Labels = Model.Labels.LabelSet.Empty } };
         Calls calls = new(CommonCalls(db).Concat(LibraryWrites(db)).Concat(LibraryReads(db)))
         {
             [nameof(db.CompactAsync)] = () => db.CompactAsync().Wait(),
