@@ -1,5 +1,6 @@
 using System.Net;
 using NUnit.Framework.Constraints;
+using Tsdb.Client;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Forwarding;
 using Tsdb.Model.Errors;
@@ -81,6 +82,18 @@ public sealed class SeveralSitesTests
         Assert.That(
             await _center.Client.GetStringAsync("/api/v3/query_sql?db=tsdb&format=csv&q=SELECT db, site, ms FROM slow ORDER BY time"),
             Is.EqualTo("db,site,ms\nbilling,a,12.5\n,a,1.0\n"));
+    }
+
+    [Test]
+    public async Task Forward_RecordWithTheTagDb_IsReadAtTheCenter()
+    {
+        var record = new Lookup("billing", DateTimeOffset.UnixEpoch, 12.5);
+        await using TimeSeriesDatabase site = await TimeSeriesDatabase.OpenAsync(SiteDirectory, new() { Forward = Labeled("a") });
+        site.WriteRecord(record);
+        await site.WaitForwardedAsync();
+
+        await using var client = new TsdbClient(Url);
+        Assert.That(await client.ReadLatestRecordAsync<Lookup>(), Is.EqualTo(record));
     }
 
     [Test]
@@ -170,4 +183,6 @@ public sealed class SeveralSitesTests
         [.. (await Exports.OfAsync(server)).Select(line => line.Split(' ', 2)[1]).Where(row => row.StartsWith(prefix, StringComparison.Ordinal))];
 
     private ForwardOptions Labeled(string site) => new() { Url = Url, Labels = LabelSet.Of(("site", site)) };
+
+    private sealed record Lookup([property: TsdbTag] string? Db, DateTimeOffset Time, double Ms);
 }
