@@ -277,7 +277,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     private bool TryClaim(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, float total, bool isCount)
     {
         StreamId stream = _stream with { Scope = Scope };
-        NeedsSeparateSeries = context.SeparateScope is null && collisions.IsSeparate(context, point, attributeTag, series, stream, isCount ? "_count"u8 : []);
+        NeedsSeparateSeries = context.SeparateScope is null && collisions.HasMoved(context, point, attributeTag, series, stream, isCount ? "_count"u8 : []);
         if (NeedsSeparateSeries || point.IsStale)
         {
             return !NeedsSeparateSeries;

@@ -5,7 +5,7 @@ namespace Tsdb.Ingest.Otlp;
 
 /// <summary>Gives each series to one stream at a time (docs/decisions/0143). Safe for concurrent use.</summary>
 /// <remarks>
-/// A direct-mapped table of at most 20 MiB, allocated by page. Series are numbered in creation order, so a request like an earlier one reads it sequentially.
+/// A direct-mapped table of at most 24 MiB, allocated by page. Series are numbered in creation order, so a request like an earlier one reads it sequentially.
 /// Of two series in one slot the later one is tracked. The points of an owner take no lock.
 /// </remarks>
 /// <param name="shardCount">Shards of the engine.</param>
@@ -89,7 +89,7 @@ internal sealed class SeriesOwners(int shardCount)
     }
 
     /// <summary>Returns true if <see cref="Separate"/> was called, unless that has been forgotten.</summary>
-    public bool IsSeparate(SeriesHandle series, StreamId stream)
+    public bool HasMoved(SeriesHandle series, StreamId stream)
     {
         lock (_gate)
         {

@@ -40,9 +40,9 @@ internal sealed class StreamCollisions(SeriesOwners owners, SeriesCreator creato
     /// <param name="series">The series with the usual labels.</param>
     /// <param name="stream">Its stream.</param>
     /// <param name="suffix">What follows the metric's name in that series.</param>
-    public bool IsSeparate(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream, ReadOnlySpan<byte> suffix)
+    public bool HasMoved(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream, ReadOnlySpan<byte> suffix)
     {
-        if (owners.IsSeparate(series, OwnerOf(context, stream)))
+        if (owners.HasMoved(series, OwnerOf(context, stream)))
         {
             return true;
         }

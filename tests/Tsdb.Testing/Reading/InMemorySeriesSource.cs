@@ -51,7 +51,7 @@ public sealed class InMemorySeriesSource : ISeriesSource
         throw new NotSupportedException("Queries do not list label names.");
 
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("Queries do not list label values.");
+        [.. Matching(selection).Select(series => series.Labels[labelName]).Where(value => value.Length > 0).Distinct().Order(StringComparer.Ordinal)];
 
     internal ISeriesCursor Open(IReadOnlyList<InMemorySeries> series, TimeRange range)
     {
