@@ -1,4 +1,3 @@
-using Tsdb.Embedded;
 using Tsdb.InfluxQL.Syntax;
 using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
