@@ -1,7 +1,7 @@
 namespace Tsdb.Ingest.Otlp;
 
 /// <summary>The metric being read and its resource. Borrowed from the request.</summary>
-internal readonly ref struct MetricContext(ReadOnlySpan<byte> resource, MetricMessage metric, ulong node, uint? separateScope = null)
+internal readonly ref struct MetricContext(ReadOnlySpan<byte> resource, MetricMessage metric, ulong node, Separation separation = default, uint scope = 0)
 {
     /// <summary>The Resource message, which describes the sender.</summary>
     public readonly ReadOnlySpan<byte> Resource = resource;
@@ -12,9 +12,12 @@ internal readonly ref struct MetricContext(ReadOnlySpan<byte> resource, MetricMe
     /// <summary>Where the series of its points are in the <see cref="SeriesTree"/>.</summary>
     public readonly ulong Node = node;
 
-    /// <summary>The <see cref="StreamId.Scope"/>, if the points get the labels that tell their sender apart from another one; otherwise null.</summary>
-    public readonly uint? SeparateScope = separateScope;
+    /// <summary>What tells the series of its points apart from those of other senders.</summary>
+    public readonly Separation Separation = separation;
 
-    /// <summary>Returns the same metric, for points that get those labels.</summary>
-    public MetricContext Separated(ulong separateNode, uint scope) => new(Resource, Metric, separateNode, scope);
+    /// <summary>The <see cref="StreamId.Scope"/>; set only by <see cref="Separated"/>.</summary>
+    public readonly uint Scope = scope;
+
+    /// <summary>Returns the same metric, for points that get the label <c>otel_stream</c>.</summary>
+    public MetricContext Separated(ulong separateNode, Separation by, uint scopeHash) => new(Resource, Metric, separateNode, by, scopeHash);
 }

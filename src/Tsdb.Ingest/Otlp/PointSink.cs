@@ -35,12 +35,12 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     public uint Scope { get; set; }
 
     /// <summary>Set if the last point was not taken, and is to be read again as <see cref="MetricContext.Separated"/>. The caller resets it.</summary>
-    public bool NeedsSeparateSeries { get; set; }
+    public Separation NeededSeparation { get; set; }
 
     /// <summary>Begins a request of the given size.</summary>
     public void Begin(int messageBytes, SeparateSeries stored)
     {
-        (RejectedPoints, NeedsSeparateSeries) = (0, false);
+        (RejectedPoints, NeededSeparation) = (0, Separation.None);
         creator.Begin(messageBytes);
         totals.Begin();
         collisions.Begin(stored);
@@ -251,6 +251,9 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         return true;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool IsCumulative(in MetricContext context) => context.Metric.Temporality != Temporality.Delta && context.Metric.Kind != MetricKind.Gauge;
+
     // isCount is true if the series is the _count of a point that has several.
     private bool Admits(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, double total, bool isCount = false)
     {
@@ -263,7 +266,7 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
         }
 
         StreamId owner = StreamCollisions.OwnerOf(context, new StreamId(_stream.Resource, _stream.Point, Scope));
-        bool isOwner = !series.IsStored() || collisions.TryRenew(series, owner, timeMs, point.StartNs, (float)total);
+        bool isOwner = !series.IsStored() || collisions.TryRenew(series, owner, timeMs, point.StartNs, (float)total, IsCumulative(context));
         if (!isOwner && !TryClaim(context, point, attributeTag, series, (float)total, isCount))
         {
             return false;
@@ -277,22 +280,22 @@ internal sealed class PointSink(SampleSink sink, SeriesTree tree, SeriesCreator 
     private bool TryClaim(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, float total, bool isCount)
     {
         StreamId stream = _stream with { Scope = Scope };
-        NeedsSeparateSeries = context.SeparateScope is null && collisions.HasMoved(context, point, attributeTag, series, stream, isCount ? "_count"u8 : []);
-        if (NeedsSeparateSeries || point.IsStale)
+        NeededSeparation = collisions.FindSeparation(context, point, attributeTag, series, stream, isCount ? "_count"u8 : []);
+        if (NeededSeparation != Separation.None || point.IsStale)
         {
-            return !NeedsSeparateSeries;
+            return NeededSeparation == Separation.None;
         }
 
-        var claim = new StreamPoint { Stream = stream, TimeMs = point.TimeMs, StartNs = point.StartNs, Total = total };
-        SeriesFault fault = collisions.Claim(context, claim, series, out bool isSeparate);
+        var claim = new StreamPoint { Stream = stream, TimeMs = point.TimeMs, StartNs = point.StartNs, Total = total, IsCumulative = IsCumulative(context) };
+        SeriesFault fault = collisions.Claim(context, claim, series, out Separation needed);
         if (fault != SeriesFault.None)
         {
             collisions.Describe(new PointText(creator, context, point.Attributes, attributeTag), fault);
             Reject(context, point, attributeTag, fault);
         }
 
-        NeedsSeparateSeries = isSeparate;
-        return fault == SeriesFault.None && !isSeparate;
+        NeededSeparation = needed;
+        return fault == SeriesFault.None && needed == Separation.None;
     }
 
     private readonly ref struct PointText(SeriesCreator creator, MetricContext context, ReadOnlySpan<byte> attributes, uint attributeTag) : ISeriesLabels

@@ -166,7 +166,7 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
                 return false;
             }
 
-            if (points.NeedsSeparateSeries && !TryTakeSeparately(context, point))
+            if (points.NeededSeparation != Separation.None && !TryTakeSeparately(context, point))
             {
                 return false;
             }
@@ -188,9 +188,16 @@ internal sealed class RequestReader(PointSink points, SampleSink sink, OtlpOptio
     [MethodImpl(MethodImplOptions.NoInlining)] // its context would enlarge the frame of the loop over all points
     private bool TryTakeSeparately(in MetricContext context, ReadOnlySpan<byte> point)
     {
-        points.NeedsSeparateSeries = false;
-        ulong node = points.Node(BitConverter.GetBytes(points.Scope), context.Node + SeparateSibling, out _);
-        return TryTakePoint(context.Separated(node, points.Scope), point);
+        // The series of the machine can be in use too, by another of its processes.
+        bool isRead = true;
+        while (isRead && points.NeededSeparation is not Separation.None and var by)
+        {
+            points.NeededSeparation = Separation.None;
+            ulong node = points.Node(BitConverter.GetBytes(((ulong)by << 32) | points.Scope), context.Node + SeparateSibling, out _);
+            isRead = TryTakePoint(context.Separated(node, by, points.Scope), point);
+        }
+
+        return isRead;
     }
 
     private bool TryRejectPoints(in MetricContext context, SeriesFault fault)

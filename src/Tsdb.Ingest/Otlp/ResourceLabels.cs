@@ -24,7 +24,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
     /// <summary>The <see cref="StreamId.Resource"/> of the resource read last.</summary>
     public uint Hash { get; private set; }
 
-    /// <summary>A hash of the attributes that name the host or the container.</summary>
+    /// <summary>A hash of the attributes that name the host or the pod, or else the container. Stored series depend on it.</summary>
     public uint MachineHash { get; private set; }
 
     /// <summary>True if its attributes are too many or too large.</summary>
@@ -58,7 +58,7 @@ internal sealed class ResourceLabels(OtlpOptions options)
         _job = service is null || serviceNamespace is null ? service : [.. serviceNamespace, (byte)'/', .. service];
         _instance = Find("service.instance.id"u8);
         Hash = ((uint)AttributeReader.Hash(_attributes, seed: 0) << 1) | (_job is null && _instance is null ? 0u : 1);
-        MachineHash = (uint)AttributeReader.Hash([.. _attributes.Where(static attribute => NamesMachine(attribute.Name))], seed: 0);
+        MachineHash = HashMachine(_attributes);
         _labels.Clear();
         foreach ((byte[] name, byte[] value) in _attributes)
         {
@@ -84,9 +84,10 @@ internal sealed class ResourceLabels(OtlpOptions options)
     }
 
     /// <summary>Adds the labels that tell a sender apart from another one with the same series. The host's name is there for people to read.</summary>
-    public void AddSenderTo(LabelList labels, uint scope)
+    public void AddSenderTo(LabelList labels, Separation by, uint scope)
     {
-        labels.Set(Encoding.UTF8.GetBytes(SeparateSeries.Label), Encoding.UTF8.GetBytes(new StreamId(Hash, Point: 0, scope).Sender));
+        string value = by == Separation.Machine ? SeparateSeries.NameOf(MachineHash) : new StreamId(Hash, Point: 0, scope).Sender;
+        labels.Set(Encoding.UTF8.GetBytes(SeparateSeries.Label), Encoding.UTF8.GetBytes(value));
         if (Find("host.name"u8) is { } host)
         {
             labels.AddIfAbsent(LabelOf([.. "host.name"u8]), host);
@@ -117,7 +118,15 @@ internal sealed class ResourceLabels(OtlpOptions options)
         name.SequenceEqual("service.name"u8) || name.SequenceEqual("service.namespace"u8) || name.SequenceEqual("service.instance.id"u8);
 
     private static bool NamesMachine(ReadOnlySpan<byte> name) =>
-        name.SequenceEqual("host.name"u8) || name.SequenceEqual("host.id"u8) || name.SequenceEqual("k8s.pod.name"u8) || name.SequenceEqual("container.id"u8);
+        name.SequenceEqual("host.name"u8) || name.SequenceEqual("host.id"u8) || name.SequenceEqual("k8s.pod.name"u8);
+
+    // A container gets a new id when its pod restarts it, so the id counts only if nothing else names the machine.
+    private static uint HashMachine(IReadOnlyList<(byte[] Name, byte[] Value)> attributes)
+    {
+        bool isNamed = attributes.Any(static attribute => NamesMachine(attribute.Name));
+        return (uint)AttributeReader.Hash(
+            [.. attributes.Where(attribute => isNamed ? NamesMachine(attribute.Name) : "container.id"u8.SequenceEqual(attribute.Name))], seed: 0);
+    }
 
     private void AddIdentity(LabelList labels)
     {

@@ -17,7 +17,7 @@ namespace Tsdb.Ingest.Otlp;
 /// <param name="time">The clock.</param>
 internal sealed class SeparateSeries(ISeriesSource source, TenantId tenant, TimeProvider time)
 {
-    /// <summary>The label whose value is the <see cref="StreamId.Sender"/>.</summary>
+    /// <summary>The label whose value is the <see cref="StreamId.Sender"/>, or the <see cref="NameOf"/> a machine.</summary>
     public const string Label = "otel_stream";
 
     private const long LookbackMs = 24 * 60 * 60 * 1000;
@@ -28,6 +28,9 @@ internal sealed class SeparateSeries(ISeriesSource source, TenantId tenant, Time
     private readonly ConcurrentDictionary<string, bool> _senders = [];
     private readonly Lock _gate = new(); // a request must not pass the first listing
     private long? _listedAt;
+
+    /// <summary>Returns the value of the label for a <see cref="ResourceLabels.MachineHash"/>.</summary>
+    public static string NameOf(uint machine) => $"{machine:x8}";
 
     /// <summary>Notes that a sender has a separate series.</summary>
     public void Add(string sender) => _senders.TryAdd(sender, true);

@@ -76,9 +76,9 @@ internal sealed class SeriesCreator(SampleSink sink, LabelChecker checker, Delta
 
         _resource.AddTo(_labels);
         _scope.AddTo(_labels);
-        if (context.SeparateScope is { } scope)
+        if (context.Separation != Separation.None)
         {
-            _resource.AddSenderTo(_labels, scope);
+            _resource.AddSenderTo(_labels, context.Separation, context.Scope);
         }
 
         _labelBudget -= _labels.SizeBytes;

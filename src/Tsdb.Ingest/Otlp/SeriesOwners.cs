@@ -18,12 +18,12 @@ internal sealed class SeriesOwners(int shardCount)
     private readonly Slot[]?[] _pages = new Slot[1 << (SlotBits - PageBits)][];
     private readonly Lock _gate = new();
 
-    // The streams that have lost a series to another one; true for those that have a series of their own instead.
-    private readonly Dictionary<(SeriesHandle Series, StreamId Stream), bool> _rivals = [];
+    // The streams that have lost a series to another one, each with the separate series that it has instead, if any.
+    private readonly Dictionary<(SeriesHandle Series, StreamId Stream), Separation> _rivals = [];
 
     /// <summary>Records a data point if its stream already owns the series, as it does for nearly all points; otherwise call <see cref="TryClaim"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total)
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total, bool isCumulative)
     {
         uint index = IndexOf(series);
         if (_pages[index >> PageBits] is not { } page)
@@ -33,6 +33,11 @@ internal sealed class SeriesOwners(int shardCount)
 
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
         if (slot.Tag != TagOf(series) || slot.Owner.Stream != stream)
+        {
+            return false;
+        }
+
+        if (startNs != slot.Owner.StartNs && isCumulative && IsReplica(slot.Owner, timeMs, startNs, total))
         {
             return false;
         }
@@ -49,16 +54,22 @@ internal sealed class SeriesOwners(int shardCount)
     /// <param name="series">The series.</param>
     /// <param name="point">The point.</param>
     /// <param name="hasService">True if its resource names a service.</param>
-    /// <param name="other">The other stream.</param>
-    public bool TryClaim(SeriesHandle series, in StreamPoint point, bool hasService, out StreamId other)
+    /// <param name="other">The latest point of the other stream.</param>
+    public bool TryClaim(SeriesHandle series, in StreamPoint point, bool hasService, out StreamPoint other)
     {
         uint index = IndexOf(series);
         Slot[] page = _pages[index >> PageBits] ?? LazyInitializer.EnsureInitialized(ref _pages[index >> PageBits], static () => new Slot[1 << PageBits]);
         ref Slot slot = ref page[index & ((1 << PageBits) - 1)];
         lock (_gate)
         {
-            other = slot.Owner.Stream;
-            if (slot.Tag != TagOf(series) || other == point.Stream)
+            other = slot.Owner;
+            bool isTracked = slot.Tag == TagOf(series);
+            if (isTracked && other.Stream == point.Stream && point.IsReplicaOf(other))
+            {
+                return false;
+            }
+
+            if (!isTracked || other.Stream == point.Stream)
             {
                 slot = new Slot { Tag = TagOf(series), Owner = point };
                 return true;
@@ -71,7 +82,7 @@ internal sealed class SeriesOwners(int shardCount)
 
             if (point.TimeMs > slot.Owner.TimeMs)
             {
-                AddRival(series, other, isSeparate: false);
+                AddRival(series, other.Stream, Separation.None);
                 slot.Owner = point;
             }
 
@@ -80,16 +91,16 @@ internal sealed class SeriesOwners(int shardCount)
     }
 
     /// <summary>Records that a stream has its own series in place of this one.</summary>
-    public void Separate(SeriesHandle series, StreamId stream)
+    public void Separate(SeriesHandle series, StreamId stream, Separation by)
     {
         lock (_gate)
         {
-            AddRival(series, stream, isSeparate: true);
+            AddRival(series, stream, by);
         }
     }
 
-    /// <summary>Returns true if <see cref="Separate"/> was called, unless that has been forgotten.</summary>
-    public bool HasMoved(SeriesHandle series, StreamId stream)
+    /// <summary>Returns what <see cref="Separate"/> recorded, unless that has been forgotten.</summary>
+    public Separation SeparationOf(SeriesHandle series, StreamId stream)
     {
         lock (_gate)
         {
@@ -97,18 +108,22 @@ internal sealed class SeriesOwners(int shardCount)
         }
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)] // start times rarely change
+    private static bool IsReplica(in StreamPoint owner, long timeMs, ulong startNs, float total) =>
+        new StreamPoint { TimeMs = timeMs, StartNs = startNs, Total = total, IsCumulative = true }.IsReplicaOf(owner);
+
     private static uint TagOf(SeriesHandle series) => series.Series.Value + 1; // 0 is an empty slot
 
     private uint IndexOf(SeriesHandle series) => unchecked((series.Series.Value * (uint)shardCount) + series.Shard) & ((1 << SlotBits) - 1);
 
-    private void AddRival(SeriesHandle series, StreamId stream, bool isSeparate)
+    private void AddRival(SeriesHandle series, StreamId stream, Separation by)
     {
         if (_rivals.Count == MaxRivals)
         {
             _rivals.Clear(); // the separate series are found again in storage
         }
 
-        _rivals[(series, stream)] = isSeparate;
+        _rivals[(series, stream)] = by;
     }
 
     private struct Slot

@@ -30,71 +30,88 @@ internal sealed class StreamCollisions(SeriesOwners owners, SeriesCreator creato
 
     /// <inheritdoc cref="SeriesOwners.TryRenew"/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total) =>
-        owners.TryRenew(series, stream, timeMs, startNs, total);
+    public bool TryRenew(SeriesHandle series, in StreamId stream, long timeMs, ulong startNs, float total, bool isCumulative) =>
+        owners.TryRenew(series, stream, timeMs, startNs, total, isCumulative);
 
-    /// <summary>Returns true if a point's stream already has a series of its own, in place of the one with the usual labels.</summary>
+    /// <summary>Returns the separate series that a point's stream or its machine already has in place of a series; None if there is none.</summary>
     /// <param name="context">Its metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="attributeTag">The tag of its attributes.</param>
-    /// <param name="series">The series with the usual labels.</param>
+    /// <param name="series">The series that the point would be stored in.</param>
     /// <param name="stream">Its stream.</param>
     /// <param name="suffix">What follows the metric's name in that series.</param>
-    public bool HasMoved(in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream, ReadOnlySpan<byte> suffix)
+    public Separation FindSeparation(
+        in MetricContext context, in PointFields point, uint attributeTag, SeriesHandle series, StreamId stream, ReadOnlySpan<byte> suffix)
     {
-        if (owners.HasMoved(series, OwnerOf(context, stream)))
+        Separation known = owners.SeparationOf(series, OwnerOf(context, stream));
+        if (known > context.Separation)
         {
-            return true;
+            return known;
+        }
+
+        if (context.Separation != Separation.None)
+        {
+            return Separation.None; // the stored series were searched before the stream came here
         }
 
         StreamId sender = stream with { Point = 0 };
         if (_found?.Sender != sender)
         {
-            _found = (sender, _stored!.Of(sender.Sender, point.TimeMs));
+            string machine = SeparateSeries.NameOf(creator.MachineOf(context));
+            _found = (sender, [.. _stored!.Of(sender.Sender, point.TimeMs), .. _stored.Of(machine, point.TimeMs)]);
         }
 
         HashSet<LabelSet> stored = _found.Value.Series;
-        bool isStored = stored.Count > 0
-            && creator.TryBegin(context.Separated(context.Node, stream.Scope), point.Attributes, attributeTag)
-            && creator.BuildLabels(suffix, [], "", out ReadOnlySpan<byte> labels) == SeriesFault.None
-            && sink.Relabel(ref labels) == SeriesFault.None
-            && stored.Contains(LabelSet.FromTrusted(labels));
-        if (isStored)
+        foreach (Separation by in (ReadOnlySpan<Separation>)[Separation.Sender, Separation.Machine])
         {
-            owners.Separate(series, OwnerOf(context, stream));
+            bool isStored = stored.Count > 0
+                && creator.TryBegin(context.Separated(context.Node, by, stream.Scope), point.Attributes, attributeTag)
+                && creator.BuildLabels(suffix, [], "", out ReadOnlySpan<byte> labels) == SeriesFault.None
+                && sink.Relabel(ref labels) == SeriesFault.None
+                && stored.Contains(LabelSet.FromTrusted(labels));
+            if (isStored)
+            {
+                owners.Separate(series, OwnerOf(context, stream), by);
+                return by;
+            }
         }
 
-        return isStored;
+        return Separation.None;
     }
 
     /// <summary>Claims a series for a point. Returns the fault to reject it for, if another stream is writing there and no label tells them apart.</summary>
     /// <param name="context">Its metric.</param>
     /// <param name="point">The point.</param>
     /// <param name="series">Its series.</param>
-    /// <param name="isSeparate">True if the point needs a series of its own instead.</param>
-    public SeriesFault Claim(in MetricContext context, StreamPoint point, SeriesHandle series, out bool isSeparate)
+    /// <param name="needed">The separate series that the point needs instead, if any.</param>
+    public SeriesFault Claim(in MetricContext context, StreamPoint point, SeriesHandle series, out Separation needed)
     {
         StreamId stream = point.Stream;
         (point.Stream, point.Machine) = (OwnerOf(context, stream), creator.MachineOf(context));
-        isSeparate = false;
-        if (owners.TryClaim(series, point, stream.HasService, out StreamId other))
+        needed = Separation.None;
+        if (owners.TryClaim(series, point, stream.HasService, out StreamPoint other))
         {
             return SeriesFault.None;
         }
 
-        if (point.Stream.Resource == other.Resource && point.Stream.Scope == other.Scope)
+        if (point.Stream == other.Stream)
+        {
+            return SeriesFault.ReplicaCollision;
+        }
+
+        if (point.Stream.Resource == other.Stream.Resource && point.Stream.Scope == other.Stream.Scope)
         {
             return SeriesFault.NameCollision;
         }
 
-        if (context.SeparateScope is not null)
+        if (context.Separation == Separation.Sender)
         {
             return SeriesFault.SenderCollision;
         }
 
-        owners.Separate(series, point.Stream);
-        _stored!.Add(stream.Sender);
-        isSeparate = true;
+        needed = context.Separation == Separation.None && point.Machine != other.Machine ? Separation.Machine : Separation.Sender;
+        owners.Separate(series, point.Stream, needed);
+        _stored!.Add(needed == Separation.Machine ? SeparateSeries.NameOf(point.Machine) : stream.Sender);
         return SeriesFault.None;
     }
 

@@ -22,6 +22,9 @@ internal struct StreamPoint
     /// <summary>See <see cref="ResourceLabels.MachineHash"/>.</summary>
     public uint Machine;
 
+    /// <summary>True if the value covers all the time since the start, which therefore stays the same while the sender runs.</summary>
+    public bool IsCumulative;
+
     // Senders state an unknown start as the time of the point, or as that of its collection.
     private readonly long StartMs => (long)(StartNs / 1_000_000) is var startMs && TimeMs - startMs >= SameExportMs ? startMs : 0;
 
@@ -45,13 +48,39 @@ internal struct StreamPoint
             return true;
         }
 
-        // In a rolling deployment, the new process starts shortly before the last export of the old one.
-        if (StartMs > 0 && owner.StartMs > 0 && Math.Abs(StartMs - owner.StartMs) > SameStartMs)
+        if (HasOtherStartThan(owner))
         {
-            return StartMs < owner.StartMs || StartMs < owner.TimeMs - RolloutMs;
+            return !MayReplace(owner);
         }
 
         // A lower total reads as a reset, which is harmless. Another machine's 1,000,000 after a 5 would read as an increase.
         return isOtherMachine && Total > owner.Total;
     }
+
+    /// <summary>Returns true if this point and the latest one of the same stream come from two running processes that have equal resources.</summary>
+    public readonly bool IsReplicaOf(in StreamPoint owner)
+    {
+        bool hasTwoStarts = IsCumulative && StartMs > 0 && owner.StartMs > 0 && StartNs != owner.StartNs;
+        bool hasOwnerEnded = TimeMs - owner.TimeMs > RolloutMs;
+
+        // A start time can be off by seconds, so a shorter overlap may be that of a restart.
+        long overlapMs = Math.Min(TimeMs, owner.TimeMs) - Math.Max(StartMs, owner.StartMs);
+        if (!hasTwoStarts || hasOwnerEnded || overlapMs <= SameStartMs)
+        {
+            return false;
+        }
+
+        if (HasOtherStartThan(owner))
+        {
+            return !MayReplace(owner);
+        }
+
+        // Replicas that started together look like one sender whose start drifts, but the total of one sender does not fall.
+        return (TimeMs >= owner.TimeMs && Total < owner.Total) || (TimeMs <= owner.TimeMs && Total > owner.Total);
+    }
+
+    private readonly bool HasOtherStartThan(in StreamPoint owner) => StartMs > 0 && owner.StartMs > 0 && Math.Abs(StartMs - owner.StartMs) > SameStartMs;
+
+    // In a rolling deployment, the new process starts shortly before the last export of the old one.
+    private readonly bool MayReplace(in StreamPoint owner) => StartMs >= owner.StartMs && StartMs >= owner.TimeMs - RolloutMs;
 }

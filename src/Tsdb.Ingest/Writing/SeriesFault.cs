@@ -29,6 +29,7 @@ internal enum SeriesFault : byte
     AttributesTooLarge,
     TooManyLabelBytes,
     SenderCollision,
+    ReplicaCollision,
     NameCollision,
     MissingTime,
     InvalidDelta,

@@ -41,6 +41,8 @@ internal static class SeriesFaultText
             "send smaller requests or promote fewer attributes",
         SeriesFault.SenderCollision =>
             "different resources or scopes map to this series, because relabeling drops the label otel_stream that tells them apart: keep that label",
+        SeriesFault.ReplicaCollision =>
+            "two senders with equal resources and different start times write to this series: give each its own service.instance.id",
         SeriesFault.NameCollision =>
             "metrics that differ in name, unit, type, temporality or attributes map to this series: rename one, or keep names unescaped (setting " +
             "Otlp:TranslationStrategy); the resource overrides the attributes job and instance (setting Otlp:KeepCollidingAttributes)",
