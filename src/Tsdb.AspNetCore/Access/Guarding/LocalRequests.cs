@@ -47,7 +47,8 @@ internal static class LocalRequests
         }
 
         // Later releases only remove the Connection header. Browsers always send one, so an operator who opens the published page learns of the problem.
-        bool isFromBrowser = request.Headers.AcceptLanguage.Count > 0 && HasBrowserAgent(request);
+        bool hasBrowserHeader = request.Headers.AcceptLanguage.Count > 0 || request.Headers.ContainsKey("Sec-Fetch-Site");
+        bool isFromBrowser = hasBrowserHeader && HasBrowserAgent(request);
         bool lacksConnection = HttpProtocol.IsHttp11(request.Protocol) && request.Headers.Connection.Count == 0;
         return isFromBrowser && lacksConnection ? "it is a browser's request whose Connection header has been removed" : null;
     }
