@@ -133,6 +133,16 @@ public sealed class RoundTripTests
         Assert.That(await ExportAsync("rounded", "--start", "800000", "--end", "810000"), Is.EqualTo(1));
     }
 
+    [TestCase("csv", ExpectedResult = 1)]
+    [TestCase("victoriametrics", ExpectedResult = 1)]
+    [TestCase("json", ExpectedResult = 0)]
+    public async Task<int> Series_RowsANanosecondApart_ExitsWith1IfTheFormatHasMilliseconds(string format)
+    {
+        await PostAsync("/write?db=close&precision=ns", "event v=1 900000000000001\nevent v=2 900000000000002");
+
+        return await ExportAsync("close", "--format", format, "--start", "900000", "--end", "900001");
+    }
+
     [Test]
     public async Task Series_WideIntegerThatWasOverwritten_StaysOverwritten()
     {

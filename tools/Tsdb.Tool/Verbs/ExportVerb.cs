@@ -108,7 +108,8 @@ internal static class ExportVerb
                 return 1;
             }
 
-            bool losesTables = needsTables && typed.Counts.ChangesTables();
+            bool movesRows = request.HasTyped && omitted.TruncatedTimestamps > 0; // they could merge, or part from their strings
+            bool losesTables = needsTables && (movesRows || typed.Counts.ChangesTables());
             return Report([.. omitted.Describe(), .. typed.Sentences], omitted.LosesValues() || losesTables);
         });
         return command;
