@@ -33,6 +33,7 @@ public sealed class DataParameterTests
         ];
 
         Assert.That(requests, Has.Length.GreaterThan(1000));
+        _server.AllowFirstToken();
         foreach ((string method, string path, string name, bool isAdmin) in requests)
         {
             using var request = new HttpRequestMessage(new HttpMethod(method), $"{path}?{name}=1");

@@ -172,7 +172,7 @@ public sealed class ResultCacheTests
     }
 
     [Test]
-    public async Task Range_BlockExcludedAfterCaching_Warns()
+    public async Task Range_BlockExcludedAfterCaching_Fails()
     {
         await _harness.Engine.CompactAsync(CancellationToken.None);
         var queries = new CachedQueries(_harness.Engine);
@@ -182,9 +182,7 @@ public sealed class ResultCacheTests
         _disk.DeleteFile(Path.Combine("/data/blocks", block, "meta.json"));
         await _harness.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
 
-        using QueryResult result = queries.Engine.Range("m", 0, Steps * StepMs, StepMs);
-
-        Assert.That(result.Warnings, Is.Not.Empty);
+        Assert.That(() => queries.Engine.Range("m", 0, Steps * StepMs, StepMs), Throws.TypeOf<CorruptionException>());
         Assert.That(queries.Engine.CacheStatistics.HeldBytes, Is.Zero);
     }
 

@@ -19,7 +19,9 @@ public sealed class PolicyRetentionTests
     private const long HourNs = 3600 * Timestamps.NsPerSecond;
 
     private static readonly (string, string)[][] Series = [[("db", "a")], [("db", "a"), ("__rp__", "short")], [("db", "b")], []];
-    private static readonly StorageOptions Enforcing = new() { EnforceRetentionPolicies = true, RetentionGrace = TimeSpan.Zero };
+
+    // In an older directory, the series without a label are not those of one database, so that no policy expires them.
+    private static readonly StorageOptions Enforcing = new() { EnforceRetentionPolicies = true, RetentionGrace = TimeSpan.Zero, UnifiesDefaultWhenNew = false };
 
     private static FakeTimeProvider Clock => new(DateTimeOffset.UnixEpoch.AddHours(100));
 
