@@ -207,7 +207,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         Dictionary<string, BoundValue>? values = ParameterValues.Bind(parameters);
         if (InfluxStatements.MayDelete(query))
         {
-            _records.ReleaseAll(); // beforehand, because a request that fails may have deleted too
+            _records.Release(InfluxStatements.ScopeOf(query)); // beforehand, because a request that fails may have deleted too
         }
 
         return ReadAsync(
@@ -264,7 +264,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ApiArguments.CheckRange(start, end);
         ObjectDisposedException.ThrowIf(_isClosing, this);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
-        _records.ReleaseAll();
+        _records.Release(PromRequests.ScopeOf(selector, start, end));
         ApiResponse response = await _connection.SendAsync(_requests.Delete(selector, start, end), cancellationToken).ConfigureAwait(false);
         if (response.Status != HttpStatusCode.NoContent)
         {

@@ -9,6 +9,7 @@ using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Records;
@@ -204,7 +205,16 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         await TryLearnTagsAsync(repeats: false, cancellationToken).ConfigureAwait(false);
         await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
-        Records.ReleaseAll();
+        string[]?[] metrics = [.. selectors.Select(MetricsOf)];
+        Records.Release(new DeletionScope(range, metrics.Contains(null) ? null : [.. metrics.SelectMany(names => names!)]));
+
+        // Null if the selector does not list its metrics.
+        static string[]? MetricsOf(IReadOnlyList<LabelMatcher> selector) => selector.FirstOrDefault(matcher => matcher.Name == LabelNames.MetricName) switch
+        {
+            { Type: Model.Matching.MatchType.Equal } only => [only.Value],
+            { Type: Model.Matching.MatchType.Matches, Pattern.Values: { } names } => [.. names.Select(name => System.Text.Encoding.UTF8.GetString(name))],
+            _ => null,
+        };
     }
 
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Operations;
 
 namespace Tsdb.Client.DependencyInjection;
 
@@ -25,6 +26,7 @@ internal sealed class ClientLifetime(TsdbClient client) : IHostedLifecycleServic
         catch (TsdbException)
         {
             // The client has logged the loss, which may be days old. An exception would turn the shutdown into a crash.
+            ExitSync.FailProcess();
         }
     }
 }

@@ -4,6 +4,7 @@ using Tsdb.Client.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Map = System.Collections.Generic.Dictionary<string, object?>;
 
 namespace Tsdb.Client.Reading;
@@ -23,6 +24,10 @@ internal static partial class InfluxStatements
 
     /// <summary>Returns true if a text has the first words of a deletion. The client has no parser, and the response does not tell.</summary>
     public static bool MayDelete(string query) => Deletion().IsMatch(query);
+
+    /// <summary>Returns what a text may delete: one measurement if it is a single statement that plainly names one, and otherwise everything.</summary>
+    public static DeletionScope ScopeOf(string query) =>
+        PlainDeletion().Match(query) is { Success: true } plain ? new DeletionScope(TimeRange.All, [plain.Groups["name"].Value]) : DeletionScope.All;
 
     /// <summary>Reads a response body, and puts the client's own warnings first.</summary>
     /// <exception cref="TsdbRequestException">A statement failed.</exception>
@@ -49,6 +54,11 @@ internal static partial class InfluxStatements
 
     [GeneratedRegex(@"\b(DELETE\s+(FROM|WHERE)|DROP\s+(SERIES|MEASUREMENT|DATABASE|RETENTION))\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Deletion();
+
+    [GeneratedRegex(
+        @"^\s*(DELETE\s+FROM|DROP\s+SERIES\s+FROM|DROP\s+MEASUREMENT)\s+((?<name>\w+)|""(?<name>[^""\\]+)"")(\s+WHERE\s[^;]*)?;?\s*$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex PlainDeletion();
 
     private static Map[] Statements(byte[] body)
     {

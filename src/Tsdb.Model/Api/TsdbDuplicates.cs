@@ -9,7 +9,7 @@ public enum TsdbDuplicates
     /// <summary>The call ends at that record with a <see cref="TsdbRecordException"/>. A record that only repeats one of an earlier call is accepted.</summary>
     Reject,
 
-    /// <summary>It gets the next free nanosecond. A batch that is written again gets the same times, so it can be repeated.</summary>
+    /// <summary>It gets the next free nanosecond, even if its fields are equal. Only a call that failed can be repeated without adding rows.</summary>
     Keep,
 
     /// <summary>Its fields replace those of the earlier record.</summary>

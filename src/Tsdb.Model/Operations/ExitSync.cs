@@ -24,6 +24,10 @@ internal sealed class ExitSync : IDisposable
         }
     }
 
+    /// <summary>Turns an exit code of 0 into 1, for a loss that no caller can be told of.</summary>
+    /// <remarks>That happens at the exit, because the result of <c>Main</c> would replace a code that is set earlier.</remarks>
+    public static void FailProcess() => AppDomain.CurrentDomain.ProcessExit += static (_, _) => SetFailure();
+
     /// <summary>Ends the registration, so that nothing refers to the database or client. Idempotent.</summary>
     public void Dispose()
     {
@@ -35,6 +39,8 @@ internal sealed class ExitSync : IDisposable
             }
         }
     }
+
+    private static void SetFailure() => Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
 
     // The exiting thread only waits, so that a lock or a disk that hangs cannot hold it beyond the limit.
     private static void SyncAll(object? sender, EventArgs arguments)
@@ -52,7 +58,7 @@ internal sealed class ExitSync : IDisposable
             // A logger may have been disposed by now, or may write from a thread that does not run again.
             string reason = sync.Exception?.InnerException?.Message ?? $"They were not stored within {Limit.TotalSeconds} s.";
             Console.Error.WriteLine($"tsdb: The process exits, and writes to {each._subject} may be lost. {reason}");
-            Environment.ExitCode = Environment.ExitCode == 0 ? 1 : Environment.ExitCode;
+            SetFailure();
         }
     }
 }

@@ -23,6 +23,7 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private ArrayBufferWriter<byte> _inFlight = new();
     private Task _storing = Task.CompletedTask;
     private CancellationToken _abandoned;
+    private KeptRecords? _kept;
     private int _openCount;
 
     /// <summary>True if the sink takes <see cref="RecordRow"/>s, and not line protocol.</summary>
@@ -30,6 +31,19 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
 
     /// <summary>Completes when all records are stored. If it fails or is canceled, the records that it has taken are stored first.</summary>
     public async Task WriteAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await WriteAllAsync(records, cancellationToken).ConfigureAwait(false);
+        }
+        catch when (_kept is not null)
+        {
+            guard.AddFailedCall(_kept);
+            throw;
+        }
+    }
+
+    private async Task WriteAllAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(records);
         DuplicateGuard.Checked(options.Duplicates, nameof(options));
@@ -127,22 +141,43 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
     }
 
-    // Two equal records of one call are two events. An equal record of an earlier call is the same one, so that a call can be repeated.
     private bool TryPlace(RecordLine line)
     {
         (ulong series, long timeNs) = (DuplicateGuard.SeriesOf(line, database), line.TimestampNs);
-        if (line.Duplicates != TsdbDuplicates.Keep)
+        if (line.Duplicates == TsdbDuplicates.Keep)
         {
-            bool isFree = line.Duplicates == TsdbDuplicates.Overwrite || _ownPoints.Take(series, timeNs, PointUse.Whole) == timeNs;
-            return isFree && guard.TryClaim(line, database, series, out _);
+            Keep(line, series);
+            return true;
         }
 
+        // Two equal records of one call are two readings. An equal record of an earlier call is the same one, so that a call can be repeated.
+        bool isFree = line.Duplicates == TsdbDuplicates.Overwrite || _ownPoints.Take(series, timeNs, PointUse.Whole) == timeNs;
+        return isFree && guard.TryClaim(line, database, series, out _);
+    }
+
+    // Each record is an event of its own, unless its call repeats one that failed.
+    private void Keep(RecordLine line, ulong series)
+    {
+        ulong record = DuplicateGuard.IdentityOf(line, series);
+        _kept ??= guard.StartCall(record);
+        if (_kept.TryRepeat(record, out long earlierNs))
+        {
+            line.MoveTo(earlierNs);
+            _ownPoints.Set(series, earlierNs, PointUse.Whole);
+            guard.TryClaim(line, database, series, out _);
+            return;
+        }
+
+        // The time must be free in both: the guard knows other calls, but has a shorter memory.
+        long ownNs = _ownPoints.Take(series, line.TimestampNs, PointUse.Whole);
         do
         {
-            line.MoveTo(_ownPoints.Take(series, timeNs, PointUse.Whole));
+            line.MoveTo(ownNs);
+            guard.MoveToFreeTime(line, database, series);
+            ownNs = line.TimestampNs == ownNs ? ownNs : _ownPoints.Take(series, line.TimestampNs, PointUse.Whole);
         }
-        while (!guard.TryClaim(line, database, series, out _));
-        return true;
+        while (line.TimestampNs != ownNs);
+        _kept.Add(record, ownNs);
     }
 
     private static string StoppedAt(long index) => $"The record at index {index} was rejected, and only those before it were written.";

@@ -11,14 +11,19 @@ namespace Tsdb.Model.Records;
 internal sealed class DuplicateGuard
 {
     private const int ComparedRecords = 100_000;
+    private const int MaxDeletions = 1000;
+    private const int MaxFailedCalls = 1000;
 
     private readonly Lock _gate = new(); // guards all fields
     private readonly RecentPoints _points = new(ComparedRecords);
     private readonly Dictionary<Table, Type> _namingTypes = [];
+    private readonly List<(ulong Era, DeletionScope Scope)> _deletions = []; // each with the era that it ended, the oldest first
+    private readonly List<KeptRecords> _failedCalls = []; // the oldest first
     private (string? Database, Type? Type) _lastNaming;
 
-    // Each point has the number of its era in place of the bits of its fields. One of an earlier era may have been deleted.
+    // Each point has the number of its era in place of the bits of its fields. Each deletion ends an era.
     private ulong _era = 1;
+    private ulong _releasedEra; // any point up to this era may have been deleted
 
     /// <exception cref="ArgumentException">The value is not defined.</exception>
     public static TsdbDuplicates Checked(TsdbDuplicates duplicates, string parameter) => duplicates is >= TsdbDuplicates.Reject and <= TsdbDuplicates.Overwrite
@@ -35,6 +40,9 @@ internal sealed class DuplicateGuard
     };
 
     public static ulong SeriesOf(RecordLine line, string database) => Hash(line.SeriesKey, Hash(MemoryMarshal.AsBytes(database.AsSpan()), 0));
+
+    /// <summary>Returns a hash of the series, time and fields of a line.</summary>
+    public static ulong IdentityOf(RecordLine line, ulong series) => Hash(line.Fields, series + (ulong)line.TimestampNs);
 
     /// <summary>Passes a single record to <paramref name="store"/>. One that is kept beside another moves to a later nanosecond first.</summary>
     /// <exception cref="ArgumentException">Another type has the same name.</exception>
@@ -68,7 +76,7 @@ internal sealed class DuplicateGuard
         }
     }
 
-    /// <summary>Claims the time of a line. Returns false if a different record has it, unless the line may overwrite that.</summary>
+    /// <summary>Claims the time of a line. Returns false if a different record has it, and the line rejects duplicates.</summary>
     /// <exception cref="ArgumentException">Another type has the same name.</exception>
     public bool TryClaim(RecordLine line, string database, ulong series, out PointUse replaced)
     {
@@ -77,10 +85,8 @@ internal sealed class DuplicateGuard
         {
             ClaimMeasurement(line, database);
             replaced = _points.Find(series, line.TimestampNs);
-
-            // A line that is kept only moves on, so it also avoids a record that may have been deleted.
-            bool isTaken = line.Duplicates == TsdbDuplicates.Keep ? replaced.Fields != 0 : replaced.Fields == _era;
-            if (isTaken && replaced.Content != content && line.Duplicates != TsdbDuplicates.Overwrite)
+            bool differs = replaced.Fields > _releasedEra && replaced.Content != content;
+            if (differs && line.Duplicates == TsdbDuplicates.Reject && !MayBeDeleted(line, replaced.Fields))
             {
                 return false;
             }
@@ -90,12 +96,64 @@ internal sealed class DuplicateGuard
         }
     }
 
+    /// <summary>Claims the first free time at or after that of a line, and moves the line there. It also avoids records that may be deleted.</summary>
+    /// <exception cref="ArgumentException">Another type has the same name.</exception>
+    public void MoveToFreeTime(RecordLine line, string database, ulong series)
+    {
+        ulong content = Hash(line.Fields, 0);
+        lock (_gate)
+        {
+            ClaimMeasurement(line, database);
+            line.MoveTo(_points.Take(series, line.TimestampNs, new PointUse(_era, content)));
+        }
+    }
+
     /// <summary>Lets records replace those so far, because some of these have been deleted, or were never stored.</summary>
-    public void ReleaseAll()
+    public void ReleaseAll() => Release(DeletionScope.All);
+
+    /// <summary>Lets records replace those so far that a deletion may have removed.</summary>
+    public void Release(DeletionScope scope)
     {
         lock (_gate)
         {
-            _era++;
+            _deletions.Add((_era++, scope));
+            if (_deletions.Count > MaxDeletions)
+            {
+                _releasedEra = _deletions[0].Era;
+                _deletions.RemoveAt(0);
+            }
+        }
+    }
+
+    /// <summary>Returns the records of the failed call that started with the same record, or else new ones.</summary>
+    public KeptRecords StartCall(ulong firstRecord)
+    {
+        KeptRecords? failed;
+        lock (_gate)
+        {
+            failed = _failedCalls.Find(call => call.First == firstRecord);
+            if (failed is null)
+            {
+                return new KeptRecords(firstRecord);
+            }
+
+            _failedCalls.Remove(failed);
+        }
+
+        failed.StartRepetition();
+        return failed;
+    }
+
+    /// <summary>Remembers a call that may have stored some of its records, until it is repeated.</summary>
+    public void AddFailedCall(KeptRecords call)
+    {
+        lock (_gate)
+        {
+            _failedCalls.Add(call);
+            while (_failedCalls.Count > MaxFailedCalls || _failedCalls.Sum(failed => failed.Count) > KeptRecords.MaxCount)
+            {
+                _failedCalls.RemoveAt(0);
+            }
         }
     }
 
@@ -119,14 +177,17 @@ internal sealed class DuplicateGuard
         static ulong Mix(ulong value) => Math.BigMul(value, 0x9E3779B97F4A7C15, out ulong low) ^ low;
     }
 
-    private void MoveToFreeTime(RecordLine line, string database, ulong series)
+    private bool MayBeDeleted(RecordLine line, ulong writtenEra)
     {
-        ulong content = Hash(line.Fields, 0);
-        lock (_gate)
+        for (int i = _deletions.Count - 1; i >= 0 && _deletions[i].Era >= writtenEra; i--)
         {
-            ClaimMeasurement(line, database);
-            line.MoveTo(_points.Take(series, line.TimestampNs, new PointUse(_era, content)));
+            if (_deletions[i].Scope.Includes(line))
+            {
+                return true;
+            }
         }
+
+        return false;
     }
 
     // Boiler.Status and Fan.Status would both write the measurement "status", and each would read the rows of the other as its own.

@@ -51,8 +51,14 @@ internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[]
     /// <summary>Returns each type of a field that has several, that of its column first; otherwise nothing.</summary>
     public ScanField[] TypesOf(string field) => AllTypesOf(field).Skip(1).Any() ? [.. AllTypesOf(field)] : [];
 
-    public ScanField FieldOf(ColumnRef column) =>
-        AllTypesOf(column.Name).FirstOrDefault(field => SqlType.Of(field.Type) == column.Type) ?? EmptyFields.First(field => field.Name == column.Name);
+    public ScanField FieldOf(ColumnRef column)
+    {
+        ScanField read =
+            AllTypesOf(column.Name).FirstOrDefault(field => SqlType.Of(field.Type) == column.Type) ?? EmptyFields.First(field => field.Name == column.Name);
+
+        // Only a cast may round: otherwise id = 1234567890123456789 would also match the neighboring IDs.
+        return !column.IsVariant && WideIntegers.Contains(column.Name) ? read with { RefusesWide = true } : read;
+    }
 
     private IEnumerable<ScanField> AllTypesOf(string field) => _byName[field].Concat(WideIntegers[field]);
 }

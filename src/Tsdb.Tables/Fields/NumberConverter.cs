@@ -50,7 +50,8 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         switch (wanted.Type)
         {
             case FieldType.Float64:
-                return areSmallIntegers || isPlain || Vectorized.AreWithin(bits, wanted.IsInferred ? OpaqueValue.WideInteger - 1 : double.PositiveInfinity);
+                double limit = wanted.IsInferred || wanted.RefusesWide ? OpaqueValue.WideInteger - 1 : double.PositiveInfinity;
+                return areSmallIntegers || isPlain || Vectorized.AreWithin(bits, limit);
             case FieldType.Signed64 when areSmallIntegers:
                 Vectorized.ToIntegers(bits);
                 return true;
@@ -101,6 +102,14 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         {
             context.Notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
             return default;
+        }
+
+        if (field.Request.RefusesWide && IntegerOf(field, row, number, timesNs) is { Type.IsInteger: true })
+        {
+            string name = field.Entry.Name;
+            throw new StatementException(
+                $"the field {name} has several types of numbers and is read as float, which would round its integers of 2^53 or more: " +
+                $"where its table is read, use \"{name}\"::text for the exact values, or \"{name}\"::double to round them");
         }
 
         // A value that does not fit the catalog's type was stored before the catalog knew the field.

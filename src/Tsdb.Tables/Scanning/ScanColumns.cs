@@ -19,6 +19,9 @@ internal sealed record ScanField(string Name, FieldType Type)
     /// <summary>True to read only the integers of this type that a float cannot hold.</summary>
     public bool IsWideOnly { get; init; }
 
+    /// <summary>True to fail at an integer of 2^53 or more, which a column of floats would round without being asked to.</summary>
+    public bool RefusesWide { get; init; }
+
     /// <summary>True to read a tag of a subquery like a field.</summary>
     public bool IsTag { get; init; }
 

@@ -12,6 +12,34 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
 {
     private static TsdbWriteOptions Options => new() { Database = Database, Measurement = "probe", Tags = ["site", "id"] };
 
+    [TestCase("9300000000000000001")]
+    [TestCase("1.5")]
+    public async Task Sql_WideIdsAmongOtherNumbers_AreExactOrRefused(string other)
+    {
+        string[] ids = ["1234567890123456789", "1234567890123456788", other];
+        Array.ForEach(ids, id => Db.WriteRow(JsonElement.Parse($$"""{"id":{{id}}}"""), new() { Database = Database, Measurement = "ids" }));
+
+        foreach (string query in new[] { "SELECT count(*) FROM ids WHERE id = 1234567890123456789", "SELECT count(DISTINCT id) FROM ids" })
+        {
+            await Assert.ThatAsync(() => CountAsync(query), Throws.Exception.With.Message.Contains("\"id\"::text"));
+        }
+
+        Assert.That(await CountAsync("SELECT count(*) FROM ids WHERE id::text = '1234567890123456789'"), Is.EqualTo(1));
+        Assert.That(await CountAsync("SELECT count(DISTINCT id::text) FROM ids"), Is.EqualTo(3));
+        Assert.That(await CountAsync("SELECT count(DISTINCT id::double) FROM ids"), Is.EqualTo(2));
+
+        async Task<long> CountAsync(string query) => await Db.QuerySqlAsync<long>(query, database: Database).SingleAsync();
+    }
+
+    [Test]
+    public async Task Sql_SmallIntegersAmongLargeFloats_AreRead()
+    {
+        string[] levels = ["21", "21.5", "1e30"];
+        Array.ForEach(levels, level => Db.WriteRow(JsonElement.Parse($$"""{"v":{{level}}}"""), new() { Database = Database, Measurement = "levels" }));
+
+        Assert.That(await Db.QuerySqlAsync<double>("SELECT v FROM levels ORDER BY v", database: Database).ToListAsync(), Is.EqualTo([21, 21.5, 1e30]));
+    }
+
     [Test]
     public async Task Dictionaries_WrittenSinglyAndInBatches_ReadBackInEachLanguage()
     {

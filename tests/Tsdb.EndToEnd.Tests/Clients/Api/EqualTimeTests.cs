@@ -68,9 +68,54 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
         Array.ForEach(clicks[..45], click => Db.WriteRecord<object>(click, Database));
         await Db.WriteRecordsAsync(clicks[45..75], new() { Database = Database });
         await Db.WriteRecordsAsync(clicks[75..], new() { Database = Database });
-        await Db.WriteRecordsAsync(clicks[45..75], new() { Database = Database });
 
         Assert.That(await ReadAllAsync<KeptClick>(), Is.EqualTo(clicks));
+    }
+
+    [TestCase(3, 1)]
+    [TestCase(2000, 100)]
+    public async Task WriteRecords_EqualEventsInSeveralCalls_KeepsAll(int count, int callSize)
+    {
+        KeptClick[] clicks = [.. Enumerable.Range(0, count).Select(i => new KeptClick(Time.AddMinutes(i / 37), i / 3 % 5))];
+
+        foreach (KeptClick[] some in clicks.Chunk(callSize))
+        {
+            await Db.WriteRecordsAsync(some, new() { Database = Database });
+        }
+
+        Assert.That(await ReadAllAsync<KeptClick>(), Is.EqualTo(clicks));
+    }
+
+    [Test]
+    public async Task WriteRecords_KeptEventsRepeatedAfterFailures_StoresEachOnce()
+    {
+        KeptClick one = new(Time, 1), two = new(Time, 2);
+        var options = new TsdbWriteOptions { Database = Database };
+        await Db.WriteRecordsAsync([one], options);
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([one, two, null!], options), Throws.ArgumentException);
+        await Db.WriteRecordsAsync([two], options); // no repetition, since it starts otherwise
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([one, two, one, null!], options), Throws.ArgumentException);
+
+        await Db.WriteRecordsAsync([one, two, one, two], options);
+        await Db.WriteRecordsAsync([one], options);
+
+        Assert.That((await ReadAllAsync<KeptClick>()).Select(click => click.Number), Is.EqualTo([1, 1, 2, 2, 1, 2, 1]));
+    }
+
+    [Test]
+    public async Task Write_AfterDeletionsOfOtherData_IsStillCompared()
+    {
+        await WriteAsync(Call.Batch, 1);
+        await Db.WriteRecordsAsync([new Trade("a", Time, 1)], new() { Database = Database });
+
+        await Db.DeleteRecordsAsync<Trade>(new() { Database = Database });
+        await Db.DeleteAsync($"clicks{{db=\"{Database}\"}}");
+        await Db.DeleteAsync($"{{db=\"{Database}\"}}", end: Time.AddDays(-1));
+
+        await Assert.ThatAsync(() => WriteAsync(Call.Record, 2), Throws.TypeOf<TsdbRecordException>());
+        await Db.DeleteAsync($"click_number{{db=\"{Database}\"}}", Time, Time);
+        await WriteAsync(Call.Record, 3);
+        Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 3)]));
     }
 
     [Test]

@@ -16,10 +16,12 @@ public sealed class ExitTests
         using System.IO;
         using System.Runtime.Loader;
         using System.Threading.Tasks;
+        using Microsoft.Extensions.DependencyInjection;
+        using Microsoft.Extensions.Hosting;
         using Tsdb;
 
         AssemblyLoadContext.Default.Resolving += (context, name) => context.LoadFromAssemblyPath(Path.Combine(args[0], name.Name + ".dll"));
-        await Steps.WriteAsync(args[1], args[2]);
+        await (int.TryParse(args[2], out int seconds) ? Steps.HostAsync(args[1], seconds) : Steps.WriteAsync(args[1], args[2]));
         if (args[2] == "exit") Environment.Exit(0);
         return 0;
 
@@ -29,6 +31,16 @@ public sealed class ExitTests
             {
                 ITsdb db = place.StartsWith("http") ? new Tsdb.Client.TsdbClient(place) : await Tsdb.Embedded.TimeSeriesDatabase.OpenAsync(place);
                 for (int i = 0; i < 1000; i++) db.WriteRecord(new Step(DateTimeOffset.UnixEpoch.AddDays(20_000).AddSeconds(i), i), database);
+            }
+
+            public static async Task HostAsync(string place, int timeoutSeconds)
+            {
+                HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+                builder.Services.AddTsdbClient(new Uri(place), options => options.SyncTimeout = TimeSpan.FromSeconds(timeoutSeconds));
+                using IHost host = builder.Build();
+                await host.StartAsync();
+                host.Services.GetRequiredService<ITsdb>().Write("hosted_steps", DateTimeOffset.UnixEpoch.AddDays(20_000), 1);
+                await host.StopAsync();
             }
         }
 
@@ -69,6 +81,16 @@ public sealed class ExitTests
 
         Assert.That(errors, Does.Contain("may be lost. 1000 samples are unacknowledged"));
         Assert.That(exitCode, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Exit_OfAHost_FailsOnlyIfSamplesAreLost([Values] bool hasServer)
+    {
+        string place = hasServer ? SharedServer.Address : $"http://127.0.0.1:{PeerProcess.FreePort()}";
+
+        (int exitCode, string errors) = await RunAsync(place, hasServer ? "60" : "1"); // the client's timeout in seconds
+
+        Assert.That(exitCode, Is.EqualTo(hasServer ? 0 : 1), errors);
     }
 
     [Test]
