@@ -199,7 +199,7 @@ public sealed class RoundTripTests
         using var input = new MemoryStream();
         await using (var gzip = new GZipStream(input, CompressionLevel.Fastest))
         {
-            gzip.Write("m,db=piped value=1 1700000000\n"u8);
+            gzip.Write("# CONTEXT-DATABASE:piped\nm value=1 1700000000\n"u8);
         }
 
         Assert.That(await RunToolAsync(["import", "-", "--to", $"{_target.Client.BaseAddress}"], input.ToArray()), Does.StartWith("0 "));
@@ -317,10 +317,10 @@ public sealed class RoundTripTests
     }
 
     // Concurrently, the short request would overtake the long one.
-    [TestCase("lp", "", "m,db=lp value=N 1700000000")]
+    [TestCase("lp", "# CONTEXT-DATABASE:lp\n", "m value=N 1700000000")]
     [TestCase("prom", "", "m{db=\"prom\"} N 1700000000")]
     [TestCase("csv", "__name__,db,__value__,__timestamp__\n", "m,csv,N,1700000000")]
-    [TestCase("flux", "#datatype measurement,tag,double,dateTime\nm,db,value,time\n", "m,flux,N,1700000000")]
+    [TestCase("flux", "#datatype measurement,double,dateTime\nm,value,time\n", "m,N,1700000000")]
     [TestCase("json", "", """{"metric":{"__name__":"m","db":"json"},"values":[N],"timestamps":[1700000000]}""")]
     public async Task Import_CorrectionInALaterRequest_IsKept(string format, string header, string line)
     {
@@ -328,7 +328,8 @@ public sealed class RoundTripTests
         await File.WriteAllTextAsync(_directory["long"], Lines(Enumerable.Range(0, 20_000)));
         await File.WriteAllTextAsync(_directory["short"], Lines([-1, -2]));
 
-        await ImportAsync("long", _directory["short"], "--connections", "4", "--lines-per-request", "20000");
+        string[] database = format == "flux" ? ["--db", format] : []; // the other formats name it themselves
+        await ImportAsync("long", [_directory["short"], "--connections", "4", "--lines-per-request", "20000", .. database]);
 
         Assert.That((await StoredAsync(_target, format)).Single(), Does.Contain("\"values\":[-2]"));
     }
