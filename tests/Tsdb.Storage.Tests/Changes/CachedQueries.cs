@@ -6,10 +6,12 @@ using Tsdb.Query.Results;
 namespace Tsdb.Storage.Tests.Changes;
 
 /// <summary>A query engine with a result cache over a storage engine, and the comparison of its results with uncached ones.</summary>
-internal sealed class CachedQueries(StorageEngine storage, long cacheBytes = 16 << 20, long maxSamples = long.MaxValue)
+internal sealed class CachedQueries(StorageEngine storage, long cacheBytes = 16 << 20, long maxSamples = long.MaxValue, bool allowsPartial = false)
 {
-    public QueryEngine Engine { get; } =
-        new(storage.Series, new QueryEngineOptions { CacheBytes = cacheBytes, MaxSamplesPerQuery = maxSamples }, TimeProvider.System);
+    public QueryEngine Engine { get; } = new(
+        storage.Series,
+        new QueryEngineOptions { CacheBytes = cacheBytes, MaxSamplesPerQuery = maxSamples, AllowPartialResults = allowsPartial },
+        TimeProvider.System);
 
     /// <summary>Describes how the cached result differs from the uncached one; null if it does not.</summary>
     /// <param name="query">The query.</param>

@@ -172,18 +172,23 @@ public sealed class ResultCacheTests
     }
 
     [Test]
-    public async Task Range_BlockExcludedAfterCaching_Fails()
+    public async Task Range_BlockExcludedAfterCaching_FailsOrWarns()
     {
         await _harness.Engine.CompactAsync(CancellationToken.None);
         var queries = new CachedQueries(_harness.Engine);
+        var partial = new CachedQueries(_harness.Engine, allowsPartial: true);
         SamplesRead(queries, "m", shift: 0);
+        SamplesRead(partial, "m", shift: 0);
         string block = _disk.List("/data/blocks").Single();
         _disk.DeleteFile(Path.Combine("/data/blocks", block, "parity.dat"));
         _disk.DeleteFile(Path.Combine("/data/blocks", block, "meta.json"));
         await _harness.Engine.Repair.Detector.ScrubAsync(CancellationToken.None);
 
+        using QueryResult result = partial.Engine.Range("m", 0, Steps * StepMs, StepMs);
+
         Assert.That(() => queries.Engine.Range("m", 0, Steps * StepMs, StepMs), Throws.TypeOf<CorruptionException>());
-        Assert.That(queries.Engine.CacheStatistics.HeldBytes, Is.Zero);
+        Assert.That(result.Warnings, Is.Not.Empty);
+        Assert.That(partial.Engine.CacheStatistics.HeldBytes, Is.Zero);
     }
 
     [Test]
