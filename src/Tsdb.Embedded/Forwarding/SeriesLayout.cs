@@ -25,7 +25,8 @@ internal sealed class SeriesLayout
 
         // Where databases share their series, db is an ordinary tag. In a line without a database, the target would take it for the database.
         _hasSharedDatabaseTag = field is not null && _catalog.Length == 0 && labels[SchemaNames.DatabaseLabel].Length > 0 && !data.KeepsNames;
-        Database = namesDatabase ? _catalog : _hasSharedDatabaseTag ? SchemaNames.DefaultDatabase : "";
+        string unnamed = _hasSharedDatabaseTag ? SchemaNames.DefaultDatabase : "";
+        Database = namesDatabase ? _catalog : unnamed;
         IEnumerable<Label> own = labels.Where(label => label.Name != SchemaNames.PolicyLabel && (label.Name != SchemaNames.DatabaseLabel || !namesDatabase));
         Label[] sent = [.. own.Select(label => AtTarget(label, field, data)).UnionBy(data.AddedLabels, label => label.Name)];
         CommentLabels = LabelSet.Of([.. sent.Select(label => (label.Name, label.Value))]);
