@@ -15,7 +15,7 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
     private readonly SemaphoreSlim _due = new(0, 1);
     private readonly int _maxBatchSamples = Math.Max(options.MaxBufferedSamples / 2, 1); // so that writers can continue while one is sent
     private readonly long _maxLineBytes = Math.Max(options.MaxBufferedSamples * LineBytesPerSample, 2L * options.MaxBatchBytes);
-    private readonly SeriesCache _series = new();
+    private readonly SeriesCache _series = new(options.Database);
     private readonly Queue<Batch> _full = [];
     private readonly Stack<Batch> _spare = [];
     private readonly List<Waiter> _waiters = [];

@@ -3,7 +3,8 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Client.Writing;
 
 /// <summary>Finds the encoded series of a write, without allocating if it is known. Not thread-safe.</summary>
-internal sealed class SeriesCache
+/// <param name="database">The database that the client is limited to; null for none.</param>
+internal sealed class SeriesCache(string? database)
 {
     private const int MaxBytes = 64 << 20;
     private const int BytesPerEntry = 128; // object headers and the table slot
@@ -34,7 +35,7 @@ internal sealed class SeriesCache
     {
         if (!_series.TryGetValue(labels, out EncodedSeries? series))
         {
-            series = new EncodedSeries(labels);
+            series = new EncodedSeries(labels, database);
             Reserve(labels.Canonical.Length + series.Prefix.Length);
             _series.Add(labels, series);
         }

@@ -8,9 +8,6 @@ namespace Tsdb.Ingest.Writing;
 /// <summary>The labels that the parameters of a request give to each of its series. Immutable.</summary>
 internal sealed class RequestLabels
 {
-    /// <summary>The name of a label <c>db</c> that differs from the database. Series that differ only in that label must not merge.</summary>
-    public const string RenamedDatabase = "exported_db";
-
     private const byte Separator = CanonicalLabels.Terminator; // never occurs in a label
 
     private readonly byte[] _database;
@@ -25,7 +22,10 @@ internal sealed class RequestLabels
     {
         if (database.Length > 0)
         {
-            extra = extra.Select(label => label.Name == SchemaNames.DatabaseLabel && label.Value != database ? new Label(RenamedDatabase, label.Value) : label)
+            extra = extra
+                .Select(label => label.Name == SchemaNames.DatabaseLabel && label.Value != database
+                    ? new Label(SchemaNames.RenamedDatabaseLabel, label.Value)
+                    : label)
                 .Append(new Label(SchemaNames.DatabaseLabel, database));
         }
 

@@ -8,6 +8,9 @@ internal static class SchemaNames
     /// <summary>The label that holds the database.</summary>
     public const string DatabaseLabel = "db";
 
+    /// <summary>The name of a label <c>db</c> that differs from the database. Series that differ only in that label must not merge.</summary>
+    public const string RenamedDatabaseLabel = "exported_db";
+
     /// <summary>The label that holds the field of a typed series, and of a float series whose field does not own its metric name.</summary>
     public const string FieldLabel = "__field__";
 

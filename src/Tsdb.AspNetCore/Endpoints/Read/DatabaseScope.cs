@@ -60,7 +60,7 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
 
     /// <summary>Undoes what the parameter does to a write. Prometheus would otherwise count a remote series in addition to its local one.</summary>
     public LabelSet ToSent(LabelSet series) => !IsLabel ? series : LabelSet.Of(
-        [.. series.Where(label => label.Name != Name).Select(label => (label.Name == RequestLabels.RenamedDatabase ? Name : label.Name, label.Value))]);
+        [.. series.Where(label => label.Name != Name).Select(label => (label.Name == SchemaNames.RenamedDatabaseLabel ? Name : label.Name, label.Value))]);
 
     /// <summary>Translates matchers for the results of <see cref="ToSent"/>.</summary>
     public IEnumerable<LabelMatcher> ToStored(IEnumerable<LabelMatcher> matchers) => [.. matchers.Select(Rename), Matcher, .. PolicyMatchers];
@@ -76,5 +76,5 @@ internal sealed record DatabaseScope(string? Database, OpenDatabase Open) : ISer
     }
 
     private LabelMatcher Rename(LabelMatcher matcher) =>
-        matcher.Name == Name && matcher.Value != Database && IsLabel ? matcher.WithName(RequestLabels.RenamedDatabase) : matcher;
+        matcher.Name == Name && matcher.Value != Database && IsLabel ? matcher.WithName(SchemaNames.RenamedDatabaseLabel) : matcher;
 }

@@ -120,6 +120,21 @@ public sealed class ClientTests
     }
 
     [Test]
+    public async Task ConnectionString_Database_KeepsASampleThatNamesAnother([Values("client_staging", "tsdb")] string name)
+    {
+        string metric = $"connections_of_{name}";
+        await using var own = new TsdbClient($"{Server};Database={name}");
+        await using var other = new TsdbClient($"{Server};Database=client_production");
+        own.Write(metric, Time, 1, ("db", "client_production"));
+        own.Write(metric, Time, 2, ("db", name));
+        await own.SyncAsync();
+
+        Assert.That((await other.QueryAsync(metric, Time)).Series, Is.Empty);
+        Assert.That((await own.QueryAsync($"{metric}{{exported_db=\"client_production\"}}", Time)).Series.Single().Value, Is.EqualTo(1));
+        Assert.That((await own.QueryAsync($"{metric}{{exported_db=\"\"}}", Time)).Series.Single().Value, Is.EqualTo(2));
+    }
+
+    [Test]
     public async Task RecordAndSample_WithEqualTags_MatchInPromQL()
     {
         await using var client = new TsdbClient(Server);
