@@ -1,6 +1,7 @@
 using System.Net;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Embedded.Configuration;
 
 namespace Tsdb.AspNetCore.Transport;
 
@@ -43,6 +44,11 @@ internal sealed class CsrfGuard
     /// <summary>Returns true for an IP address, and for a host name of this server.</summary>
     public bool IsOwnName(string host) =>
         _names.Contains(host) || IPAddress.TryParse(host, out _) || host.EndsWith("." + Localhost, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns the words that tell how to trust an origin or a host name. An application has the setting in its section, and no option.</summary>
+    public string HowToTrust(string name) => _isApplication
+        ? $"add {name} to {ConfigurationReader.KeyOf(HttpSettings.TrustedOrigins)}"
+        : $"add {name} to {HttpSettings.TrustedOrigins.Key} ({HttpSettings.TrustedOrigins.Option} {name})";
 
     /// <summary>Throws unless the request is from a non-browser client, the server's own pages, or a trusted origin.</summary>
     /// <param name="request">The request.</param>
@@ -89,9 +95,7 @@ internal sealed class CsrfGuard
         if (!isSameOrigin || !(isSignedIn || IsOwnName(page.Host)))
         {
             string reason = isSameOrigin ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
-            throw Rejection(
-                $"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, set {HttpSettings.TrustedOrigins.Key} to {origin} " +
-                $"({HttpSettings.TrustedOrigins.Option} {origin}).");
+            throw Rejection($"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, {HowToTrust(origin)}.");
         }
     }
 

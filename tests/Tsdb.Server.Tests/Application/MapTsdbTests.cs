@@ -81,8 +81,8 @@ public sealed class MapTsdbTests
 
     [TestCase(Remote, "RequireAuthorization")]
     [TestCase("X-Forwarded-For: 203.0.113.7", "RequireAuthorization")]
-    [TestCase("Host: shop.example", "Http:TrustedOrigins")]
-    [TestCase("Origin: https://news.example", "Http:TrustedOrigins")]
+    [TestCase("Host: shop.example", "add shop.example to Tsdb:Http:TrustedOrigins.")]
+    [TestCase("Origin: https://news.example", "add https://news.example to Tsdb:Http:TrustedOrigins.")]
     public async Task Read_StrangerInDevelopment_NeedsAPolicyOtherThanTheFallback(string header, string remedy)
     {
         Assert.That(await _app.SendAsync("GET /tsdb/api/v1/labels", null, header), Does.StartWith("403").And.Contain(remedy));

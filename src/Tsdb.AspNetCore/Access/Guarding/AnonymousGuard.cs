@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http.Features;
-using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Storage.StateFiles.Formats;
@@ -82,10 +81,7 @@ internal sealed class AnonymousGuard(CsrfGuard csrf)
         string host = context.Request.Host.Host.TrimEnd('.');
         if (!csrf.IsOwnName(host) && CanBeWebsite(host))
         {
-            throw Rejection(
-                context,
-                $"Anonymous request rejected: {host} is not a known host name of this server. If it is one, add it to {HttpSettings.TrustedOrigins.Key} " +
-                $"({HttpSettings.TrustedOrigins.Option} {host}).");
+            throw Rejection(context, $"Anonymous request rejected: {host} is not a known host name of this server. If it is one, {csrf.HowToTrust(host)}.");
         }
     }
 }
