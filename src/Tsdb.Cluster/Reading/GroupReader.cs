@@ -75,10 +75,14 @@ internal sealed class GroupReader(GroupContext context)
 
         // A filter hashes the labels of every matching series, so it is skipped when the node is known to store exactly these shards. A stream of series
         // could not be retried if that changed.
-        bool storesOthers = stale is not null || !group.Map.IsSettled || !shards.Equals(group.Owned) || request.Series is not null
-            || !shards.Equals(context.Held?.Stored);
-        var notes = new ReadingNotes { AllowsPartial = request.AllowsPartial, OnCorruption = (CorruptionHandling)request.OnCorruption };
-        var scope = new Scope(storesOthers ? shards : null, request.TakesNotes ? notes : null);
+        bool isSettled = stale is null && group.Map.IsSettled;
+        bool storesOnlyThese = shards.Equals(group.Owned) && shards.Equals(context.Held?.Stored);
+        bool isFiltered = !isSettled || !storesOnlyThese || request.Series is not null;
+        ShardSet? filter = isFiltered ? shards : null;
+        ReadingNotes? notes = request.TakesNotes
+            ? new ReadingNotes { AllowsPartial = request.AllowsPartial, OnCorruption = (CorruptionHandling)request.OnCorruption }
+            : null;
+        var scope = new Scope(filter, notes);
         if (stale is not null)
         {
             scope.Notes?.Warn($"Shard group {group.Name} was read from {context.Node.Local.ClusterAddress?.Authority}: {stale}");
@@ -86,7 +90,7 @@ internal sealed class GroupReader(GroupContext context)
 
         Task SendIfValid(ShardReadPart part)
         {
-            bool isValid = !lastPurge.IsFollowedByPurgeOf(shards) && (storesOthers || context.Map.LastMove == group.Map.LastMove);
+            bool isValid = !lastPurge.IsFollowedByPurgeOf(shards) && (isFiltered || context.Map.LastMove == group.Map.LastMove);
             part.Warnings.Add(scope.Notes?.Warnings ?? []);
             part.Infos.Add(scope.Notes?.Infos ?? []);
             return send(isValid ? part : new ShardReadPart { Failure = ShardFailures.Misrouted(context, request.MapVersion, Moving) });
