@@ -58,7 +58,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
     {
         DateTimeOffset or DateTime or DateOnly => true,
         string { Length: >= 10 } text when text[4] == '-' && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _) => true,
-        string or int or uint or long or ulong or double or decimal => MappingChecks.IsNameOfTime(name),
+        string or int or uint or long or ulong or double or decimal => MappingChecks.IsNameOfTime(name) || MappingChecks.IsUnixTime(name, value),
         _ => false,
     };
 

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Reflection;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace Tsdb.Model.Records;
@@ -7,6 +9,9 @@ namespace Tsdb.Model.Records;
 /// <remarks>Applying what was probably meant would move the rows of existing programs to other series or times.</remarks>
 internal static partial class MappingChecks
 {
+    private const double FirstSecond = 946_684_800;
+    private const double EndSecond = 2_524_608_000;
+
     /// <exception cref="ArgumentException">The type must say what it means.</exception>
     public static void Check(Type type, RecordProperty[] properties)
     {
@@ -17,18 +22,71 @@ internal static partial class MappingChecks
 
         if (!properties.Any(property => property.IsTime) && Array.Find(properties, MayBeTime) is { } date)
         {
-            string remedy = date.Values.StoredType == typeof(DateOnly) ? "[TsdbField(\"time\")]" : "a [TsdbConverter] to DateTimeOffset";
-            throw new ArgumentException(
-                $"The property {date} looks like a time, but its records would get the time of the write. " +
-                $"If it is their time, give it {remedy}. If it is a field, give it [TsdbField(\"{date.Column}\")].");
+            throw UnstatedTime(date);
+        }
+    }
+
+    /// <summary>Checks the values of the first record of a type that has no time.</summary>
+    /// <exception cref="ArgumentException">A number may be its time.</exception>
+    public static void CheckFirstRecord(object record, RecordProperty[] properties)
+    {
+        foreach (RecordProperty property in properties.Where(property => !HasRole(property.Info)))
+        {
+            if (property.GetValue(record) is { } value && IsUnixTime(property.Column, property.Values.ToStored(value)))
+            {
+                throw UnstatedTime(property);
+            }
         }
     }
 
     /// <summary>Returns true for the name of a number or text that is probably a time, such as <c>timestamp_ms</c> or <c>createdAt</c>.</summary>
     public static bool IsNameOfTime(string name) => NameOfTime().IsMatch(name);
 
+    /// <summary>Returns true for a number that both its name and its size suggest to be a Unix time, such as <c>OpenTime</c> or <c>dt</c>.</summary>
+    /// <remarks>Neither is enough: a <c>dt</c> of 0.01 is a step, and 1,700,000,000 is also a count of bytes, or a response time in nanoseconds.</remarks>
+    public static bool IsUnixTime(string name, object? value)
+    {
+        if (value is not (int or uint or long or ulong or double or decimal) || UnitOf(Convert.ToDouble(value, CultureInfo.InvariantCulture)) is not { } unit)
+        {
+            return false;
+        }
+
+        string words = JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
+        Match match = NameOfInstant().Match(words);
+        bool fitsUnit = !match.Groups["unit"].Success || match.Groups["unit"].Value == unit;
+        return match.Success && fitsUnit && !WordOfOtherTime().IsMatch(words);
+    }
+
     [GeneratedRegex("time_?stamp|^unix_?(time|sec|m)|^(ts|time|date|date_?time)$|_at$|(?-i:[a-z]At$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex NameOfTime();
+
+    [GeneratedRegex("(^t|^created|^updated|(^|_)(time|ts|dt|date|datetime|epoch|unix|utc|stamp|when))(_(?<unit>s|ms|us|ns)|_(sec|milli|micro|nano)[a-z]*)?$")]
+    private static partial Regex NameOfInstant();
+
+    // A length of time, or a time that describes something else than the record, such as last_seen_time.
+    [GeneratedRegex(
+        "(^|_)(response|request|up|down|elapsed|duration|latency|delay|wait|idle|busy|cpu|gpu|gc|io|user|kernel|processor|wall|run|running|exec|execution|" +
+        "process|processing|query|load|render|build|compile|connect|read|write|pause|sleep|lap|cycle|frame|trip|life|total|sum|avg|average|mean|min|max|" +
+        "boot|last|next|expiry|expire|expiration)_")]
+    private static partial Regex WordOfOtherTime();
+
+    // The unit in which a number is a time from 2000 to 2049; null if there is none.
+    private static string? UnitOf(double number) => number switch
+    {
+        >= FirstSecond and < EndSecond => "s",
+        >= FirstSecond * 1e3 and < EndSecond * 1e3 => "ms",
+        >= FirstSecond * 1e6 and < EndSecond * 1e6 => "us",
+        >= FirstSecond * 1e9 and < EndSecond * 1e9 => "ns",
+        _ => null,
+    };
+
+    private static ArgumentException UnstatedTime(RecordProperty date)
+    {
+        string remedy = date.Values.StoredType == typeof(DateOnly) ? "[TsdbField(\"time\")]" : "a [TsdbConverter] to DateTimeOffset";
+        return new ArgumentException(
+            $"The property {date} looks like a time, but its records would get the time of the write. " +
+            $"If it is their time, give it {remedy}. If it is a field, give it [TsdbField(\"{date.Column}\")].");
+    }
 
     private static void CheckAttributes(Type type, PropertyInfo inherited, RecordProperty? property)
     {

@@ -22,6 +22,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     private readonly Type? _namingType;
     private readonly TsdbDuplicates _duplicates;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
+    private RecordProperty[]? _unchecked; // those of a type without a time, until a record has shown that none of them is a Unix time
 
     /// <exception cref="ArgumentException">The type cannot be mapped.</exception>
     public RecordWriter(Type actual)
@@ -41,6 +42,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
         _fields = [.. properties.Where(property => property.IsField).Select(ColumnOf)];
         _timeProperty = properties.SingleOrDefault(property => property.IsTime);
+        _unchecked = _timeProperty is null ? properties : null;
         _time = _timeProperty is null ? _ => null : TimeOf(_timeProperty);
         if (_timeProperty is not null && !IsDeclared(_timeProperty) && properties.FirstOrDefault(each => each.CanBeTime && IsDeclared(each)) is { } date)
         {
@@ -72,6 +74,12 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         line.StartFields();
         Append(line, _fields, record, RecordLine.FieldRule);
         line.EndFields(Name);
+        if (_unchecked is { } properties)
+        {
+            MappingChecks.CheckFirstRecord(record!, properties);
+            _unchecked = null;
+        }
+
         line.End(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock), Name);
         return line;
     }

@@ -72,6 +72,31 @@ public sealed class RecordWriterTests
     }
 
     [Test]
+    public void Encode_UnixTimeUnderAnotherName_NeedsAnAttribute()
+    {
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            Rejects(new { OpenTime = 1_767_225_600_000, Close = 7 }, "If it is a field, give it [TsdbField(\"open_time\")]");
+        }
+
+        Rejects(new { dt = 1_767_225_600, Close = 7 }, ".dt looks like a time");
+        Rejects(new { T = 1_767_225_600.5, Close = 7 }, ".T looks like a time");
+        Rejects(new { EventTsUs = 1_767_225_600_000_000, Close = 7 }, ".EventTsUs looks like a time");
+        Rejects(new { Epoch = (ulong?)1_767_225_600_000_000_000, Close = 7 }, ".Epoch looks like a time");
+
+        Assert.That(Line(new Candle(1_767_225_600)), Does.StartWith("m open_time=1767225600i "));
+    }
+
+    [Test]
+    public void Encode_NumbersThatOnlyResembleATime_AreFields()
+    {
+        const long Large = 1_767_225_600;
+        var record = new { ResponseTime = Large, Uptime = Large, CpuTime = Large * 1000, ParseTimeNs = Large, Bytes = Large, Id = Large, Dt = 0.01, T = 21 };
+
+        Assert.That(Line(record), Does.StartWith("m response_time=1767225600i,"));
+    }
+
+    [Test]
     public void Encode_DateThatIsNotTheTime_NeedsAnAttribute()
     {
         Rejects(new { Day = new DateOnly(2026, 1, 2), Close = 7 }, "[TsdbField(\"time\")]. If it is a field, give it [TsdbField(\"day\")]");
@@ -184,6 +209,8 @@ public sealed class RecordWriterTests
     internal sealed record Login(string Password, int Attempts) : ISecret;
 
     internal sealed record Quote([property: TsdbField("time")] DateOnly Day, DateOnly Due);
+
+    internal sealed record Candle([property: TsdbField("open_time")] long OpenTime);
 
     internal sealed record Ping([property: TsdbField("timestamp")] long Timestamp);
 

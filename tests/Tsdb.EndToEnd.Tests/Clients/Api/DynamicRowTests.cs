@@ -114,6 +114,7 @@ public sealed class DynamicRowTests(string implementation) : LoggedDatabaseFixtu
     [TestCase("""{"day":"2026-01-02","a":1}""", "set the option TimeKey to \"day\"")]
     [TestCase("""{"seen":"2026-01-02T12:00:00Z","time":null}""", "set the option TimeKey to \"seen\"")]
     [TestCase("""{"Time":1767225600,"a":1}""", "\"Time\" looks like a time")]
+    [TestCase("""{"openTime":1767225600000,"a":1}""", "set the option TimeKey to \"openTime\"")]
     [TestCase("""{"createdAt":1767225600,"a":1}""", "\"createdAt\" looks like a time")]
     public void Json_KeyThatResemblesATagOrTheTime_IsRejected(string json, string reason) =>
         Assert.That(() => Db.WriteRow(JsonElement.Parse(json), Options), Throws.ArgumentException.With.Message.Contains(reason));
