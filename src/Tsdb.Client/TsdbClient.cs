@@ -67,7 +67,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _telemetry = new ClientTelemetry(_options.TimeProvider);
         (_connection, _requests) = (new Connection(_options, _telemetry, _logger), new PromRequests(_options.Database));
         _buffer = new SampleBuffer(_options, _connection);
-        _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
+        _sender = new BatchSender(_options, _buffer, _records, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
         _exitSync = new ExitSync(_options.Endpoints[0].Authority, _buffer.DrainAtExitAsync);
@@ -98,7 +98,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
     {
         using RecordLine encoded = RecordEncoder<T>.Encode(record, _clock);
-        _records.Write(encoded, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line.Text));
+        _records.Write(encoded, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line));
     }
 
     /// <inheritdoc/>
@@ -115,11 +115,11 @@ public sealed class TsdbClient : ITsdb, IDisposable
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
 
         // A batch outlasts the caller's cancellation, but not the client's connections.
-        async Task SendAsync(ReadOnlyMemory<byte> lines, int count, CancellationToken abandoned)
+        async Task SendAsync(RecordBatch lines, CancellationToken abandoned)
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(disposed, abandoned);
             ended.Token.ThrowIfCancellationRequested();
-            await ReportLongWaitAsync(_sender.WriteDirectlyAsync(database, lines, count, ended.Token)).ConfigureAwait(false);
+            await ReportLongWaitAsync(_sender.WriteDirectlyAsync(database, lines, ended.Token)).ConfigureAwait(false);
         }
     }
 
@@ -138,7 +138,6 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         if (await DrainAsync(reports: true, cancellationToken).ConfigureAwait(false) is { } rejected)
         {
-            _records.ReleaseAll(); // the caller may correct the records, and write them again
             throw rejected;
         }
     }

@@ -220,7 +220,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
     {
         await Storage.DeleteTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
-        _guards.GetValueOrDefault(tenant)?.ReleaseAll();
+        _guards.GetValueOrDefault(tenant)?.Release(DeletionScope.All);
     }
 
     /// <summary>Writes the rows of records to a database, which it creates if necessary. Does not wait for fsync.</summary>

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Tsdb.Ingest;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Operations;
+using Tsdb.Model.Records;
 
 namespace Tsdb.Embedded;
 
@@ -20,12 +21,13 @@ internal static class RecordBatches
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 
-        async Task StoreAsync(ReadOnlyMemory<byte> rows, int count, CancellationToken stop)
+        async Task StoreAsync(RecordBatch batch, CancellationToken stop)
         {
-            WriteReport report = await WriteWithRetriesAsync(database.Open, name, rows, stop).ConfigureAwait(false);
+            WriteReport report = await WriteWithRetriesAsync(database.Open, name, batch.Body, stop).ConfigureAwait(false);
             if (!report.IsComplete)
             {
-                throw new TsdbRecordException($"Records in a batch of {count} were rejected, and no later batch was written: {report.Message}");
+                database.Open.Records.Withdraw(batch.RejectedClaims(report.RefusedLines, report.Errors.Select(error => error.Line)));
+                throw new TsdbRecordException($"Records in a batch of {batch.Count} were rejected, and no later batch was written: {report.Message}");
             }
         }
     }

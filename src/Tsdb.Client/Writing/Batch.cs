@@ -1,3 +1,5 @@
+using Tsdb.Model.Records;
+
 namespace Tsdb.Client.Writing;
 
 /// <summary>Consecutive writes: one request for the samples, and one for the records of each database. Reused; not thread-safe.</summary>
@@ -5,13 +7,14 @@ namespace Tsdb.Client.Writing;
 /// <param name="maxBytes">The maximum size of the samples, and of the records, unless one is larger.</param>
 internal sealed class Batch(int maxBytes)
 {
-    private readonly Dictionary<string, LineBatch> _lines = [];
-    private LineBatch? _spare;
+    private readonly Dictionary<string, RecordBatch> _lines = [];
+    private RecordBatch? _spare;
     private int _records;
 
     public ImportBatch Samples { get; } = new(maxBytes);
 
-    public IEnumerable<LineBatch> Lines => _lines.Values;
+    /// <summary>The records, by database.</summary>
+    public IReadOnlyDictionary<string, RecordBatch> Lines => _lines;
 
     /// <summary>The number of samples and records.</summary>
     public int Count => Samples.Count + _records;
@@ -19,28 +22,28 @@ internal sealed class Batch(int maxBytes)
     public int LineBytes { get; private set; }
 
     /// <summary>Adds a record; returns false if the batch is full.</summary>
-    public bool TryAdd(string database, ReadOnlySpan<byte> line)
+    public bool TryAdd(string database, ReadOnlySpan<byte> text, RecordLine line)
     {
-        if (line.Length > maxBytes - LineBytes && _records > 0)
+        if (text.Length > maxBytes - LineBytes && _records > 0)
         {
             return false;
         }
 
-        if (!_lines.TryGetValue(database, out LineBatch? lines))
+        if (!_lines.TryGetValue(database, out RecordBatch? lines))
         {
-            (lines, _spare) = (_spare ?? new LineBatch(), null);
-            lines.Start(database);
+            (lines, _spare) = (_spare ?? new RecordBatch(), null);
+            lines.Clear();
             _lines.Add(database, lines);
         }
 
-        lines.Add(line);
-        (_records, LineBytes) = (_records + 1, LineBytes + line.Length);
+        lines.Add(text, line);
+        (_records, LineBytes) = (_records + 1, LineBytes + text.Length);
         return true;
     }
 
     public void Clear()
     {
-        (_spare, _records, LineBytes) = (_spare ?? Lines.FirstOrDefault(), 0, 0);
+        (_spare, _records, LineBytes) = (_spare ?? _lines.Values.FirstOrDefault(), 0, 0);
         _lines.Clear();
         Samples.Clear();
     }

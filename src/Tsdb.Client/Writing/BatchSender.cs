@@ -6,12 +6,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Client.Writing;
 
 /// <summary>Sends the buffered samples and records. One request is in flight at a time, so the last write to a timestamp wins.</summary>
-internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer, Connection connection, ClientTelemetry telemetry, ILogger logger)
+internal sealed class BatchSender(
+    TsdbClientOptions options, SampleBuffer buffer, DuplicateGuard guard, Connection connection, ClientTelemetry telemetry, ILogger logger)
 {
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
@@ -37,9 +39,9 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
                 rejected = await WriteAsync(request, samples.Count, response => Rejections.Of(samples, response), stop).ConfigureAwait(false);
             }
 
-            foreach (LineBatch lines in batch.Lines)
+            foreach ((string database, RecordBatch lines) in batch.Lines)
             {
-                rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(lines.Database, lines.Body, lines.Count, stop).ConfigureAwait(false));
+                rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, lines, stop).ConfigureAwait(false));
             }
 
             buffer.Complete(batch, rejected);
@@ -49,13 +51,13 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
     /// <summary>Sends records past the buffer, so that no other caller can take their rejections. Thread-safe.</summary>
     /// <exception cref="PartialWriteException">The server rejected records.</exception>
     /// <exception cref="UnavailableException">They were unacknowledged for <see cref="TsdbClientOptions.SyncTimeout"/>.</exception>
-    public async Task WriteDirectlyAsync(string database, ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+    public async Task WriteDirectlyAsync(string database, RecordBatch lines, CancellationToken stop)
     {
         using var timeout = new CancellationTokenSource(options.SyncTimeout, options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
-            if (await WriteLinesAsync(database, lines, count, either.Token).ConfigureAwait(false) is { } rejected)
+            if (await WriteLinesAsync(database, lines, either.Token).ConfigureAwait(false) is { } rejected)
             {
                 throw rejected;
             }
@@ -63,7 +65,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             throw new UnavailableException(
-                $"{count} records are unacknowledged ({connection.WriteFailure ?? "no response"}). They are not retried, and later ones were not sent.",
+                $"{lines.Count} records are unacknowledged ({connection.WriteFailure ?? "no response"}). They are not retried, and later ones were not sent.",
                 options.StallTimeout);
         }
     }
@@ -89,10 +91,16 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         HasNoResult = true,
     };
 
-    private Task<PartialWriteException?> WriteLinesAsync(string database, ReadOnlyMemory<byte> lines, int count, CancellationToken stop)
+    private Task<PartialWriteException?> WriteLinesAsync(string database, RecordBatch lines, CancellationToken stop)
     {
-        ApiRequest request = Request($"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}", "text/plain", lines) with { IsInflux = true };
-        return WriteAsync(request, count, response => Rejections.OfLines(count, response), stop);
+        string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}";
+        return WriteAsync(Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, Reject, stop);
+
+        PartialWriteException Reject(ApiResponse response)
+        {
+            guard.Withdraw(Rejections.ClaimsOf(lines, response));
+            return Rejections.OfLines(lines.Count, response);
+        }
     }
 
     private async Task<PartialWriteException?> WriteAsync(

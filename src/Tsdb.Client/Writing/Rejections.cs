@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Tsdb.Client.Transport;
+using Tsdb.Model.Records;
 
 namespace Tsdb.Client.Writing;
 
@@ -11,18 +12,25 @@ internal static partial class Rejections
     public static PartialWriteException Of(ImportBatch batch, ApiResponse response) =>
         Of(batch.Count, response, root => batch.Count - root.GetProperty("written").GetInt64(), line => batch.SeriesOf(line)?.Labels.ToString());
 
+    public static PartialWriteException OfLines(int count, ApiResponse response) => Of(count, response, CountLines, _ => null);
+
+    /// <summary>Returns the claims of the records that are known to be rejected.</summary>
+    public static IReadOnlyList<Claim> ClaimsOf(RecordBatch batch, ApiResponse response) => FindReport(response) is { } root
+        ? batch.RejectedClaims(CountLines(root), root.GetProperty("errors").EnumerateArray().Select(error => error.GetProperty("line").GetInt64()))
+        : batch.Claims;
+
+    private static JsonElement? FindReport(ApiResponse response) =>
+        response.FindObject() is { } root && root.TryGetProperty("written", out _) && root.TryGetProperty("errors", out _) ? root : null;
+
     // The member "written" counts numeric fields and the list of errors is truncated, so only the message has the number of lines.
-    public static PartialWriteException OfLines(int count, ApiResponse response) => Of(
-        count,
-        response,
-        root => RejectedLines().Match($"{root.GetProperty("error")}") is { Success: true } match
+    private static long CountLines(JsonElement root) =>
+        RejectedLines().Match($"{root.GetProperty("error")}") is { Success: true } match
             ? long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture)
-            : 0,
-        _ => null);
+            : 0;
 
     private static PartialWriteException Of(int count, ApiResponse response, Func<JsonElement, long> countRejected, Func<long, string?> seriesOf)
     {
-        if (response.FindObject() is not { } root || !root.TryGetProperty("written", out _) || !root.TryGetProperty("errors", out JsonElement errors))
+        if (FindReport(response) is not { } root)
         {
             return new PartialWriteException(count, [], response.ToError());
         }
@@ -30,7 +38,7 @@ internal static partial class Rejections
         // A series that a shard group rejected has no line number, and may be counted as written.
         RejectedSeries[] series =
         [
-            .. errors.EnumerateArray().Select(error => new RejectedSeries(
+            .. root.GetProperty("errors").EnumerateArray().Select(error => new RejectedSeries(
                 seriesOf(error.GetProperty("line").GetInt64()) ?? $"{error.GetProperty("text")}", $"{error.GetProperty("reason")}")),
         ];
         return new PartialWriteException(Math.Max(countRejected(root), series.Length), series, response.ToError());

@@ -1,6 +1,7 @@
 using Tsdb.Client.Transport;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Records;
 
 namespace Tsdb.Client.Writing;
 
@@ -60,17 +61,18 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
         }
     }
 
-    public void Add(string database, ReadOnlySpan<byte> line)
+    public void Add(string database, RecordLine line)
     {
+        ReadOnlySpan<byte> text = line.Text;
         lock (_gate)
         {
             WaitForSpace();
-            while (!_open.TryAdd(database, line)) // an empty batch accepts any record
+            while (!_open.TryAdd(database, text, line)) // an empty batch accepts any record
             {
                 CloseFullBatch();
             }
 
-            _lineBytes += line.Length;
+            _lineBytes += text.Length;
             CountWrite();
         }
     }

@@ -24,6 +24,22 @@ internal sealed class RecentPoints(int window, Action<long>? reserveMemory = nul
 
     public bool HasForgotten => _generation > 1;
 
+    /// <summary>Remembers one more point.</summary>
+    public void Widen() => window++;
+
+    /// <summary>Remembers fewer points again, and frees the memory of a much wider window.</summary>
+    public void Narrow(int count)
+    {
+        window -= count;
+        if (_young.Count + _old.Count > 4 * window)
+        {
+            var latest = new Generation();
+            latest.Listed.AddRange(_old.Entries.Concat(_young.Entries).TakeLast(window));
+            (_young, _old) = (new Generation(), latest);
+            _generation += 2;
+        }
+    }
+
     /// <summary>Returns what was added at a time; the default if nothing.</summary>
     public PointUse Find(ulong series, long timeNs) => TimesOf(series).All.Contains(timeNs) ? Lookup(new Point(series, timeNs)).Use : default;
 
@@ -131,6 +147,9 @@ internal sealed class RecentPoints(int window, Action<long>? reserveMemory = nul
         public Dictionary<Point, Entry> Indexed { get; } = [];
 
         public int Count => Listed.Count + Indexed.Count;
+
+        /// <summary>In the order in which they were added.</summary>
+        public IEnumerable<(Point Point, Entry Entry)> Entries => Indexed.Select(pair => (pair.Key, pair.Value)).Concat(Listed);
 
         public long SizeBytes => ((long)ListedBytes * Listed.Capacity) + ((long)IndexedBytes * Indexed.Capacity);
 

@@ -1,30 +1,25 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using Tsdb.Model.Collections;
 using Tsdb.Model.Records;
 
 namespace Tsdb.Model.Operations;
 
-/// <summary>Stores a number of lines, which stay valid until the task completes.</summary>
-internal delegate Task LineSink(ReadOnlyMemory<byte> lines, int count, CancellationToken cancellationToken);
+/// <summary>Stores a batch, which stays valid until the task completes. It withdraws the claims of the records that are rejected.</summary>
+internal delegate Task LineSink(RecordBatch batch, CancellationToken cancellationToken);
 
 /// <summary>Writes one sequence of records in batches. It fills a batch while the one before is stored, and reads no further ahead.</summary>
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
     TsdbWriteOptions options, string database, WriteClock clock, DuplicateGuard guard, int maxBatchBytes, LineSink sink)
 {
-    private const int ComparedRecords = 1_000_000;
-
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
-    private readonly RecentPoints _ownPoints = new(ComparedRecords); // of this call, whereas the guard also has those of other calls
-    private readonly ArrayBufferWriter<byte> _line = new();
-    private ArrayBufferWriter<byte> _open = new();
-    private ArrayBufferWriter<byte> _inFlight = new();
+    private readonly RecordCall _call = new();
+    private readonly RecordBatch _overflow = new();
+    private RecordBatch _open = new();
+    private RecordBatch _inFlight = new();
     private Task _storing = Task.CompletedTask;
     private CancellationToken _abandoned;
     private KeptRecords? _kept;
-    private int _openCount;
 
     /// <summary>True if the sink takes <see cref="RecordRow"/>s, and not line protocol.</summary>
     public bool SendsRows { get; init; }
@@ -40,6 +35,11 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         {
             guard.AddFailedCall(_kept);
             throw;
+        }
+        finally
+        {
+            guard.Withdraw([.. _open.Claims, .. _overflow.Claims]); // those that follow a failed batch are never sent
+            guard.EndCall(_call);
         }
     }
 
@@ -59,14 +59,12 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
             {
                 for (long index = 0; await MoveNextAsync(source, stop).ConfigureAwait(false); index++)
                 {
-                    Encode(source.Current, index);
-                    if (_line.WrittenCount > maxBatchBytes - _open.WrittenCount)
+                    if (!TryAdd(source.Current, index))
                     {
                         await StartBatchAsync(stop).ConfigureAwait(false);
+                        _overflow.MoveTo(_open);
                     }
 
-                    _open.Write(_line.WrittenSpan);
-                    _openCount++;
                     stop.Token.ThrowIfCancellationRequested();
                 }
             }
@@ -99,41 +97,33 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
     private async Task StartBatchAsync(CancellationTokenSource stop)
     {
         await _storing.ConfigureAwait(false);
-        if (_openCount > 0)
+        if (_open.Count > 0)
         {
             (_open, _inFlight) = (_inFlight, _open);
-            _storing = StoreAsync(_openCount, stop);
-            _open.ResetWrittenCount();
-            _openCount = 0;
+            _storing = StoreAsync(stop);
+            _open.Clear();
         }
     }
 
-    private async Task StoreAsync(int count, CancellationTokenSource stop)
+    private async Task StoreAsync(CancellationTokenSource stop)
     {
         try
         {
-            await sink(_inFlight.WrittenMemory, count, _abandoned).ConfigureAwait(false);
+            await sink(_inFlight, _abandoned).ConfigureAwait(false);
         }
         catch
         {
-            guard.ReleaseAll(); // the caller may correct the records, and write them again
             await stop.CancelAsync().ConfigureAwait(false);
             throw;
         }
     }
 
-    private void Encode(T record, long index)
+    private RecordLine Encode(T record, long index)
     {
         try
         {
-            using RecordLine line = RecordEncoder<T>.Encode(record, clock, options);
-            if (!TryPlace(line))
-            {
-                throw DuplicateGuard.Rejection(line, StoppedAt(index));
-            }
-
-            _line.ResetWrittenCount();
-            _line.Write(SendsRows ? line.Row : line.Text);
+            RecordLine line = RecordEncoder<T>.Encode(record, clock, options);
+            return TryPlace(line) ? line : throw DuplicateGuard.Rejection(line, StoppedAt(index));
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
@@ -141,43 +131,36 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
     }
 
-    private bool TryPlace(RecordLine line)
+    // Returns false if the line does not fit. It is then the only record of _overflow.
+    private bool TryAdd(T record, long index)
     {
-        (ulong series, long timeNs) = (DuplicateGuard.SeriesOf(line, database), line.TimestampNs);
-        if (line.Duplicates == TsdbDuplicates.Keep)
-        {
-            Keep(line, series);
-            return true;
-        }
-
-        // Two equal records of one call are two readings. An equal record of an earlier call is the same one, so that a call can be repeated.
-        bool isFree = line.Duplicates == TsdbDuplicates.Overwrite || _ownPoints.Take(series, timeNs, PointUse.Whole) == timeNs;
-        return isFree && guard.TryClaim(line, database, series, out _);
+        using RecordLine line = Encode(record, index);
+        ReadOnlySpan<byte> bytes = SendsRows ? line.Row : line.Text;
+        bool fits = bytes.Length <= maxBatchBytes - _open.Body.Length;
+        (fits ? _open : _overflow).Add(bytes, line);
+        return fits;
     }
 
-    // Each record is an event of its own, unless its call repeats one that failed.
-    private void Keep(RecordLine line, ulong series)
+    private bool TryPlace(RecordLine line)
     {
+        ulong series = DuplicateGuard.SeriesOf(line, database);
+        if (line.Duplicates != TsdbDuplicates.Keep)
+        {
+            return guard.TryClaim(line, database, series, _call);
+        }
+
+        // Each record is an event of its own, unless its call repeats one that failed.
         ulong record = DuplicateGuard.IdentityOf(line, series);
-        _kept ??= guard.StartCall(record);
+        _kept ??= guard.KeptRecordsOf(record);
         if (_kept.TryRepeat(record, out long earlierNs))
         {
             line.MoveTo(earlierNs);
-            _ownPoints.Set(series, earlierNs, PointUse.Whole);
-            guard.TryClaim(line, database, series, out _);
-            return;
+            return guard.TryClaim(line, database, series, _call);
         }
 
-        // The time must be free in both: the guard knows other calls, but has a shorter memory.
-        long ownNs = _ownPoints.Take(series, line.TimestampNs, PointUse.Whole);
-        do
-        {
-            line.MoveTo(ownNs);
-            guard.MoveToFreeTime(line, database, series);
-            ownNs = line.TimestampNs == ownNs ? ownNs : _ownPoints.Take(series, line.TimestampNs, PointUse.Whole);
-        }
-        while (line.TimestampNs != ownNs);
-        _kept.Add(record, ownNs);
+        guard.MoveToFreeTime(line, database, series, _call);
+        _kept.Add(record, line.TimestampNs);
+        return true;
     }
 
     private static string StoppedAt(long index) => $"The record at index {index} was rejected, and only those before it were written.";

@@ -24,6 +24,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
         string measurement = Options.Measurement ?? throw new ArgumentException(
             $"A {Values.GetType().Name} has no measurement. Pass it to WriteRow or WriteRecordsAsync, with the option Measurement.");
         var line = RecordLine.Rent(DuplicateGuard.Checked(Options.Duplicates, "options"), namingType: null);
+        line.AddsFields = true;
         if (!line.Measurement(measurement))
         {
             throw new ArgumentException(RecordLine.MeasurementRule);

@@ -11,18 +11,24 @@ namespace Tsdb.Model.Records;
 internal sealed class DuplicateGuard
 {
     private const int ComparedRecords = 100_000;
+    private const int ComparedRecordsOfCall = 1_000_000;
     private const int MaxDeletions = 1000;
     private const int MaxFailedCalls = 1000;
 
+    // A bit in the hash of a record that has overwritten another. The row may have kept fields of that one, so no dictionary can be merged into it.
+    private const ulong HasOtherFields = 1;
+
     private readonly Lock _gate = new(); // guards all fields
     private readonly RecentPoints _points = new(ComparedRecords);
+    private readonly RecentFields _fields = new();
     private readonly Dictionary<Table, Type> _namingTypes = [];
-    private readonly List<(ulong Era, DeletionScope Scope)> _deletions = []; // each with the era that it ended, the oldest first
+    private readonly List<(ulong Era, DeletionScope Scope)> _deletions = []; // each with the last era that it ended, the oldest first
     private readonly List<KeptRecords> _failedCalls = []; // the oldest first
     private (string? Database, Type? Type) _lastNaming;
 
-    // Each point has the number of its era in place of the bits of its fields. Each deletion ends an era.
-    private ulong _era = 1;
+    // Each point has the number of its era in place of the bits of its fields. Each call has an era of its own, and a deletion ends all eras.
+    private ulong _era = 1; // of single records; the lowest that has not ended
+    private ulong _lastEra = 1;
     private ulong _releasedEra; // any point up to this era may have been deleted
 
     /// <exception cref="ArgumentException">The value is not defined.</exception>
@@ -39,10 +45,10 @@ internal sealed class DuplicateGuard
         ErrorCode = TsdbErrorCode.DuplicateRecord,
     };
 
-    public static ulong SeriesOf(RecordLine line, string database) => Hash(line.SeriesKey, Hash(MemoryMarshal.AsBytes(database.AsSpan()), 0));
+    public static ulong SeriesOf(RecordLine line, string database) => RecordHash.Of(line.SeriesKey, RecordHash.Of(MemoryMarshal.AsBytes(database.AsSpan()), 0));
 
     /// <summary>Returns a hash of the series, time and fields of a line.</summary>
-    public static ulong IdentityOf(RecordLine line, ulong series) => Hash(line.Fields, series + (ulong)line.TimestampNs);
+    public static ulong IdentityOf(RecordLine line, ulong series) => RecordHash.Of(line.Fields, series + (ulong)line.TimestampNs);
 
     /// <summary>Passes a single record to <paramref name="store"/>. One that is kept beside another moves to a later nanosecond first.</summary>
     /// <exception cref="ArgumentException">Another type has the same name.</exception>
@@ -50,12 +56,11 @@ internal sealed class DuplicateGuard
     public void Write<TTarget>(RecordLine line, string database, TTarget target, Action<TTarget, string, RecordLine> store)
     {
         ulong series = SeriesOf(line, database);
-        PointUse replaced = default;
         if (line.Duplicates == TsdbDuplicates.Keep)
         {
-            MoveToFreeTime(line, database, series);
+            MoveToFreeTime(line, database, series, call: null);
         }
-        else if (!TryClaim(line, database, series, out replaced))
+        else if (!TryClaim(line, database, series, call: null))
         {
             throw Rejection(line, "The record was rejected.");
         }
@@ -66,57 +71,78 @@ internal sealed class DuplicateGuard
         }
         catch
         {
-            // The caller may correct the record, and write it again.
-            lock (_gate)
-            {
-                _points.Set(series, line.TimestampNs, replaced);
-            }
-
+            Withdraw([line.Claim]);
             throw;
         }
     }
 
-    /// <summary>Claims the time of a line. Returns false if a different record has it, and the line rejects duplicates.</summary>
+    /// <summary>Claims the time of a line. Returns false if it would overwrite another record, and rejects duplicates.</summary>
     /// <exception cref="ArgumentException">Another type has the same name.</exception>
-    public bool TryClaim(RecordLine line, string database, ulong series, out PointUse replaced)
+    public bool TryClaim(RecordLine line, string database, ulong series, RecordCall? call)
     {
-        ulong content = Hash(line.Fields, 0);
+        ulong own = ContentOf(line);
         lock (_gate)
         {
             ClaimMeasurement(line, database);
-            replaced = _points.Find(series, line.TimestampNs);
-            bool differs = replaced.Fields > _releasedEra && replaced.Content != content;
-            if (differs && line.Duplicates == TsdbDuplicates.Reject && !MayBeDeleted(line, replaced.Fields))
+            ulong era = Admit(call);
+            PointUse earlier = _points.Find(series, line.TimestampNs);
+            if (ContentWith(line, own, earlier, call) is not { } content)
             {
                 return false;
             }
 
-            _points.Set(series, line.TimestampNs, new PointUse(_era, content));
+            _points.Set(series, line.TimestampNs, new PointUse(era, content));
+
+            // A kept record holds its time even if it is rejected, because the repetition of its call will take that time again.
+            line.Claim = line.Duplicates == TsdbDuplicates.Keep ? default : new Claim(series, line.TimestampNs, content, earlier);
             return true;
         }
     }
 
     /// <summary>Claims the first free time at or after that of a line, and moves the line there. It also avoids records that may be deleted.</summary>
     /// <exception cref="ArgumentException">Another type has the same name.</exception>
-    public void MoveToFreeTime(RecordLine line, string database, ulong series)
+    public void MoveToFreeTime(RecordLine line, string database, ulong series, RecordCall? call)
     {
-        ulong content = Hash(line.Fields, 0);
+        ulong content = ContentOf(line);
         lock (_gate)
         {
             ClaimMeasurement(line, database);
-            line.MoveTo(_points.Take(series, line.TimestampNs, new PointUse(_era, content)));
+            line.MoveTo(_points.Take(series, line.TimestampNs, new PointUse(Admit(call), content)));
         }
     }
 
-    /// <summary>Lets records replace those so far, because some of these have been deleted, or were never stored.</summary>
-    public void ReleaseAll() => Release(DeletionScope.All);
+    /// <summary>Undoes the claims of records that were not stored, so that the caller can correct them and write them again.</summary>
+    /// <param name="claims">In the order in which they were made.</param>
+    public void Withdraw(IReadOnlyList<Claim> claims)
+    {
+        lock (_gate)
+        {
+            foreach (Claim claim in claims.Reverse().Where(claim => claim != default))
+            {
+                if (_points.Find(claim.Series, claim.TimeNs).Content == claim.Content) // otherwise a later record has the row
+                {
+                    _points.Set(claim.Series, claim.TimeNs, claim.Replaced);
+                }
+            }
+        }
+    }
+
+    /// <summary>Gives up the memory that a call has needed.</summary>
+    public void EndCall(RecordCall call)
+    {
+        lock (_gate)
+        {
+            _points.Narrow(call.ExtraRecords);
+        }
+    }
 
     /// <summary>Lets records replace those so far that a deletion may have removed.</summary>
     public void Release(DeletionScope scope)
     {
         lock (_gate)
         {
-            _deletions.Add((_era++, scope));
+            _deletions.Add((_lastEra, scope));
+            _era = ++_lastEra;
             if (_deletions.Count > MaxDeletions)
             {
                 _releasedEra = _deletions[0].Era;
@@ -126,7 +152,7 @@ internal sealed class DuplicateGuard
     }
 
     /// <summary>Returns the records of the failed call that started with the same record, or else new ones.</summary>
-    public KeptRecords StartCall(ulong firstRecord)
+    public KeptRecords KeptRecordsOf(ulong firstRecord)
     {
         KeptRecords? failed;
         lock (_gate)
@@ -157,24 +183,61 @@ internal sealed class DuplicateGuard
         }
     }
 
-    // The 32 bits of HashCode would collide among 100,000 series with one time.
-    private static ulong Hash(ReadOnlySpan<byte> bytes, ulong seed)
+    private static ulong ContentOf(RecordLine line) => RecordHash.Of(line.Fields, 0) & ~HasOtherFields;
+
+    // Returns the era of a record. One of a call also widens the window, so that the call's later records are still compared with it.
+    private ulong Admit(RecordCall? call)
     {
-        ulong hash = Mix(seed ^ (uint)bytes.Length);
-        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+        if (call is null)
         {
-            hash = Mix(hash ^ MemoryMarshal.Read<ulong>(bytes));
+            return _era;
         }
 
-        ulong rest = 0;
-        foreach (byte next in bytes)
+        if (call.ExtraRecords < ComparedRecordsOfCall)
         {
-            rest = (rest << 8) | next;
+            call.ExtraRecords++;
+            _points.Widen();
         }
 
-        return Mix(hash ^ rest);
+        if (call.Era < _era)
+        {
+            call.Era = ++_lastEra;
+        }
 
-        static ulong Mix(ulong value) => Math.BigMul(value, 0x9E3779B97F4A7C15, out ulong low) ^ low;
+        return call.Era;
+    }
+
+    // Returns the hash of what a row has once a line is written to it; null if the line must be rejected.
+    private ulong? ContentWith(RecordLine line, ulong content, PointUse earlier, RecordCall? call)
+    {
+        bool rejects = line.Duplicates == TsdbDuplicates.Reject;
+        bool isTaken = earlier.Fields > _releasedEra;
+        if (isTaken && (earlier.Content & ~HasOtherFields) == content)
+        {
+            // Two equal records of one call are two readings. An equal record of an earlier call is the same one, so that a call can be repeated.
+            return rejects && earlier.Fields == call?.Era ? null : earlier.Content;
+        }
+
+        bool isFree = !isTaken || MayBeDeleted(line, earlier.Fields);
+        if (!rejects)
+        {
+            return isFree ? content : content | HasOtherFields;
+        }
+
+        if (!line.AddsFields)
+        {
+            return isFree ? content : null;
+        }
+
+        RecentFields.Field[] own = RecentFields.Of(line);
+        if ((isFree ? own : _fields.Merge(earlier.Content, own)) is not { } fields)
+        {
+            return null;
+        }
+
+        ulong whole = isFree ? content : (RecordHash.Mix(earlier.Content) + content) & ~HasOtherFields;
+        _fields.Add(whole, fields);
+        return whole;
     }
 
     private bool MayBeDeleted(RecordLine line, ulong writtenEra)

@@ -46,12 +46,22 @@ internal sealed class RecordLine : IDisposable
     /// <summary>The type whose name is the measurement; null if the measurement is stated.</summary>
     public Type? NamingType { get; private set; }
 
+    /// <summary>True for a dictionary, which may add fields to the row of an earlier one.</summary>
+    public bool AddsFields { get; set; }
+
+    /// <summary>The number of lines of <see cref="Text"/>.</summary>
+    public int LineCount { get; private set; }
+
+    /// <summary>What to withdraw if the record is rejected; the default for nothing.</summary>
+    public Claim Claim { get; set; }
+
     /// <summary>Returns an empty line.</summary>
     public static RecordLine Rent(TsdbDuplicates duplicates, Type? namingType)
     {
         RecordLine line = _idle ?? new RecordLine();
         (_idle, line._length) = (null, RecordRow.HeaderBytes); // a property's getter may write a record too
         (line.Duplicates, line.NamingType) = (duplicates, namingType);
+        (line.AddsFields, line.LineCount, line.Claim) = (false, 1, default);
         return line;
     }
 
@@ -109,6 +119,7 @@ internal sealed class RecordLine : IDisposable
             return true;
         }
 
+        LineCount += value.AsSpan().Count('\n');
         int cellAt = _length;
         Add(key, FieldType.Text, bits: 0);
         int textAt = _length;

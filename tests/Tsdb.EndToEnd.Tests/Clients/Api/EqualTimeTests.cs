@@ -165,6 +165,86 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
         }
     }
 
+    [Test]
+    public async Task Write_AfterAPartlyRejectedBatch_MayReplaceOnlyTheRejectedRecord([Values] bool isBatch)
+    {
+        var options = new TsdbWriteOptions { Database = Database, Measurement = "note" };
+        Note[] notes = [new(Time, "earlier"), new(Time.AddSeconds(1), "three\nshort\nlines"), new(Time.AddSeconds(2), "good"), new(Time.AddSeconds(3), "last")];
+        Row invalid = RowOf(notes[2] with { Text = "bad" });
+        invalid[new string('k', 70_000)] = 1;
+        await WriteRowsAsync(RowOf(notes[0]));
+        await Assert.ThatAsync(() => WriteRowsAsync(RowOf(notes[1]), invalid, RowOf(notes[3])), Throws.InstanceOf<TsdbException>());
+
+        foreach (Note stored in isBatch ? [notes[0], notes[1], notes[3]] : notes[..2])
+        {
+            Assert.That(() => Db.WriteRecord(stored with { Text = "other" }, Database), Throws.TypeOf<TsdbRecordException>(), stored.Text);
+        }
+
+        await WriteRowsAsync(RowOf(notes[2]), RowOf(notes[3]));
+        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo(notes));
+
+        static Row RowOf(Note note) => new() { ["time"] = note.Time, ["text"] = note.Text };
+
+        async Task WriteRowsAsync(params Row[] rows)
+        {
+            if (isBatch)
+            {
+                await Db.WriteRecordsAsync(rows, options);
+                return;
+            }
+
+            Array.ForEach(rows, row => Db.WriteRow(row, options));
+            await Db.SyncAsync();
+        }
+    }
+
+    [Test]
+    public async Task WriteRecords_RecordsAfterARejectedBatch_MayBeChanged()
+    {
+        var options = new TsdbWriteOptions { Database = Database };
+        Note[] notes = [.. Enumerable.Range(0, 3).Select(i => new Note(Time.AddSeconds(i), "short"))];
+        await Assert.ThatAsync(
+            () => Db.WriteRecordsAsync(notes.Select(note => note with { Text = new string('n', 2_000_000) }), options), Throws.InstanceOf<TsdbException>());
+
+        await Db.WriteRecordsAsync(notes, options);
+
+        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo(notes));
+    }
+
+    [Test]
+    public async Task WriteRows_ThatOnlyAddFields_AreMerged([Values] bool isBatch)
+    {
+        var options = new TsdbWriteOptions { Database = Database, Measurement = "air" };
+        Row[] rows = [new() { ["time"] = Time, ["temp"] = 21 }, new() { ["time"] = Time, ["hum"] = 40 }, new() { ["time"] = Time, ["hum"] = 40, ["co2"] = 5 }];
+        for (int repetition = 0; repetition < 2; repetition++)
+        {
+            if (isBatch)
+            {
+                await Db.WriteRecordsAsync(rows, options);
+            }
+            else
+            {
+                Array.ForEach(rows, row => Db.WriteRow(row, options));
+            }
+        }
+
+        Assert.That(() => Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22, ["wind"] = 1 }, options), Throws.TypeOf<TsdbRecordException>());
+        Assert.That(await ReadAllAsync<Air>(), Is.EqualTo([new Air(Time, 21, 40, 5)]));
+    }
+
+    [Test]
+    public void WriteRow_FieldThatOutlastedAnOverwrite_IsNotReplaced()
+    {
+        var options = new TsdbWriteOptions { Database = Database, Measurement = "air" };
+        var overwrite = new TsdbWriteOptions { Database = Database, Measurement = "air", Duplicates = TsdbDuplicates.Overwrite };
+        Db.WriteRow(new Row { ["time"] = Time.AddDays(-1), ["temp"] = 22 }, options);
+        Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 21, ["hum"] = 40 }, options);
+        Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22 }, overwrite);
+        Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22 }, options);
+
+        Assert.That(() => Db.WriteRow(new Row { ["time"] = Time, ["hum"] = 50 }, options), Throws.TypeOf<TsdbRecordException>());
+    }
+
     private async Task WriteAsync(Call call, int number)
     {
         switch (call)
@@ -184,6 +264,8 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
     internal sealed record Click(DateTimeOffset Time, int Number);
 
     internal sealed record Trade([property: TsdbTag] string Symbol, DateTimeOffset Time, double Price);
+
+    internal sealed record Air(DateTimeOffset Time, int Temp, int Hum, int Co2);
 
     internal sealed record Note(DateTimeOffset Time, string Text);
 

@@ -1,0 +1,57 @@
+using System.Buffers;
+
+namespace Tsdb.Model.Records;
+
+/// <summary>The encoded records of one request, and their claims. Reused; not thread-safe.</summary>
+internal sealed class RecordBatch
+{
+    private readonly ArrayBufferWriter<byte> _body = new();
+    private readonly List<Claim> _claims = [];
+    private readonly List<int> _lastLines = []; // of each record, since a string may have line breaks
+
+    public ReadOnlyMemory<byte> Body => _body.WrittenMemory;
+
+    public int Count => _claims.Count;
+
+    public IReadOnlyList<Claim> Claims => _claims;
+
+    private int LineCount => Count == 0 ? 0 : _lastLines[^1];
+
+    /// <summary>Adds a record.</summary>
+    /// <param name="bytes">Its row or its text.</param>
+    /// <param name="line">The record.</param>
+    public void Add(ReadOnlySpan<byte> bytes, RecordLine line) => Add(bytes, line.LineCount, line.Claim);
+
+    /// <summary>Moves the only record to another batch.</summary>
+    public void MoveTo(RecordBatch other)
+    {
+        other.Add(_body.WrittenSpan, LineCount, _claims.Single());
+        Clear();
+    }
+
+    public void Clear()
+    {
+        _body.ResetWrittenCount();
+        _claims.Clear();
+        _lastLines.Clear();
+    }
+
+    /// <summary>Returns the claims of the records that are known to be rejected.</summary>
+    /// <param name="count">The number of rejected records.</param>
+    /// <param name="lines">The 1-based numbers of their lines. A report lists only the first, and has 0 for a line that it does not know.</param>
+    public IReadOnlyList<Claim> RejectedClaims(long count, IEnumerable<long> lines) =>
+        count == Count ? Claims : [.. lines.Where(line => line >= 1 && line <= LineCount).Select(ClaimAt)];
+
+    private void Add(ReadOnlySpan<byte> bytes, int lineCount, Claim claim)
+    {
+        _body.Write(bytes);
+        _lastLines.Add(LineCount + lineCount);
+        _claims.Add(claim);
+    }
+
+    private Claim ClaimAt(long line)
+    {
+        int index = _lastLines.BinarySearch((int)line);
+        return _claims[index < 0 ? ~index : index];
+    }
+}
