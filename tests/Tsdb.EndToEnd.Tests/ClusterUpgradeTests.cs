@@ -77,19 +77,19 @@ public sealed class ClusterUpgradeTests
     }
 
     [Test]
-    public async Task SecondGroup_WithMemberOfPreviousRelease_Joins()
+    public async Task SecondGroup_WithMemberOfPreviousRelease_JoinsOnlyIfThatCanReadTheShardMap([Values] bool isCreatedByPrevious)
     {
-        string oldServer = OldServer;
-        await using var cluster = new ClusterHarness();
+        await using var cluster = new ClusterHarness { ProgramDirectory = isCreatedByPrevious ? OldServer : null };
         await cluster.StartAsync(1);
-        cluster.ProgramDirectory = oldServer;
+        cluster.ProgramDirectory = isCreatedByPrevious ? null : OldServer;
         await cluster.StartAsync(2);
         await cluster.WaitUntilInSyncAsync();
         cluster.ProgramDirectory = null;
 
-        await cluster.StartAsync(3, "--cluster-group", "b");
+        Task joining = cluster.StartAsync(3, "--cluster-group", "b");
 
-        Assert.That((await cluster.StatusAsync(3)).GetProperty("group").GetString(), Is.EqualTo("b"));
+        await Assert.ThatAsync(() => joining, isCreatedByPrevious ? Throws.Nothing : Throws.Exception.With.Message.Contains("before adding a shard group"));
+        Assert.That(await cluster.Servers[2].WriteAsync("m v=1 1"), Is.EqualTo(204), cluster.Describe);
     }
 
     [Test]

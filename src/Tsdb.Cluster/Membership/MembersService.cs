@@ -173,9 +173,17 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
                 + "is unreachable. Start it, or remove it with tsdb cluster remove.");
         }
 
-        return Array.Find(members, other => other.Member == map.Home.Primary).State is { HasLabelsDatabases: true } primary
-            ? primary
-            : throw new RpcException(new Status(StatusCode.Unavailable, "The primary has not opened its database yet."));
+        if (Array.Find(members, other => other.Member == map.Home.Primary).State is not { HasLabelsDatabases: true } primary)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "The primary has not opened its database yet."));
+        }
+
+        if (primary.UnifiesDefault && map.Members.FirstOrDefault(other => !PeerRelease.ReadsUnifiedMap(other.Version)) is { } older)
+        {
+            throw Reject($"A newer release than {older.Version} has created this cluster. Upgrade the member at {older.Address} before adding a shard group.");
+        }
+
+        return primary;
     }
 
     private async Task<Decided> JoinAsync(JoinMember request, GroupRequest? group, CancellationToken cancellationToken)

@@ -7,12 +7,16 @@ internal static class PeerRelease
     private static readonly Version Oldest = new(0, 6, 0);
     private static readonly Version FirstWithPacks = new(0, 6, 0);
     private static readonly Version FirstWithColocatedCopies = new(0, 6, 0);
+    private static readonly Version FirstWithUnifiedMap = new(0, 7, 0);
 
     /// <summary>Returns false if a node that reports a version cannot open blocks with packs.</summary>
     public static bool ReadsPacks(string version) => !IsBefore(FirstWithPacks, version);
 
     /// <summary>Returns false if a node that reports a version takes the colocated copies of wide integers for series of their own.</summary>
     public static bool KnowsColocatedCopies(string version) => !IsBefore(FirstWithColocatedCopies, version);
+
+    /// <summary>Returns false if a node that reports a version cannot read the shard map of a sharded cluster whose default database is unified.</summary>
+    public static bool ReadsUnifiedMap(string version) => !IsBefore(FirstWithUnifiedMap, version);
 
     /// <summary>Returns why a node is rejected; null if it is not.</summary>
     public static string? FindRejection(string address, string version) => IsBefore(Oldest, version)
