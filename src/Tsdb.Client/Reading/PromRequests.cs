@@ -57,5 +57,10 @@ internal sealed partial class PromRequests(string? database)
     // Prometheus' "values" escaping: unlike percent-encoding, it survives the normalization of slashes and dots.
     private static string PathSegment(string name) => $"U__{string.Concat(name.EnumerateRunes().Select(Escaped))}";
 
-    private static string Escaped(Rune rune) => rune.IsAscii && Rune.IsLetterOrDigit(rune) ? $"{rune}" : rune.Value == '_' ? "__" : $"_{rune.Value:x}_";
+    private static string Escaped(Rune rune) => rune switch
+    {
+        { IsAscii: true } when Rune.IsLetterOrDigit(rune) => rune.ToString(),
+        { Value: '_' } => "__",
+        _ => $"_{rune.Value:x}_",
+    };
 }
