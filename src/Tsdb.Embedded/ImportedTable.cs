@@ -31,6 +31,9 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
     /// <summary>False if the caller must learn nothing about the stored values.</summary>
     public bool MayRead { get; init; } = true;
 
+    /// <summary>True to read past corrupt rows, for a writer that must not wait for a repair.</summary>
+    public bool AllowsPartial { get; init; }
+
     /// <summary>True if the directory forwards its data when its own program runs, although it was opened without that.</summary>
     public bool IsForwardedLater { get; init; }
 
@@ -154,7 +157,13 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     private IEnumerable<StoredRow> Select(string query, CancellationToken cancellationToken)
     {
-        var parameters = new InfluxQueryParameters { Database = _name, RetentionPolicy = policy, Timeout = open.Options.Query.Timeout, AllowsPartial = false };
+        var parameters = new InfluxQueryParameters
+        {
+            Database = _name,
+            RetentionPolicy = policy,
+            Timeout = open.Options.Query.Timeout,
+            AllowsPartial = AllowsPartial,
+        };
         using IEnumerator<ResultPart> parts = Guarded(() => open.InfluxQL.Stream(open.InfluxQL.Parse(query, values: null), parameters, cancellationToken))
             .GetEnumerator();
         while (Guarded(parts.MoveNext))

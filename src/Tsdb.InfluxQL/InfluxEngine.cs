@@ -114,7 +114,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             StatementContext context = AsQuery(Open(parameters, deadline.Token), allowsPartial: false) with { Snapshot = snapshot };
             using QueryBudget budget = context.Budget;
             long written = 0;
-            TsdbException? error = deadline.Try(() => written = new ContinuousQueries(context).Step(job, lastNs, definitions));
+            TsdbException? error = deadline.Try(() => written = new ContinuousQueries(RequireCatalog(context)).Step(job, lastNs, definitions));
             job.Warning = context.Notes.Warnings.Concat(context.Notes.Hints).FirstOrDefault();
             return (written, error?.Message);
         });
@@ -205,9 +205,21 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
             context = AsQuery(context, allowsPartial: !storesResult && (parameters.AllowsPartial ?? limits.AllowPartialResults));
         }
 
-        if (store.Schema.LossWarning is { } warning)
+        // The other statements still run, because an operator needs them to rebuild the catalog.
+        if (statement is not SelectStatement && store.Schema.LossWarning is { } warning)
         {
             context.Notes.Warn(warning);
+        }
+
+        return context;
+    }
+
+    // Without its catalog, SELECT * would lack fields, and read the wrong retention policy.
+    private StatementContext RequireCatalog(StatementContext context)
+    {
+        if (store.Schema.LossWarning is { } warning)
+        {
+            context.Notes.ReportLost(warning);
         }
 
         return context;
@@ -245,8 +257,8 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
 
     private IEnumerable<InfluxSeries> Run(Statement statement, StatementContext context, InfluxQueryParameters request, bool isStreamed) => statement switch
     {
-        SelectStatement { Target: null } select => Selection.Execute(select, context.ForQuery(), isStreamed, request.WantsHints),
-        SelectStatement select => Selection.Execute(select, context, isStreamed, request.WantsHints),
+        SelectStatement { Target: null } select => Selection.Execute(select, RequireCatalog(context).ForQuery(), isStreamed, request.WantsHints),
+        SelectStatement select => Selection.Execute(select, RequireCatalog(context), isStreamed, request.WantsHints),
         ShowStatement { Subject: ShowSubject.Databases } => [new Policies(context.ForQuery()).ShowDatabases()],
         ShowStatement { Subject: ShowSubject.Policies } show => [new Policies(context.ForQuery()).Show(show.Database)],
         ShowStatement { Subject: ShowSubject.ContinuousQueries } => new ContinuousQueries(context).Show(),

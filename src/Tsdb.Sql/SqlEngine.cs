@@ -49,7 +49,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
         {
             if (store.Schema.LossWarning is { } warning)
             {
-                context.Notes.Warn(warning);
+                context.Notes.ReportLost(warning);
             }
 
             var session = new BindingSession(context.ForQuery(), limits.Syntax)

@@ -105,7 +105,7 @@ public sealed class NamedDatabaseTests
         _db.WriteRecord(level, "home");
         await _db.DisposeAsync();
         File.Delete(_directory["SCHEMA"]);
-        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path);
+        _db = await TimeSeriesDatabase.OpenAsync(_directory.Path, new() { Query = new() { AllowPartialResults = true } });
 
         await _db.DeleteRecordsAsync<Level>(new());
 

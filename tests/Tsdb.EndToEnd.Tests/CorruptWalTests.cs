@@ -54,7 +54,8 @@ public sealed class CorruptWalTests
         string segment = CopyKilledDirectory();
         File.WriteAllBytes(segment, corrupt(Written(segment)));
 
-        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1");
+        await using ServerProcess server =
+            await ServerProcess.StartAsync(_directory["data"], "--storage-shard-count", "1", "--query-partial-results", "allow");
         Assert.That(server.Output, Does.Contain(segment + message).Or.Contain($"{segment} {message}"));
         Assert.That(await server.QueryNumberAsync("count(count_over_time(kept[1m]))", Requests), Is.EqualTo(remaining));
         Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^{metric}[a-z_]*({{.*}})? [1-9]"));

@@ -110,7 +110,8 @@ public sealed class SilentLossTests
         Assert.That(await test.WarningsAsync("SELECT s FROM r"), Has.One.Contains("schema catalog was corrupt"));
         Assert.That(test.Export(), Does.Match("(?s)POLICY:autogen\nr s=\"base\" .*r_v value=1 .*POLICY:y\nr s=\"y\" .*r_v value=100 "));
 
-        Task<TestDatabase> OpenAsync() => TestDatabase.OpenAsync(configure: options => options with { FileSystem = disk });
+        Task<TestDatabase> OpenAsync() =>
+            TestDatabase.OpenAsync(configure: options => options with { FileSystem = disk, Query = options.Query with { AllowPartialResults = true } });
     }
 
     [Test]

@@ -23,7 +23,15 @@ public sealed class CorruptionException : TsdbException
         ErrorCode = TsdbErrorCode.CorruptData;
     }
 
-    /// <summary>The corrupt file.</summary>
+    /// <summary>Initializes the error of a query that needs data which was lost, so that no file has it.</summary>
+    internal CorruptionException(string message)
+        : base(message)
+    {
+        (Path, Detail) = ("", message);
+        ErrorCode = TsdbErrorCode.CorruptData;
+    }
+
+    /// <summary>The corrupt file; empty if a query needs data that was lost earlier.</summary>
     public string Path { get; }
 
     /// <summary>The offset at which the corruption was detected.</summary>

@@ -72,16 +72,26 @@ public sealed class ReadingNotes
     {
         if (OnCorruption == CorruptionHandling.Fail)
         {
-            throw new CorruptionException(
-                $"{QueryErrors.CorruptData}{loss}. Run tsdb repair. A query that only reads can accept an incomplete result with partial=allow, "
-                + "or in .NET with AllowPartialResults",
-                cause);
+            throw new CorruptionException(Refusal($"{loss}. Run tsdb repair"), cause);
         }
 
         if (OnCorruption == CorruptionHandling.Warn)
         {
             Warn(AllowsPartial ? $"{PartialPrefix}Some {loss}" : loss);
         }
+    }
+
+    /// <summary>Reports that a read may lack data that was lost with a WAL segment or the catalog.</summary>
+    /// <param name="warning">The loss and its remedy.</param>
+    /// <exception cref="CorruptionException">The reader accepts only a complete result.</exception>
+    internal void ReportLost(string warning)
+    {
+        if (OnCorruption == CorruptionHandling.Fail)
+        {
+            throw new CorruptionException(Refusal(warning));
+        }
+
+        Warn(warning);
     }
 
     /// <summary>Adds a hint. Released clients throw for a warning, so advice must never be one.</summary>
@@ -92,6 +102,9 @@ public sealed class ReadingNotes
 
     /// <summary>Adds to <see cref="UnreadableBlocks"/>.</summary>
     internal void AddUnreadableBlock(object id) => ImmutableInterlocked.Update(ref _unreadableBlocks, blocks => blocks.Add(id));
+
+    private static string Refusal(string problem) =>
+        $"{QueryErrors.CorruptData}{problem}. A query that only reads can accept an incomplete result with partial=allow, or in .NET with AllowPartialResults";
 
     private string[] Read(ref List<string>? texts)
     {

@@ -148,7 +148,10 @@ internal sealed class MessageWriter
         OpenDatabase? open = null;
         InProcessResponse response = await _writer.WriteAsync(
             WriteOf(pattern, ArraySegment<byte>.Empty) with { OnSuccess = context => open = _host.For(context).Open }, cancellationToken);
-        return new ImportedTable(open ?? throw new IOException(response.Describe(MqttSettings.Token)), pattern.Database, policy: null, measurement);
+        return new ImportedTable(open ?? throw new IOException(response.Describe(MqttSettings.Token)), pattern.Database, policy: null, measurement)
+        {
+            AllowsPartial = true, // the broker's queue would overflow while messages wait for tsdb repair
+        };
     }
 
     private InProcessWrite WriteOf(TopicPattern pattern, ArraySegment<byte> lines)

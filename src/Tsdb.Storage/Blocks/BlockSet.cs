@@ -33,13 +33,20 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>The warning for every read while samples of unknown times are lost; null otherwise.</summary>
     public string? LossWarning { get; set; }
 
+    /// <summary>The times that the writes of a lost WAL segment presumably had. A query of them needs corrupt data.</summary>
+    public TimeRange? LostRange { private get; set; }
+
     /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
     /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
-    /// <exception cref="CorruptionException">An excluded block overlaps the range, and the reader accepts only a complete result.</exception>
+    /// <exception cref="CorruptionException">An excluded block or a lost WAL segment overlaps the range, and the reader accepts only a complete result.</exception>
     public void WarnOfExcluded(TimeRange range, ReadingNotes? notes)
     {
-        if (LossWarning is { } warning)
+        if (LostRange?.Overlaps(range) == true)
+        {
+            notes?.ReportLost(LossWarning!);
+        }
+        else if (LossWarning is { } warning)
         {
             notes?.Warn(warning);
         }

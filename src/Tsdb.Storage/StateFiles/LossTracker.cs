@@ -16,7 +16,7 @@ namespace Tsdb.Storage.StateFiles;
 /// <summary>Checks the state files when the engine opens, and keeps their losses in the inventory. Safe for concurrent reads once the engine is open.</summary>
 internal sealed class LossTracker : IDisposable
 {
-    private const string Remedy = "to end this warning, stop the server and run tsdb repair";
+    private const string Remedy = "to accept the loss, stop the server and run tsdb repair";
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
     private readonly IFileSystem _files;
@@ -69,17 +69,20 @@ internal sealed class LossTracker : IDisposable
     /// <summary>True if schema entries may be missing, from their checkpoint or from the WAL that holds the state records.</summary>
     public bool IsSchemaLost => IsLost(SchemaFile.Name) || IsStateWalLost;
 
-    /// <summary>The warning for InfluxQL statements; null if they need none.</summary>
+    /// <summary>Describes a loss of the catalog; null if there is none.</summary>
     public string? CatalogWarning =>
         IsSchemaLost ? $"the schema catalog was corrupt or missing, so fields, types and retention policies may be missing; {Remedy}"
         : IsLost(DatabaseFile.Name) || IsLost(DatabaseFile.UnlabeledName) ? $"the list of databases was corrupt or missing, and may be incomplete; {Remedy}"
         : null;
 
-    /// <summary>The warning for reads of samples; null if they need none.</summary>
+    /// <summary>Describes a loss that may affect any read of samples; null if there is none.</summary>
     public string? SampleWarning =>
-        IsLost(InventoryFiles.Name) ? $"the inventory of state files was lost, so deletions and schema entries may be missing; {Remedy}"
-        : _found.Losses.Keys.Any(name => StateFileTable.Find(name) is null) ? $"samples may be missing: a WAL segment was corrupt or missing; {Remedy}"
+        IsWalLost ? $"samples may be missing: a WAL segment was corrupt or missing; {Remedy}"
+        : IsLost(InventoryFiles.Name) ? $"the inventory of state files was lost, so deletions and schema entries may be missing; {Remedy}"
         : null;
+
+    /// <summary>True if acknowledged writes may be missing from the WAL.</summary>
+    public bool IsWalLost => _found.Losses.Keys.Any(name => StateFileTable.Find(name) is null);
 
     private bool IsStateWalLost =>
         _found.Losses.Keys.Any(name => name.StartsWith(Inventory.NameOf(_directory.Path, _directory.WalOf(0)), StringComparison.Ordinal));
