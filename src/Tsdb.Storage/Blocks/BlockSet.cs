@@ -39,7 +39,7 @@ internal sealed class BlockSet(params IEnumerable<ExcludedBlock> excluded) : IDi
     /// <summary>Adds a warning for each excluded block that may have samples in a range.</summary>
     /// <param name="range">The range.</param>
     /// <param name="notes">Receives the warnings; null if the caller cannot report them.</param>
-    /// <exception cref="CorruptionException">An excluded block or a lost WAL segment overlaps the range, and the reader accepts only a complete result.</exception>
+    /// <exception cref="CorruptionException">Such a block or the lost range overlaps, and the reader accepts only a complete result.</exception>
     public void WarnOfExcluded(TimeRange range, ReadingNotes? notes)
     {
         if (LostRange?.Overlaps(range) == true)

@@ -32,7 +32,16 @@ internal sealed class CheckpointWriter : IDisposable
         _file = file;
         Span<byte> bytes = stackalloc byte[CheckpointFormat.HeaderBytes];
         header.Write(bytes);
-        file.Write(0, bytes);
+        try
+        {
+            file.Write(0, bytes);
+        }
+        catch
+        {
+            file.Dispose(); // as on a full disk, when the caller gets no writer to dispose
+            throw;
+        }
+
         LengthBytes = CheckpointFormat.HeaderBytes;
     }
 
