@@ -73,7 +73,7 @@ test_part() {
 run_part() {
     local previous
     case $1 in
-        upgrade | forwarding)
+        upgrade | forwarding | mqtt)
             previous=${TSDB_OLD_SERVER_DIR:-$(tests/previous-release.sh)} || return 1
             TSDB_OLD_SERVER_DIR=$previous test_part "$1" ;;
         *) test_part "$1" ;;

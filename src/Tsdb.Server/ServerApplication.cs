@@ -281,7 +281,8 @@ internal static class ServerApplication
 
         if (options.Mqtt is { } mqtt)
         {
-            services.AddSingleton(mqtt).AddSingleton<MqttReport>().AddSingleton<MessageWriter>().AddSingleton<MqttSubscriber>();
+            services.AddSingleton(mqtt).AddSingleton<MqttReport>().AddSingleton<MessageWriter>();
+            services.AddSingleton<StoredSession>().AddSingleton<SessionFilters>().AddSingleton<MqttSubscriber>();
             services.AddHostedService(provider => provider.GetRequiredService<MqttSubscriber>());
         }
 

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
@@ -11,16 +12,18 @@ using Tsdb.Server.Hosting;
 using Tsdb.Server.Tests.Configuration;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Logging;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests;
 
 /// <summary>A complete in-process server on a free port, with its own data directory.</summary>
-internal sealed class RunningServer : IAsyncDisposable
+internal sealed class RunningServer : ITestServer
 {
-    private readonly TemporaryDirectory _directory;
+    private readonly TemporaryDirectory? _directory; // null if the test owns the data directory
     private readonly WebApplication _application;
 
-    private RunningServer(TemporaryDirectory directory, string dataDirectory, WebApplication application)
+    private RunningServer(TemporaryDirectory? directory, string dataDirectory, WebApplication application)
     {
         _directory = directory;
         DataDirectory = dataDirectory;
@@ -31,6 +34,10 @@ internal sealed class RunningServer : IAsyncDisposable
     public string DataDirectory { get; }
 
     public HttpClient Client { get; }
+
+    /// <summary>The log of a server that was started with a <see cref="ListLoggerFactory"/>.</summary>
+    public string Output =>
+        string.Join('\n', ((ListLoggerFactory)Services.GetRequiredService<ILoggerFactory>()).Logger.Messages.Select(entry => entry.Message));
 
     /// <summary>The OTLP/gRPC address, or null if there is no such listener.</summary>
     public string? GrpcAddress => _application.Services.GetRequiredService<OtlpListener>().GrpcAddress;
@@ -61,6 +68,21 @@ internal sealed class RunningServer : IAsyncDisposable
         return server;
     }
 
+    /// <summary>Starts a server on a directory that outlasts it, with the flags of a command line, and waits until its database is open.</summary>
+    public static async Task<RunningServer> StartInAsync(string dataDirectory, params string[] flags)
+    {
+        (ServerOptions? options, string errors) =
+            await ReadAsync(["--data-dir", dataDirectory, "--listen", "http://127.0.0.1:0", "--otlp-listen", "none", .. flags]);
+        ServerOptions valid = options ?? throw new ArgumentException(errors);
+        RunningServer server = await StartAsync(null, valid, services => services.AddSingleton<ILoggerFactory, ListLoggerFactory>(), _ => Task.CompletedTask);
+        await server.Services.GetRequiredService<DatabaseHost>().WhenReady;
+        return server;
+    }
+
+    /// <summary>Returns what the server prints for a command line that it rejects.</summary>
+    public static async Task<string> RefusalOfAsync(params string[] arguments) =>
+        await ReadAsync(arguments) is (null, var errors) ? errors : throw new AssertionException("The command line is accepted.");
+
     /// <summary>Starts a server that never opens its database.</summary>
     public static Task<RunningServer> StartUnopenedAsync(params (string Key, string Value)[] settings) => StartAsync(services =>
     {
@@ -71,7 +93,7 @@ internal sealed class RunningServer : IAsyncDisposable
     }, settings);
 
     /// <summary>Lets <see cref="Client"/> create the first access token.</summary>
-    public void AllowFirstToken() => Testing.Processes.FirstToken.Allow(Client, DataDirectory);
+    public void AllowFirstToken() => FirstToken.Allow(Client, DataDirectory);
 
     /// <summary>Posts line protocol.</summary>
     public async Task<Response> WriteAsync(string path, string lines, string? encoding = null) =>
@@ -104,7 +126,7 @@ internal sealed class RunningServer : IAsyncDisposable
         Client.Dispose();
         await _application.StopAsync();
         await _application.DisposeAsync();
-        _directory.Dispose();
+        _directory?.Dispose();
     }
 
     /// <summary>Starts a server with modified service registrations.</summary>
@@ -112,7 +134,7 @@ internal sealed class RunningServer : IAsyncDisposable
         StartAsync(adjust, _ => Task.CompletedTask, settings);
 
     /// <summary>Starts a server with modified service registrations, calling <paramref name="prepare"/> before it starts.</summary>
-    public static async Task<RunningServer> StartAsync(
+    public static Task<RunningServer> StartAsync(
         Action<IServiceCollection> adjust, Func<IServiceProvider, Task> prepare, params (string Key, string Value)[] settings)
     {
         var directory = new TemporaryDirectory();
@@ -122,6 +144,27 @@ internal sealed class RunningServer : IAsyncDisposable
             [("DataDirectory", directory["data"]), ("Listen", "http://127.0.0.1:0"), ("Storage:MemtableBytes", "4MiB"), ("Write:DetectPrecision", "false"),
             ("Otlp:Listen", "none")];
         ServerOptions options = SettingTests.Read([.. defaults.ExceptBy(settings.Select(setting => setting.Key), setting => setting.Key), .. settings]);
+        return StartAsync(directory, options, adjust, prepare);
+    }
+
+    private static async Task<(ServerOptions? Options, string Errors)> ReadAsync(string[] arguments)
+    {
+        using var errors = new StringWriter();
+        ServerOptions? read = null;
+        await new CommandLine(new Hashtable()).RunAsync(
+            arguments,
+            (options, _) =>
+            {
+                read = options;
+                return Task.FromResult(0);
+            },
+            errors);
+        return (read, errors.ToString());
+    }
+
+    private static async Task<RunningServer> StartAsync(
+        TemporaryDirectory? directory, ServerOptions options, Action<IServiceCollection> adjust, Func<IServiceProvider, Task> prepare)
+    {
         WebApplication application = ServerApplication.Create(options, adjust: services =>
         {
             services.AddLogging(logging => logging.ClearProviders());

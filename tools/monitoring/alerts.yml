@@ -232,29 +232,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not receive or cannot store MQTT messages, and the broker's queue is limited. Its Server page gives the reason."
 
-      - alert: TsdbMqttRenewalsOmitted
-        expr: mqtt_renewals_omitted{job="tsdb"} == 1
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} cannot notice a lost MQTT subscription. Use MQTT 5, or remove the broker's queue limit and set Mqtt:QueueLimit."
-
-      # In MQTT 3.1.1, or until a changed pattern is confirmed. Lengthen the wait if all devices of a pattern publish less often.
-      - alert: TsdbMqttSilent
-        expr: mqtt_silent_filters{job="tsdb"} > 0
-        for: 15m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.instance }} has received nothing for an MQTT filter in over 15 minutes, and may have lost it. Its Server page gives the remedy."
-
       # The first connection precedes the first scrape, so in the first hour any count is new.
       - alert: TsdbMqttLostMessages
         expr: >-
           increase(mqtt_messages_dropped_total{job="tsdb"}[1h]) > 0 or increase(mqtt_sessions_lost_total{job="tsdb"}[1h]) > 0
           or increase(mqtt_messages_invalid_total{job="tsdb"}[1h]) > 0 or increase(mqtt_lines_rejected_total{job="tsdb"}[1h]) > 0
-          or increase(mqtt_large_replays_total{job="tsdb"}[1h]) > 0
           or ((mqtt_messages_dropped_total{job="tsdb"} > 0 or mqtt_sessions_lost_total{job="tsdb"} > 0 or mqtt_messages_invalid_total{job="tsdb"} > 0
-            or mqtt_lines_rejected_total{job="tsdb"} > 0 or mqtt_large_replays_total{job="tsdb"} > 0)
+            or mqtt_lines_rejected_total{job="tsdb"} > 0)
             and on (instance) time() - process_start_time_seconds{job="tsdb"} < 3600)
         labels: { severity: warning }
         annotations:

@@ -91,7 +91,7 @@ internal sealed class MessageShape
         WriteFields(row, tags, limits, output);
         if (line.WrittenCount > fieldsStart)
         {
-            if (ReadTime(row, output) is { } timeNs)
+            if (ReadTime(row, limits, output) is { } timeNs)
             {
                 return new MessageRow(allTags, line.WrittenSpan[(fieldsStart + 1)..].ToArray(), _fieldBits, timeNs);
             }
@@ -175,7 +175,18 @@ internal sealed class MessageShape
             : _values.Write(cell, IsHexadecimal(cell, column) ? ColumnRole.String : FieldWriter.RoleOf(cell, column), _value);
     }
 
-    private long? ReadTime(TableRow row, MessageLines output)
+    // The field is time_text for the member Time. Under the member's own name, the table would take later times for a field too.
+    private void KeepAsField(ReadOnlySpan<byte> time, MessageLimits limits, MessageLines output)
+    {
+        string name = $"{_mapping.Columns.TimeKeys[0]}_text";
+        bool isNameFree = Array.TrueForAll(_cells.Fields, field => field.Column.StoredName != name);
+        if (isNameFree && !time.IsEmpty && time.Length <= limits.MaxStringBytes)
+        {
+            Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(name)}={LineSyntax.Quote(Encoding.UTF8.GetString(time))}", output.Line);
+        }
+    }
+
+    private long? ReadTime(TableRow row, MessageLimits limits, MessageLines output)
     {
         string? fault = _mapping.Columns.Question is null ? null : "several members could be the time; add ?columns=NAME:time to the pattern";
         if (_mapping.Columns.TimeKeys.Count > 0)
@@ -198,6 +209,7 @@ internal sealed class MessageShape
                 : reader.LacksZone ? "has no time zone; add ?timezone=ZONE to the pattern"
                 : "is not a valid time; check the options precision, time_format and timezone of the pattern";
             fault = $"\"{LineResults.Excerpt(text)}\" in {_mapping.Columns.TimeKeys[0]} {cause}";
+            KeepAsField(text, limits, output);
         }
 
         if (fault is not null)

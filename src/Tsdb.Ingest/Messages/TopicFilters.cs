@@ -3,8 +3,6 @@ namespace Tsdb.Ingest.Messages;
 /// <summary>Chooses the subscriptions for MQTT topic filters.</summary>
 internal static class TopicFilters
 {
-    private const int MaxWildcardLevels = 10; // which gives 3,071 filters
-
     /// <summary>Replaces filters that can match one topic by a filter that covers both, because a broker may send a copy for each subscription.</summary>
     public static string[] WithoutOverlaps(IEnumerable<string> filters)
     {
@@ -28,21 +26,9 @@ internal static class TopicFilters
     /// <remarks>A wildcard does not match a first level that starts with $.</remarks>
     public static bool Overlap(string one, string other) => one.StartsWith('$') == other.StartsWith('$') && RestsOverlap(one, other);
 
-    /// <summary>Returns true if a filter or topic overlaps one of some filters.</summary>
-    public static bool OverlapsAny(string one, string[] others) => Array.Exists(others, other => Overlap(one, other));
+    /// <summary>Returns true if a filter matches every topic of another.</summary>
+    public static bool Covers(string wide, string narrow) => Overlap(wide, narrow) && string.Join('/', Cover(wide.Split('/'), narrow.Split('/'))) == wide;
 
-    /// <summary>Returns the filters that match a topic. In a long one, only the first levels get wildcards.</summary>
-    public static IEnumerable<string> Matching(string topic)
-    {
-        string[] levels = topic.Split('/');
-        return Extend([]).Select(filter => string.Join('/', filter)).Where(filter => Overlap(filter, topic));
-
-        IEnumerable<string[]> Extend(string[] start) => start.Length == Math.Min(levels.Length, MaxWildcardLevels)
-            ? [[.. start, "#"], [.. start, .. levels[start.Length..]]]
-            : [[.. start, "#"], .. Extend([.. start, levels[start.Length]]), .. Extend([.. start, "+"])];
-    }
-
-    // It allocates nothing, since each message may be compared with many filters.
     private static bool RestsOverlap(ReadOnlySpan<char> one, ReadOnlySpan<char> other)
     {
         if (one is "#" || other is "#")

@@ -18,6 +18,7 @@ internal sealed class TopicPattern
 {
     private const string DatabaseOption = "db";
     private const string PayloadOption = "payload";
+    private const string IgnoreOption = "ignore";
     private const string MeasurementLevel = "{measurement}";
     private const string FieldLevel = "{field}";
     private const string WildcardTag = "topic";
@@ -26,7 +27,7 @@ internal sealed class TopicPattern
     [
         DatabaseOption, TableRequest.MeasurementParameter, TableRequest.ColumnsParameter, ImportParameters.TimeZone, ImportParameters.Precision,
         ImportParameters.TimeFormat, ImportParameters.DateOrder, ImportParameters.DecimalSeparator, SourceOptions.RowsParameter, ImportParameters.Duplicates,
-        PayloadOption,
+        PayloadOption, IgnoreOption,
     ];
 
     private readonly string[] _levels;
@@ -64,8 +65,24 @@ internal sealed class TopicPattern
     /// <summary>True if every payload is a bare value, even one that looks like JSON or line protocol.</summary>
     public bool HasBareValues => _options.ContainsKey(PayloadOption);
 
+    /// <summary>True if its messages are not stored.</summary>
+    public bool IsIgnored => _options.GetValueOrDefault(IgnoreOption) == "true";
+
     /// <summary>The options.</summary>
     public TableRequest Request { get; }
+
+    /// <summary>Returns the order in which to try patterns: as stated, but an ignored <c>a/b/#</c> precedes the <c>a/#</c> that would hide it.</summary>
+    public static TopicPattern[] InOrder(IEnumerable<TopicPattern> stated)
+    {
+        List<TopicPattern> ordered = [];
+        foreach (TopicPattern pattern in stated)
+        {
+            int hiding = pattern.IsIgnored ? ordered.FindIndex(earlier => TopicFilters.Covers(earlier.Filter, pattern.Filter)) : -1;
+            ordered.Insert(hiding < 0 ? ordered.Count : hiding, pattern);
+        }
+
+        return [.. ordered];
+    }
 
     /// <exception cref="MalformedMessageException">The name of the measurement is invalid.</exception>
     public TableRequest RequestFor(string measurement, long nowNs) =>
@@ -145,6 +162,7 @@ internal sealed class TopicPattern
         IEnumerable<string> names = _levels.Where(IsNamed).Concat(_levels.Any(level => level is "+" or "#") ? [$"{{{WildcardTag}}}"] : []);
         return _levels is [""] ? "it is empty"
             : _options.GetValueOrDefault(PayloadOption) is not (null or "value") ? "payload can only be value"
+            : _options.GetValueOrDefault(IgnoreOption) is not (null or "true" or "false") ? "ignore can only be true or false"
             : _levels[0] is "$share" or "$queue" ? "shared subscriptions are not supported"
             : names.CountBy(name => name).Where(name => name.Value > 1).Select(name => $"several levels become {name.Key}").FirstOrDefault();
     }

@@ -1,5 +1,4 @@
 using Tsdb.Cluster.Membership;
-using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
 using Tsdb.Server.Configuration;
@@ -20,9 +19,6 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
 
     /// <inheritdoc/>
     public bool ServesReads => HasSamples && runtime.Router is null or { CanRoute: true };
-
-    /// <inheritdoc/>
-    public string? ClusterId => Convert.ToHexStringLower(JoinToken.FingerprintOf(runtime.Node.Identity.Authority.Certificate));
 
     /// <inheritdoc/>
     public long RoutingVersion => runtime.Router?.MapVersion ?? 0;

@@ -66,9 +66,6 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>Opaque entries, one of which disappears when a node leaves.</summary>
     IReadOnlyCollection<string> Roster => [];
 
-    /// <summary>Is equal on all nodes of a cluster or a standby pair, and is not restored from a backup; null for a single server.</summary>
-    string? ClusterId => null;
-
     /// <summary>What the storage tier needs to know about this node; null for a single server.</summary>
     ITierRole? TierRole { get; }
 

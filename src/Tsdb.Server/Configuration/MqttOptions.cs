@@ -9,17 +9,19 @@ namespace Tsdb.Server.Configuration;
 /// <summary>The MQTT subscriber. The members are those of <see cref="MqttSettings"/>.</summary>
 internal sealed class MqttOptions
 {
-    public const int NoQueueLimit = int.MaxValue;
-
     public required DnsEndPoint Broker { get; init; }
 
     /// <summary>Null for a connection without TLS.</summary>
     public required TlsConfig? Tls { get; init; }
 
+    /// <summary>The path of the WebSocket; null for a connection without one.</summary>
+    public string? WebSocketPath { get; init; }
+
+    /// <summary>In the order in which they are tried.</summary>
     public required TopicPattern[] Patterns { get; init; }
 
     /// <summary>The filters that cover the patterns, and do not overlap.</summary>
-    public string[] Filters => field ??= TopicFilters.WithoutOverlaps(Patterns.Select(pattern => pattern.Filter));
+    public string[] Filters => field ??= TopicFilters.WithoutOverlaps(Patterns.Where(pattern => !pattern.IsIgnored).Select(pattern => pattern.Filter));
 
     public required string? Username { get; init; }
 
@@ -29,15 +31,9 @@ internal sealed class MqttOptions
 
     public required bool IsVersion5 { get; init; }
 
-    /// <summary>Null if the broker is to be asked.</summary>
-    public required bool? IsAedes { get; init; }
-
-    /// <summary>Null if it is not stated, and <see cref="NoQueueLimit"/> if there is none.</summary>
-    public required int? QueueLimit { get; init; }
-
     public required string? Token { get; init; }
 
-    public string Url => new UriBuilder(Tls is null ? "mqtt" : "mqtts", Broker.Host, Broker.Port).ToString().TrimEnd('/');
+    public required string Url { get; init; }
 
     /// <summary>Reads the settings; null if MQTT is off.</summary>
     /// <exception cref="SettingException">They are invalid or incomplete.</exception>
@@ -56,42 +52,67 @@ internal sealed class MqttOptions
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static MqttOptions Read(SettingReader reader, string broker, TopicPattern[] patterns)
     {
-        if (!Uri.TryCreate(broker, UriKind.Absolute, out Uri? url)
-            || url is not { Scheme: "mqtt" or "mqtts", UserInfo: "", PathAndQuery: "/", Fragment: "", Host: not "" })
+        Uri url = ParseUrl(broker);
+        bool hasTls = url.Scheme is "mqtts" or "wss";
+        bool isWebSocket = url.Scheme is "ws" or "wss";
+        if (Array.TrueForAll(patterns, pattern => pattern.IsIgnored))
         {
-            throw new SettingException(
-                $"{MqttSettings.Broker.Key} ({MqttSettings.Broker.Option}) must be {MqttSettings.Broker.Range}. " +
-                $"Pass credentials as {MqttSettings.Username.Option} and {MqttSettings.Password.Option}.");
+            throw Needs(MqttSettings.Broker, MqttSettings.Topics.Option + (patterns is [] ? "" : " with a pattern that is not ignored"));
         }
 
-        bool hasTls = url.Scheme == "mqtts";
-        string? username = reader.Get(MqttSettings.Username);
-        string? password = reader.Get(MqttSettings.Password);
+        (string? username, string? password) = (reader.Get(MqttSettings.Username), reader.Get(MqttSettings.Password));
+        if (password is not null && username is null)
+        {
+            throw Needs(MqttSettings.Password, MqttSettings.Username.Option);
+        }
+
         TlsConfig tls = ReadTls(reader);
-        return patterns is [] ? throw Needs(MqttSettings.Broker, MqttSettings.Topics.Option)
-            : password is not null && username is null ? throw Needs(MqttSettings.Password, MqttSettings.Username.Option)
-            : !hasTls && tls != new TlsConfig() ? throw Needs(tls.Ca is null ? MqttSettings.TlsCertificate : MqttSettings.TlsAuthority, "a URL with mqtts://")
-            : new MqttOptions
-            {
-                Broker = new DnsEndPoint(url.IdnHost, url.Port > 0 ? url.Port : hasTls ? 8883 : 1883),
-                Tls = hasTls ? tls : null,
-                Patterns = patterns,
-                Username = username,
-                Password = password,
-                ClientId = reader.Get(MqttSettings.ClientId),
-                IsVersion5 = reader.Get(MqttSettings.Protocol),
-                IsAedes = reader.Get(MqttSettings.Aedes),
-                QueueLimit = reader.Get(MqttSettings.QueueLimit),
-                Token = reader.Get(MqttSettings.Token),
-            };
+        Setting<string?>[] ofTls = [MqttSettings.TlsAuthority, MqttSettings.TlsServerName, MqttSettings.TlsCertificate];
+        if (!hasTls && Array.Find(ofTls, setting => reader.Get(setting) is not null) is { } unused)
+        {
+            throw Needs(unused, "a URL with mqtts:// or wss://");
+        }
+
+        int mqttPort = hasTls ? 8883 : 1883; // Uri knows the ports of ws and wss
+        var endPoint = new DnsEndPoint(url.IdnHost, url.Port > 0 ? url.Port : mqttPort);
+        return new MqttOptions
+        {
+            Url = new UriBuilder(url.Scheme, endPoint.Host, endPoint.Port, url.AbsolutePath).ToString().TrimEnd('/'),
+            Broker = endPoint,
+            Tls = hasTls ? tls : null,
+            WebSocketPath = isWebSocket ? url.AbsolutePath : null,
+            Patterns = TopicPattern.InOrder(patterns),
+            Username = username,
+            Password = password,
+            ClientId = reader.Get(MqttSettings.ClientId),
+            IsVersion5 = reader.Get(MqttSettings.Protocol),
+            Token = reader.Get(MqttSettings.Token),
+        };
+    }
+
+    private static Uri ParseUrl(string text)
+    {
+        if (Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { UserInfo: "", Query: "", Fragment: "", Host: not "" }
+            && url is { Scheme: "ws" or "wss" } or { Scheme: "mqtt" or "mqtts", AbsolutePath: "/" })
+        {
+            return url;
+        }
+
+        throw new SettingException(
+            $"{MqttSettings.Broker.Key} ({MqttSettings.Broker.Option}) must be {MqttSettings.Broker.Range}. " +
+            $"Pass credentials as {MqttSettings.Username.Option} and {MqttSettings.Password.Option}.");
     }
 
     private static TlsConfig ReadTls(SettingReader reader)
     {
         (Credential? certificate, Credential? key) = (FileOf(MqttSettings.TlsCertificate), FileOf(MqttSettings.TlsKey));
-        return key is not null && certificate is null
-            ? throw Needs(MqttSettings.TlsKey, MqttSettings.TlsCertificate.Option)
-            : new TlsConfig { Ca = FileOf(MqttSettings.TlsAuthority), Certificate = certificate, Key = key ?? certificate };
+        if (key is not null && certificate is null)
+        {
+            throw Needs(MqttSettings.TlsKey, MqttSettings.TlsCertificate.Option);
+        }
+
+        string? serverName = reader.Get(MqttSettings.TlsServerName);
+        return new TlsConfig { Ca = FileOf(MqttSettings.TlsAuthority), ServerName = serverName, Certificate = certificate, Key = key ?? certificate };
 
         Credential? FileOf(Setting<string?> setting) => reader.Get(setting) is { } path ? new Credential(File: path) : null;
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Ingest.Messages;
 
@@ -11,7 +10,7 @@ internal static class MqttSettings
 
     /// <remarks>It is checked by <see cref="MqttOptions"/>, because an error here could print a password in it.</remarks>
     public static Setting<string?> Broker { get; } = Optional(
-        "Mqtt:Broker", "URL", "mqtt://HOST[:PORT] or, for TLS, mqtts://HOST[:PORT]", "Store the messages of this MQTT broker.");
+        "Mqtt:Broker", "URL", "mqtt://HOST[:PORT] or ws://HOST[:PORT][/PATH]; with TLS, mqtts:// or wss://", "Store the messages of this MQTT broker.");
 
     public static Setting<TopicPattern?> Topics { get; } = new(
         "Mqtt:Topics", "PATTERN", "a topic pattern such as zigbee2mqtt/{device}, or none", None,
@@ -33,6 +32,9 @@ internal static class MqttSettings
     public static Setting<string?> TlsAuthority { get; } = Optional(
         "Mqtt:TlsAuthority", "FILE", "a PEM file", "Certificates to verify the broker with, instead of those of the system.");
 
+    public static Setting<string?> TlsServerName { get; } = Optional(
+        "Mqtt:TlsServerName", "NAME", "a host name", "Name that the broker's certificate must have, instead of the host of its URL.");
+
     public static Setting<string?> TlsCertificate { get; } = Optional("Mqtt:TlsCertificate", "FILE", "a PEM file", "Client certificate for the broker.");
 
     public static Setting<string?> TlsKey { get; } = Optional("Mqtt:TlsKey", "FILE", "a PEM file", "Key of the client certificate, unless its file has it.");
@@ -46,33 +48,12 @@ internal static class MqttSettings
         Parse = (string text, out bool isVersion5) => (isVersion5 = text is "5" or "5.0") || text == "3.1.1",
     };
 
-    public static Setting<bool?> Aedes { get; } = SettingTypes.FlagOrAuto(
-        "Mqtt:Aedes", "Whether the broker is Aedes, whose backlog has the retain flag in MQTT 3.1.1. `auto` recognizes version 0.40 and later.");
-
-    public static Setting<int?> QueueLimit { get; } = new(
-        "Mqtt:QueueLimit", "NUMBER", "at least 1 message, unlimited or auto", "auto",
-        "How many messages the broker queues for a client. In MQTT 3.1.1, a replay that nears it is reported, and `unlimited` makes each "
-        + "connection subscribe. `auto` is 100, and unlimited on Aedes.")
-    {
-        Default = null,
-        Parse = (string text, out int? limit) =>
-        {
-            limit = text.Trim().ToUpperInvariant() switch
-            {
-                "AUTO" => null,
-                "UNLIMITED" => MqttOptions.NoQueueLimit,
-                _ => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : 0,
-            };
-            return limit is null or > 0;
-        },
-    };
-
     public static Setting<string?> Token { get; } = SettingTypes.Secret(
         "Mqtt:Token", "TOKEN", "an access token",
         "Access token for storing the messages, which also selects their tenant. Without it, they have the permissions of anonymous requests.");
 
     public static IReadOnlyList<Setting> All { get; } =
-        [Broker, Topics, Username, Password, TlsAuthority, TlsCertificate, TlsKey, ClientId, Protocol, Aedes, QueueLimit, Token];
+        [Broker, Topics, Username, Password, TlsAuthority, TlsServerName, TlsCertificate, TlsKey, ClientId, Protocol, Token];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description) =>
         new(key, valueName, $"{range}, or {None}", None, description)

@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using MQTTnet;
+using System.Net.WebSockets;
+using System.Security.Authentication;
 using MQTTnet.Channel;
-using MQTTnet.Formatter;
+using MQTTnet.Exceptions;
 using Tsdb.Monitoring.Http;
 using Tsdb.Server.Configuration;
 
@@ -12,21 +13,8 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>Opens the connection for MQTTnet, so that TLS is verified as for the server's other clients. Certificates are read for each connection.</summary>
 internal sealed class BrokerDialer(MqttOptions options) : IMqttClientStreamProvider
 {
-    /// <summary>The connection, below TLS; null until it is open.</summary>
+    /// <summary>Null until the connection is ready for the first MQTT packet.</summary>
     public BrokerStream? Stream { get; private set; }
-
-    /// <summary>Is awaited once the connection is open, before anything is sent on it.</summary>
-    public Func<Task> OnOpen { private get; set; } = () => Task.CompletedTask;
-
-    /// <summary>Returns the options of a connection in MQTT 3.1.1 through this dialer, with the credentials.</summary>
-    public MqttClientOptions CreateRequest(string clientId) => new()
-    {
-        ChannelOptions = new MqttClientTcpOptions { RemoteEndpoint = options.Broker, StreamProvider = this },
-        ProtocolVersion = MqttProtocolVersion.V311,
-        ClientId = clientId,
-        Credentials = options.Username is null ? null : new MqttClientCredentials(options.Username, Utf8(options.Password)),
-        CleanSession = false,
-    };
 
     /// <inheritdoc/>
     public async Task<Stream> ConnectAsync(EndPoint brokerEndPoint, CancellationToken cancellationToken)
@@ -35,10 +23,10 @@ internal sealed class BrokerDialer(MqttOptions options) : IMqttClientStreamProvi
         try
         {
             await socket.ConnectAsync(brokerEndPoint, cancellationToken);
-            Stream = new BrokerStream(socket);
-            Stream opened = options.Tls is not { } tls ? Stream : await SecureAsync(Stream, tls, ((DnsEndPoint)brokerEndPoint).Host, cancellationToken);
-            await OnOpen();
-            return opened;
+            Stream transport = new NetworkStream(socket, ownsSocket: true);
+            transport = options.Tls is { } tls ? await SecureAsync(transport, tls, cancellationToken) : transport;
+            transport = options.WebSocketPath is { } path ? await UpgradeAsync(transport, path, cancellationToken) : transport;
+            return Stream = new BrokerStream(transport, options.IsVersion5);
         }
         catch
         {
@@ -47,17 +35,45 @@ internal sealed class BrokerDialer(MqttOptions options) : IMqttClientStreamProvi
         }
     }
 
-    private static async Task<Stream> SecureAsync(Stream plain, TlsConfig tls, string host, CancellationToken cancellationToken)
+    private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";
+
+    private async Task<Stream> SecureAsync(Stream plain, TlsConfig tls, CancellationToken cancellationToken)
     {
         string origin = $"{MqttSettings.TlsAuthority.Key}, {MqttSettings.TlsCertificate.Key} or {MqttSettings.TlsKey.Key}";
         SslClientAuthenticationOptions client = new TlsOptions(tls, (Read(tls.Ca), Read(tls.Certificate), Read(tls.Key)), origin).Create();
-        client.TargetHost = host;
+        client.TargetHost ??= options.Broker.Host;
         var secure = new SslStream(plain);
-        await secure.AuthenticateAsClientAsync(client, cancellationToken);
-        return secure;
+        try
+        {
+            await secure.AuthenticateAsClientAsync(client, cancellationToken);
+            return secure;
+        }
+        catch (Exception error) when (error is AuthenticationException or IOException)
+        {
+            throw new MqttCommunicationException(
+                $"{error.GetBaseException().Message.TrimEnd('.')}; check that the port has TLS, and {MqttSettings.TlsAuthority.Key}, "
+                + $"{MqttSettings.TlsServerName.Key} and {MqttSettings.TlsCertificate.Key}");
+        }
     }
 
-    private static string Read(Credential? pem) => pem?.File is { } path ? File.ReadAllText(path) : "";
-
-    private static byte[]? Utf8(string? text) => text is null ? null : System.Text.Encoding.UTF8.GetBytes(text);
+    // The request goes over the open connection, which has any TLS already. Its scheme is therefore ws, also for a broker with wss.
+    private async Task<Stream> UpgradeAsync(Stream open, string path, CancellationToken cancellationToken)
+    {
+        using var http = new HttpMessageInvoker(new SocketsHttpHandler { ConnectCallback = (_, _) => new(open), UseProxy = false, AllowAutoRedirect = false });
+        var webSocket = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } }; // MQTT has its own pings
+        webSocket.Options.AddSubProtocol("mqtt");
+        try
+        {
+            string host = options.Tls?.ServerName ?? options.Broker.Host;
+            bool hasDefaultPort = options.Broker.Port == (options.Tls is null ? 80 : 443);
+            await webSocket.ConnectAsync(new UriBuilder("ws", host, hasDefaultPort ? -1 : options.Broker.Port, path).Uri, http, cancellationToken);
+            return WebSocketStream.Create(webSocket, WebSocketMessageType.Binary, closeTimeout: TimeSpan.Zero);
+        }
+        catch (WebSocketException error)
+        {
+            webSocket.Dispose();
+            throw new MqttCommunicationException(
+                $"{error.GetBaseException().Message.TrimEnd('.')}; check that the port has WebSockets, and the URL's path, which is often /mqtt");
+        }
+    }
 }

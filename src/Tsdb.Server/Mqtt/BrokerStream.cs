@@ -1,51 +1,65 @@
 using System.Buffers;
-using System.Net.Sockets;
+using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Server.Mqtt;
 
-/// <summary>Saves system calls: MQTTnet reads each packet in three pieces, and writes each acknowledgment alone.</summary>
-/// <remarks><see cref="BufferedStream"/> would not allow a write while a read is pending.</remarks>
-internal sealed class BrokerStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
+/// <summary>The stream that MQTTnet gets. It saves system calls: MQTTnet reads each packet in three pieces, and writes each acknowledgment alone.</summary>
+/// <param name="transport">The socket, with any TLS and WebSocket. This stream owns it.</param>
+/// <param name="isVersion5">True for MQTT 5.</param>
+internal sealed class BrokerStream(Stream transport, bool isVersion5) : SequentialStream
 {
-    private readonly byte[] _buffer = new byte[32 << 10];
-    private readonly Lock _gate = new(); // guards _corked, since pings come from another thread
-    private Memory<byte> _unread;
+    private readonly PacketReader _reader = new(transport, isVersion5);
+
+    [SuppressMessage("Usage", "CA2213", Justification = "It has no wait handle, and a write may still release it.")]
+    private readonly SemaphoreSlim _writing = new(1, 1); // guards _corked and the transport, since pings come from another thread
     private ArrayBufferWriter<byte>? _corked;
 
-    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-    {
-        _unread = _unread.IsEmpty ? _buffer.AsMemory(0, await base.ReadAsync(_buffer, cancellationToken)) : _unread;
-        int length = Math.Min(buffer.Length, _unread.Length);
-        _unread[..length].CopyTo(buffer);
-        _unread = _unread[length..];
-        return length;
-    }
+    public override bool CanWrite => true;
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _reader.ReadAsync(buffer, cancellationToken);
+
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        lock (_gate)
+        await _writing.WaitAsync(cancellationToken);
+        try
         {
             _corked?.Write(buffer.Span);
-            return _corked is null ? base.WriteAsync(buffer, cancellationToken) : ValueTask.CompletedTask;
+            await (_corked is null ? transport.WriteAsync(buffer, cancellationToken) : ValueTask.CompletedTask);
+        }
+        finally
+        {
+            _writing.Release();
         }
     }
 
     /// <summary>Collects all writes until <see cref="UncorkAsync"/>.</summary>
-    public void Cork()
+    public async Task CorkAsync(CancellationToken cancellationToken)
     {
-        lock (_gate)
+        await _writing.WaitAsync(cancellationToken);
+        _corked ??= new ArrayBufferWriter<byte>();
+        _writing.Release();
+    }
+
+    /// <summary>Sends the collected writes.</summary>
+    public async Task UncorkAsync(CancellationToken cancellationToken)
+    {
+        await _writing.WaitAsync(cancellationToken);
+        try
         {
-            _corked ??= new ArrayBufferWriter<byte>();
+            (ReadOnlyMemory<byte> collected, _corked) = (_corked!.WrittenMemory, null);
+            await (collected.IsEmpty ? ValueTask.CompletedTask : transport.WriteAsync(collected, cancellationToken));
+        }
+        finally
+        {
+            _writing.Release();
         }
     }
 
-    /// <summary>Sends the collected writes. The socket queues later ones behind them.</summary>
-    public ValueTask UncorkAsync(CancellationToken cancellationToken)
+    protected override void Dispose(bool disposing)
     {
-        lock (_gate)
-        {
-            (ReadOnlyMemory<byte> collected, _corked) = (_corked!.WrittenMemory, null);
-            return base.WriteAsync(collected, cancellationToken);
-        }
+        transport.Dispose();
+        base.Dispose(disposing);
     }
 }

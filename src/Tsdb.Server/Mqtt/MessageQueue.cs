@@ -8,14 +8,12 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>A message that has not been acknowledged.</summary>
 /// <param name="Received">The message.</param>
 /// <param name="ReceivedNs">The time of its receipt.</param>
-internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs)
+/// <param name="IsReplay">True if it was retained, and is sent only because its filter has been subscribed since.</param>
+internal sealed record Delivery(MqttApplicationMessageReceivedEventArgs Received, long ReceivedNs, bool IsReplay)
 {
     private const int OverheadBytes = 700;
 
     public MqttApplicationMessage Message => Received.ApplicationMessage;
-
-    /// <summary>True if it was retained, and is sent only because its filter has been subscribed since.</summary>
-    public bool IsReplay { get; init; }
 
     /// <summary>True if the broker has no copy.</summary>
     public bool IsUnrepeatable => Message.QualityOfServiceLevel == MqttQualityOfServiceLevel.AtMostOnce;
@@ -41,26 +39,16 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
     private readonly List<Delivery> _batch = [];
     private readonly BatchPace _pace = new(time);
     private long _bytes;
-    private long _count;
-    private long _flaggedCount;
 
     public long Bytes => Volatile.Read(ref _bytes);
-
-    /// <summary>The number of messages that have arrived.</summary>
-    public long Count => Volatile.Read(ref _count);
-
-    /// <summary>The number of those with the retain flag.</summary>
-    public long FlaggedCount => Volatile.Read(ref _flaggedCount);
 
     private int RepeatableInBatch => _batch.Count(delivery => !delivery.IsUnrepeatable);
 
     /// <summary>Takes a message. It never waits, because the queue of MQTTnet has no limit.</summary>
-    public void Add(MqttApplicationMessageReceivedEventArgs received)
+    public void Add(MqttApplicationMessageReceivedEventArgs received, bool isReplay)
     {
         received.AutoAcknowledge = false;
-        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()));
-        Interlocked.Increment(ref _count);
-        Interlocked.Add(ref _flaggedCount, delivery.Message.Retain ? 1 : 0);
+        var delivery = new Delivery(received, Timestamps.FromDateTimeOffset(time.GetUtcNow()), isReplay);
         bool fits = Bytes == 0 || Bytes + delivery.SizeBytes <= MaxBytes;
         if (fits && TryQueue(delivery))
         {
@@ -70,7 +58,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
         {
             Close();
         }
-        else if (!delivery.Message.Retain) // a replay is no loss
+        else if (!isReplay) // a replay is no loss
         {
             report.Dropped(1, fits ? "the connection is closing" : $"the queue of {MaxBytes >> 20} MiB is full");
         }
@@ -80,20 +68,6 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
 
     /// <summary>Accepts no more late messages.</summary>
     public void CloseLate() => _late.Writer.TryComplete();
-
-    /// <summary>Waits a limited time for a message, in place of the reader. Returns null if the queue is closed without one.</summary>
-    public async Task<bool?> ReceivesWithinAsync(TimeSpan limit)
-    {
-        using var timeout = new CancellationTokenSource(limit, time);
-        try
-        {
-            return await _messages.Reader.WaitToReadAsync(timeout.Token) ? true : null;
-        }
-        catch (OperationCanceledException)
-        {
-            return false;
-        }
-    }
 
     /// <summary>Releases the last batch, and waits for the next. It is empty once the queue is closed and drained.</summary>
     public Task<List<Delivery>> TakeAsync(CancellationToken cancellationToken) => TakeAsync(_messages, cancellationToken);
@@ -114,7 +88,7 @@ internal sealed class MessageQueue(MqttReport report, TimeProvider time)
             }
         }
 
-        int lost = _batch.Count(delivery => delivery is { IsUnrepeatable: true, Message.Retain: false }); // a replay is no loss
+        int lost = _batch.Count(delivery => delivery is { IsUnrepeatable: true, IsReplay: false }); // a replay is no loss
         report.Dropped(lost, "they could not be stored before the subscriber stopped");
         _batch.Clear();
         Volatile.Write(ref _bytes, 0);

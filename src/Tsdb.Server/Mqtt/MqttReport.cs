@@ -12,25 +12,23 @@ namespace Tsdb.Server.Mqtt;
 /// <summary>Counts and logs what becomes of the connection and its messages, since publishers get no response. Safe for concurrent use.</summary>
 internal sealed partial class MqttReport
 {
-    private const int MaxPayloadBytes = 1 << 20;
     private const int MaxExampleBytes = 1000;
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new(); // guards the fields below, and the patterns
     private readonly Dictionary<string, LogThrottle> _warnings = [];
-    private readonly SilentFilters _silent;
+    private readonly TopicPattern[] _patterns;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private MqttStatus _status;
     private string? _connectionError;
     private string? _writeError;
-    private HashSet<string> _unrenewed = [];
-    private bool _isGapCounted; // by this connection attempt
+    private bool _hasWarnedOfQos0;
 
     public MqttReport(MqttOptions options, IMeterFactory meters, TimeProvider time, ILogger<MqttReport> logger)
     {
-        (_silent, _time, _logger) = (new SilentFilters(options, time), time, logger);
+        (_patterns, _time, _logger) = (options.Patterns, time, logger);
         _status = new MqttStatus(Enabled: true) { Broker = options.Url, Patterns = [.. options.Patterns.Select(one => new MqttPatternStatus(one.Text))] };
         Meter meter = meters.Create("Tsdb.Mqtt");
         meter.CreateObservableGauge(
@@ -38,22 +36,16 @@ internal sealed partial class MqttReport
             () => Read() is { Active: true } now ? new Measurement<int>[] { new(now is { Connected: true, Error: null } ? 1 : 0) } : [],
             description: "1 if the subscriber is connected and can store messages. Only the primary has it.");
         meter.CreateObservableGauge("mqtt_queued_bytes", () => Read().QueuedBytes, "By", "Memory of the messages that are not stored yet.");
-        meter.CreateObservableGauge(
-            "mqtt_renewals_omitted", () => Read().OmitsRenewals ? 1 : 0, description: "1 while a missing subscription would be neither noticed nor renewed.");
-        meter.CreateObservableGauge(
-            "mqtt_silent_filters", () => Read().SilentFilters.Length, description: "Filters that the connection has not renewed, and that deliver nothing.");
         Count("mqtt_messages_received", "Messages that match a pattern.", now => now.Patterns.Sum(one => one.Messages));
         Count("mqtt_messages_unmatched", "Messages that match no pattern.", now => now.Unmatched);
         Count("mqtt_messages_invalid", "Messages that are too large, unreadable or have an unreadable row.", now => now.Patterns.Sum(one => one.Invalid));
         Count("mqtt_messages_retained", "Retained messages, which are not stored.", now => now.Patterns.Sum(one => one.Retained));
         Count("mqtt_messages_dropped", "QoS 0 messages that were received but could not be kept.", now => now.Dropped);
-        Count("mqtt_copies_skipped", "Copies of messages that an unknown filter had doubled.", now => now.SkippedCopies);
         Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
         Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
         Count("mqtt_overwrites", "Rows that overwrote a recent one, as duplicates=overwrite asks.", now => now.Patterns.Sum(one => one.Overwrites));
         Count("mqtt_sessions_lost", "Connections at which the broker had lost the session, or may have.", now => now.SessionsLost);
-        Count("mqtt_large_replays", "Replays of retained messages that may have filled the broker's queue.", now => now.LargeReplays);
 
         void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
     }
@@ -79,8 +71,6 @@ internal sealed partial class MqttReport
             {
                 Connected = _status.Connected && !HasEnded(),
                 Error = _status.Active ? _writeError ?? _connectionError : null,
-                OmitsRenewals = _status.Active && _status.OmitsRenewals,
-                SilentFilters = _status.Active ? _silent.Value : [],
                 QueuedBytes = Queue?.Bytes ?? 0,
                 Patterns = Array.ConvertAll(_status.Patterns, pattern => pattern with { }),
             };
@@ -88,9 +78,9 @@ internal sealed partial class MqttReport
     }
 
     /// <param name="clientId">The ID of the session.</param>
-    /// <param name="missing">What is not subscribed; null if nothing.</param>
-    /// <param name="unrenewed">The filters that may be missing.</param>
-    public void Connected(string clientId, string? missing, string[] unrenewed)
+    /// <param name="refusal">What is not subscribed; null if nothing.</param>
+    /// <param name="expirySeconds">See <see cref="MqttStatus.SessionExpirySeconds"/>.</param>
+    public void Connected(string clientId, string? refusal, long? expirySeconds)
     {
         lock (_gate)
         {
@@ -99,10 +89,13 @@ internal sealed partial class MqttReport
                 LogConnected(_logger, _status.Broker, clientId);
             }
 
-            (_status, _connectionError, _isGapCounted) = (_status with { Connected = true, ClientId = clientId }, missing, false);
-            _unrenewed = [.. unrenewed];
-            WatchSilence();
-            Warn("A subscription may be incomplete", missing);
+            if (expirySeconds is { } seconds && seconds != _status.SessionExpirySeconds)
+            {
+                LogShortExpiry(_logger, seconds);
+            }
+
+            (_status, _connectionError) = (_status with { Connected = true, ClientId = clientId, SessionExpirySeconds = expirySeconds }, refusal);
+            Warn("A subscription is incomplete", refusal);
         }
     }
 
@@ -111,69 +104,25 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            (_status, _connectionError, _writeError, _isGapCounted) = (_status with { Connected = false }, reason, null, false);
-            WatchSilence();
+            (_status, _connectionError, _writeError) = (_status with { Connected = false }, reason, null);
             Warn($"No connection to {_status.Broker}", reason);
         }
     }
 
-    /// <summary>Counts a possible gap, once for all the signs that a connection attempt finds.</summary>
+    /// <summary>Counts a possible gap.</summary>
     public void SessionLost(string reason)
     {
-        lock (_gate)
+        Change(now => now with { SessionsLost = now.SessionsLost + 1 });
+        Warn("Messages may be missing", reason);
+    }
+
+    /// <summary>Warns once. It is no error, because some brokers have no other QoS.</summary>
+    public void GrantedOnlyQos0(string filter)
+    {
+        if (!Interlocked.Exchange(ref _hasWarnedOfQos0, true))
         {
-            (_status, _isGapCounted) = (_status with { SessionsLost = _status.SessionsLost + (_isGapCounted ? 0 : 1) }, true);
-            Warn("Messages may be missing", reason);
+            LogOnlyQos0(_logger, filter);
         }
-    }
-
-    public void LargeReplay(string reason)
-    {
-        Change(now => now with { LargeReplays = now.LargeReplays + 1 });
-        Warn("A replay may have displaced messages", reason);
-    }
-
-    /// <inheritdoc cref="MqttStatus.OmitsRenewals"/>
-    public void OmitsRenewals(bool isSo)
-    {
-        bool begins = isSo && !Read().OmitsRenewals;
-        Change(now => now with { OmitsRenewals = isSo });
-        string reason = "the marker sessions that would show that are unavailable; if this lasts, pause the publishers and start once with "
-            + $"{MqttSettings.QueueLimit.Option} unlimited; if it returns, use MQTT 5, or remove the broker's queue limit and keep that setting";
-        Warn("Subscriptions are not renewed, so a rollback of the broker or this server can leave one missing", begins ? reason : null);
-    }
-
-    /// <summary>Warns of <see cref="SilentFilters"/>, unless there are none.</summary>
-    public void AreSilent(string[] filters)
-    {
-        string reason = "if their devices have published, the session may have lost them: pause the publishers, confirm any change of patterns, "
-            + $"and send POST {FilterCommands.RenewPath}; if that has not helped, check the broker's access list, or set another "
-            + MqttSettings.ClientId.Option;
-        Warn($"These filters have delivered nothing for 5 min: {string.Join(", ", filters)}", filters is [] ? null : reason);
-    }
-
-    /// <summary>Warns of filters that are removed although their markers may remain, unless there are none.</summary>
-    public void MayLeaveMarkers(string[] filters)
-    {
-        string reason = "the broker has not accepted a second session; that matters only in MQTT 3.1.1, if you want such a filter again "
-            + $"after a restore or a rollback of this server or the broker: send POST {FilterCommands.RenewPath} then";
-        Warn($"Any markers of the removed {string.Join(", ", filters)} remain", filters is [] ? null : reason);
-    }
-
-    /// <summary>Warns, if so, that markers may have outlasted their session.</summary>
-    public void MayLeaveGenerations(bool isSo)
-    {
-        string reason = "a connection to delete them has failed; that matters only if a snapshot of this server has used MQTT 3.1.1: "
-            + $"after a restore or a rollback of this server or the broker, send POST {FilterCommands.RenewPath}";
-        Warn("Any markers of an earlier session remain", isSo ? reason : null);
-    }
-
-    /// <summary>Warns, if so, that the <see cref="MarkerGenerations"/> are exhausted.</summary>
-    public void LacksGeneration(bool isSo)
-    {
-        string reason = $"the broker keeps those of {MarkerGenerations.MaxCount} lost sessions; once the backlog has arrived, restart with another "
-            + MqttSettings.ClientId.Option;
-        Warn("No more markers are created", isSo ? reason : null);
     }
 
     /// <summary>Warns of QoS 1 messages that may be stored and stay unacknowledged, unless there are none.</summary>
@@ -182,8 +131,6 @@ internal sealed partial class MqttReport
         string reason = $"{cause} during a batch of {count}, which the broker will repeat, with any earlier messages whose acknowledgments it has missed";
         Warn("A batch may be stored twice", count > 0 ? reason : null);
     }
-
-    public void SkippedCopy() => Change(now => now with { SkippedCopies = now.SkippedCopies + 1 });
 
     public void Dropped(int count, string reason)
     {
@@ -196,7 +143,6 @@ internal sealed partial class MqttReport
         lock (_gate)
         {
             _writeError = $"messages cannot be stored: {reason}";
-            WatchSilence();
             Warn("Messages cannot be stored, and stay unacknowledged", reason);
         }
     }
@@ -209,11 +155,6 @@ internal sealed partial class MqttReport
         MqttApplicationMessage message = delivery.Message;
         lock (_gate)
         {
-            if (!delivery.IsReplay) // which even a broker that delivers nothing new may send
-            {
-                _silent.Note(message.Topic, pattern);
-            }
-
             if (pattern is null)
             {
                 _status = _status with { Unmatched = _status.Unmatched + 1, LastUnmatchedTopic = message.Topic };
@@ -223,14 +164,25 @@ internal sealed partial class MqttReport
 
             MqttPatternStatus status = _status.Patterns[pattern.Value];
             status.Messages++;
-            status.Retained += delivery.IsReplay ? 1 : 0;
-            if (!delivery.IsReplay && message.Payload.Length > MaxPayloadBytes)
+            if (_patterns[pattern.Value].IsIgnored)
             {
-                status.Invalid++;
-                Fail(status, message, "Skipped a message", $"it has {message.Payload.Length} bytes, and the limit is {MaxPayloadBytes}");
+                return false;
             }
 
-            return !delivery.IsReplay && message.Payload.Length <= MaxPayloadBytes;
+            if (delivery.IsReplay)
+            {
+                status.Retained++;
+                return false;
+            }
+
+            if (message.Payload.Length > PacketReader.MaxPayloadBytes)
+            {
+                status.Invalid++;
+                Fail(status, message, "Skipped a message", $"it is too large; the limit is {PacketReader.MaxPayloadBytes} bytes");
+                return false;
+            }
+
+            return true;
         }
     }
 
@@ -256,12 +208,7 @@ internal sealed partial class MqttReport
     {
         lock (_gate)
         {
-            if (_writeError is not null)
-            {
-                _writeError = null;
-                WatchSilence();
-            }
-
+            _writeError = null;
             if (!response.IsSuccess)
             {
                 _status.Patterns[pattern].RejectedLines += response.RejectedLines;
@@ -270,8 +217,8 @@ internal sealed partial class MqttReport
         }
     }
 
-    /// <summary>Logs a warning, at most once a minute for an outcome, and unless the reason is null.</summary>
-    public void Warn(string outcome, string? reason)
+    // Logs a warning, at most once a minute for an outcome, and unless the reason is null.
+    private void Warn(string outcome, string? reason)
     {
         lock (_gate)
         {
@@ -298,8 +245,11 @@ internal sealed partial class MqttReport
     [LoggerMessage(2, LogLevel.Warning, "MQTT: {Outcome}: {Reason}. This is logged at most once a minute")]
     private static partial void LogWarning(ILogger logger, string outcome, string reason);
 
-    // An outage or a failing write holds up all filters, and so says nothing about them.
-    private void WatchSilence() => _silent.Watch(_status.Connected && _writeError is null ? _unrenewed : []);
+    [LoggerMessage(3, LogLevel.Warning, "MQTT: The broker grants only QoS 0 for {Filter}, so messages are lost while this server is not connected")]
+    private static partial void LogOnlyQos0(ILogger logger, string filter);
+
+    [LoggerMessage(4, LogLevel.Warning, "MQTT: The broker keeps the session for only {Seconds} s, so messages are lost if this server is away for longer")]
+    private static partial void LogShortExpiry(ILogger logger, long seconds);
 
     private void Fail(MqttPatternStatus status, MqttApplicationMessage? message, string outcome, string reason)
     {

@@ -17,11 +17,8 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("Why messages are not received or not stored at present.")]
     public string? Error { get; init; }
 
-    [Description("True if a missing subscription would be neither noticed nor renewed, because the broker's queue is limited and markers are unavailable.")]
-    public bool OmitsRenewals { get; init; }
-
-    [Description("Filters that have had no message for 5 min or since the start, without a renewal before that. The session may have lost them.")]
-    public string[] SilentFilters { get; init; } = [];
+    [Description("How long the broker keeps the session and its messages while this server is away, if that is less than the 7 days that it asks for.")]
+    public long? SessionExpirySeconds { get; init; }
 
     public long QueuedBytes { get; init; }
 
@@ -33,14 +30,8 @@ internal sealed record MqttStatus(bool Enabled)
     [Description("QoS 0 messages that were received but could not be kept.")]
     public long Dropped { get; init; }
 
-    [Description("Copies that were skipped, of messages that an unknown filter had doubled.")]
-    public long SkippedCopies { get; init; }
-
     [Description("Connections at which the broker had lost the session, or may have, and so any messages in it.")]
     public long SessionsLost { get; init; }
-
-    [Description("Replays of retained messages that may have filled the broker's queue, and so displaced new ones.")]
-    public long LargeReplays { get; init; }
 
     public MqttPatternStatus[] Patterns { get; init; } = [];
 }

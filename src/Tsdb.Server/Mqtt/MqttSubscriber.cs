@@ -1,11 +1,7 @@
-using Tsdb.Model.Files;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
-using Tsdb.Storage.Files;
-using Tsdb.Storage.Groups;
 using Tsdb.Storage.State;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Mqtt;
 
@@ -14,15 +10,14 @@ internal sealed class MqttSubscriber(
     MqttOptions options,
     DatabaseHost host,
     IClusterHost cluster,
-    IHomeState state,
-    IFileSystem files,
+    StoredSession session,
+    SessionFilters filters,
     MessageWriter writer,
     MqttReport report,
     TimeProvider time)
     : IHostedLifecycleService, IDisposable
 {
     private const int SuspiciousEnds = 3;
-    private const int MaxUnfinishedProbes = 2;
 
     private static readonly TimeSpan StableConnection = TimeSpan.FromMinutes(1);
 
@@ -30,13 +25,10 @@ internal sealed class MqttSubscriber(
     private readonly ReconnectionPause _pause = new();
     private Task _work = Task.CompletedTask;
     private volatile Subscription? _last;
-    private AnsweredFilters _handover = AnsweredFilters.None; // of a connection that this server has ended, and resumes at once
-    private GuardHistory _guardHistory = new(); // since this node has become the primary
     private int _shortConnections; // in a row
-    private int _unfinishedProbes; // in a row
 
-    /// <inheritdoc cref="Subscription.CommandAsync"/>
-    public Task<string?> CommandAsync(FilterCommand command) => _last?.CommandAsync(command) ?? Task.FromResult<string?>(FilterCommands.NoConnection);
+    /// <inheritdoc cref="Subscription.RenewAsync"/>
+    public Task<string?> RenewAsync() => _last?.RenewAsync() ?? Task.FromResult<string?>(Subscription.NoConnection);
 
     /// <summary>Starts, once the HTTP pipeline exists.</summary>
     public Task StartedAsync(CancellationToken cancellationToken)
@@ -76,7 +68,6 @@ internal sealed class MqttSubscriber(
         while (host.IsReady && !_stopping.IsCancellationRequested)
         {
             report.IsActive = cluster.AcceptsWrites;
-            _guardHistory = report.IsActive ? _guardHistory : new();
             TimeSpan pause = report.IsActive ? await SubscribeAsync() : Subscription.RoleCheckInterval;
             await Task.Delay(pause, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -86,28 +77,20 @@ internal sealed class MqttSubscriber(
     private async Task<TimeSpan> SubscribeAsync()
     {
         long start = time.GetTimestamp();
-        string owner = cluster.ClusterId ?? Lineage.FingerprintOf(files, new DataDirectory(cluster.Options.DataDirectory));
-        using var subscription = new Subscription(options, state, writer, report, time, mayProbe: _unfinishedProbes < MaxUnfinishedProbes)
+        using var subscription = new Subscription(options, writer, report, time)
         {
-            Owner = owner,
-            GuardHistory = _guardHistory,
+            Session = session,
+            Filters = filters,
             IsPrimary = () => cluster.AcceptsWrites,
             MayHaveLostState = () => host.Database.Storage.Stored.Losses.WarningOf(StateKind.MqttSession) is not null,
         };
         _last = subscription;
-        subscription.Filters.Answered = _handover;
         string? failure = await subscription.RunAsync(_stopping.Token);
-        _handover = failure is null && cluster.AcceptsWrites ? subscription.Filters.Answered : AnsweredFilters.None;
         TimeSpan duration = time.GetElapsedTime(start);
         bool wasStable = duration >= StableConnection;
         if (failure is null || wasStable)
         {
-            (_shortConnections, _unfinishedProbes) = (0, 0);
-        }
-
-        if (subscription.Probe.IsUnfinished is { } isUnfinished)
-        {
-            _unfinishedProbes = isUnfinished ? _unfinishedProbes + 1 : 0;
+            _shortConnections = 0;
         }
 
         // Not every broker says why it closes a connection.

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Mqtt;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients;
@@ -105,7 +106,7 @@ public sealed partial class MonitoringFilesTests
         string unused = $"127.0.0.1:{PeerProcess.FreePort()}";
         await using ServerProcess server = await ServerProcess.StartAsync(
             directory["data"], "--forward-url", $"http://{unused}", "--forward-labels", "site=a", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#");
-        await Mqtt.Subscriber.UntilFailsAsync(server, "refused");
+        await Subscriber.UntilFailsAsync(server, "refused");
         (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
         string metrics = await server.Client.GetStringAsync("/metrics");
         Assert.That(metrics, Does.Match("""\ntenant_limit\{.*limit="series".*\} 10\b"""));

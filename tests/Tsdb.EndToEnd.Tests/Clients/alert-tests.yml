@@ -188,29 +188,12 @@ tests:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttDown"}', value: 1 }] }
   - interval: 1m
     input_series:
-      - { series: 'mqtt_renewals_omitted{job="tsdb"}', values: 1x20 }
-    promql_expr_test:
-      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttRenewalsOmitted"}', value: 1 }] }
-  - interval: 1m
-    input_series:
-      - { series: 'mqtt_silent_filters{job="tsdb"}', values: 2x20 0x5 }
-    promql_expr_test:
-      - { <<: *firing, eval_time: 12m, exp_samples: [] }
-      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttSilent"}', value: 1 }] }
-      - { <<: *firing, eval_time: 25m, exp_samples: [] }
-  - interval: 1m
-    input_series:
       - { series: 'mqtt_sessions_lost_total{job="tsdb"}', values: 0x10 1x10 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }
   - interval: 1m
     input_series:
-      - { series: 'mqtt_large_replays_total{job="tsdb"}', values: 0x10 1x10 }
-    promql_expr_test:
-      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }
-  - interval: 1m
-    input_series:
-      - { series: 'mqtt_large_replays_total{job="tsdb"}', values: 1x80 }
+      - { series: 'mqtt_sessions_lost_total{job="tsdb"}', values: 1x80 }
       - { series: 'process_start_time_seconds{job="tsdb"}', values: 0x80 }
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Network;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Forwarding;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Forwarding;
@@ -20,7 +21,7 @@ public sealed class ForwardingFigureTests
         using var directory = new TemporaryDirectory();
         (int port, long startNs) = (PeerProcess.FreePort(), Site.NowNs - (Hours * HourNs));
         await using ServerProcess plain = await ServerProcess.StartAsync(directory["plain"]);
-        await using ServerProcess source = await Site.StartAsync(directory["source"], $"http://127.0.0.1:{port}");
+        await using ServerProcess source = await ServerProcess.StartAsync(directory["source"], Site.Flags($"http://127.0.0.1:{port}"));
         (var random, long moreBytes) = (new Random(1), 0L);
         for (int part = 0; part < Hours * 6; part++)
         {
@@ -69,7 +70,7 @@ public sealed class ForwardingFigureTests
         var random = new Random(1);
         await using ServerProcess target = await ServerProcess.StartAsync(directory["target"]);
         using var link = new SlowLink(target.Client.BaseAddress!.Port, 64_000, TimeSpan.FromMilliseconds(150));
-        await using ServerProcess source = await Site.StartAsync(directory["source"], $"http://{link.Address}");
+        await using ServerProcess source = await ServerProcess.StartAsync(directory["source"], Site.Flags($"http://{link.Address}"));
         await Site.WriteAsync(source, Site.Rounds(Site.NowNs - HourNs, Site.RoundsPerHour, random));
 
         var clock = Stopwatch.StartNew();

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Mqtt;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
@@ -16,13 +17,13 @@ public sealed class MqttFigureTests
         LongForm.Require();
         const int Count = 200_000;
         using var directory = new TemporaryDirectory();
-        await using Broker broker = await Broker.StartAsync(directory.Path);
-        await (await Subscriber.StartAsync(directory["data"], broker, [Topic])).DisposeAsync();
+        await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
+        await (await MqttProcesses.SubscribeAsync(directory["data"], broker, [Topic])).DisposeAsync();
         var rates = new List<double>();
         for (int run = 1; run <= 3; run++)
         {
             await broker.PublishAsync("m/a", Subscriber.Readings(run * Count, Count));
-            await using ServerProcess server = await Subscriber.StartAsync(directory["data"], broker, [Topic]);
+            await using ServerProcess server = await MqttProcesses.SubscribeAsync(directory["data"], broker, [Topic]);
             await Subscriber.UntilHandledAsync(server, Count);
             using var process = Process.GetProcessById(server.Id);
             rates.Add(Count / process.TotalProcessorTime.TotalSeconds);
@@ -40,8 +41,8 @@ public sealed class MqttFigureTests
     {
         LongForm.Require();
         using var directory = new TemporaryDirectory();
-        await using Broker broker = await Broker.StartAsync(directory.Path);
-        await using ServerProcess server = await Subscriber.StartAsync(directory["data"], broker, [Topic]);
+        await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
+        await using ServerProcess server = await MqttProcesses.SubscribeAsync(directory["data"], broker, [Topic]);
         string[] arguments = ["-h", "127.0.0.1", "-p", $"{broker.Port}", "-t", "m/a", "-q", "1", "-l"];
         using Process publisher = Process.Start(new ProcessStartInfo(ClientProgram.PathOf("mosquitto_pub"), arguments) { RedirectStandardInput = true })!;
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));

@@ -1,7 +1,8 @@
-using Tsdb.EndToEnd.Tests.Forwarding;
 using Tsdb.EndToEnd.Tests.Mqtt;
 using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Forwarding;
+using Tsdb.Testing.Mqtt;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Released;
@@ -28,7 +29,7 @@ public sealed class ReleasedSiteTests
         using var directory = new TemporaryDirectory();
         release.Unpack(directory["site"]);
         await DotnetCommand.RunAsync(directory.Path, ReleasedServer.Tool, "verify", "site");
-        await using Broker broker = await Broker.StartAsync(directory.Path);
+        await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
         await using ServerProcess center = await ServerProcess.StartAsync(directory["center"], "--listen", Center);
         await using ServerProcess site = await StartSiteAsync(directory, broker);
 
@@ -51,7 +52,7 @@ public sealed class ReleasedSiteTests
     {
         string version = Environment.GetEnvironmentVariable("TSDB_RELEASE") ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");
         using var directory = new TemporaryDirectory();
-        await using Broker broker = await Broker.StartAsync(directory.Path);
+        await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
         await using ServerProcess center = await ServerProcess.StartAsync(directory["center"], "--listen", Center);
         await using (ServerProcess site = await StartSiteAsync(directory, broker))
         {

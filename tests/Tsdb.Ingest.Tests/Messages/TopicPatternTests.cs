@@ -55,16 +55,10 @@ public sealed class TopicPatternTests
         }
     }
 
-    [TestCase("a/b", "# a/# a/b/# a/b a/+/# a/+ +/# +/b/# +/b +/+/# +/+")]
-    [TestCase("$SYS/b", "$SYS/# $SYS/b/# $SYS/b $SYS/+/# $SYS/+")]
-    public void Matching_ReturnsEveryFilterOfATopic(string topic, string filters) =>
-        Assert.That(TopicFilters.Matching(topic), Is.EquivalentTo(filters.Split(' ')));
-
-    [Test]
-    public void Matching_ALongTopic_IsBounded()
-    {
-        string topic = string.Join('/', Enumerable.Range(0, 40));
-
-        Assert.That(TopicFilters.Matching(topic).ToList(), Has.Count.EqualTo(3071).And.Contain(topic));
-    }
+    [TestCase("a/# a/b/#?ignore=true", "a/b/#?ignore=true a/#")]
+    [TestCase("a/b/state a/{device}/# a/b/#?ignore=true", "a/b/state a/b/#?ignore=true a/{device}/#")]
+    [TestCase("a/+/x a/b/+?ignore=true", "a/+/x a/b/+?ignore=true")]
+    [TestCase("a/# a/b/#?ignore=false", "a/# a/b/#?ignore=false")]
+    public void InOrder_MovesOnlyAnIgnoredPatternThatWouldBeHidden(string stated, string tried) => Assert.That(
+        TopicPattern.InOrder(stated.Split(' ').Select(text => new TopicPattern(text))).Select(pattern => pattern.Text), Is.EqualTo(tried.Split(' ')));
 }

@@ -77,7 +77,6 @@ public sealed class RoutePermissionTests
             POST /api/v1/admin/cluster/token admin
             POST /api/v1/admin/cluster/verify admin
             POST /api/v1/admin/mqtt/renew_filters admin
-            POST /api/v1/admin/mqtt/replace_filters admin
             DELETE /api/v1/admin/queries admin
             POST /api/v1/admin/retention/apply admin
             DELETE /api/v1/admin/tenants admin

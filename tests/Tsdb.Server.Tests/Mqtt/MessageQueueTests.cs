@@ -7,7 +7,7 @@ using Tsdb.Testing.Logging;
 
 namespace Tsdb.Server.Tests.Mqtt;
 
-/// <summary>The batches of a queue and the end of its backlog, on a simulated clock.</summary>
+/// <summary>The batches of a queue, on a simulated clock.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class MessageQueueTests : IDisposable
 {
@@ -31,16 +31,16 @@ public sealed class MessageQueueTests : IDisposable
     [TestCase(1000, MqttQualityOfServiceLevel.AtMostOnce, 0)]
     public async Task TakeAsync_DelaysTheNextBatch_OnlyAsFarAsTheBrokersWindowAllows(int firstBatch, MqttQualityOfServiceLevel level, int delayMs)
     {
-        var queue = new MessageQueue(_report, new SteppingClock(_time, onStep: _ => { }));
-        Enumerable.Repeat(MqttSamples.Message(isRetained: false, level), firstBatch).ToList().ForEach(queue.Add);
+        var queue = new MessageQueue(_report, new SteppingClock(_time));
+        Add(queue, firstBatch, level);
         Assert.That(await queue.TakeAsync(CancellationToken.None), Has.Count.EqualTo(firstBatch));
 
-        queue.Add(MqttSamples.Message(isRetained: false));
+        Add(queue, 1, Qos1);
         await queue.TakeAsync(CancellationToken.None);
         Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromMilliseconds(delayMs)));
 
         _time.Advance(TimeSpan.FromSeconds(1));
-        queue.Add(MqttSamples.Message(isRetained: false));
+        Add(queue, 1, Qos1);
         Assert.That(queue.TakeAsync(CancellationToken.None).IsCompleted, Is.True, "A message after a pause does not wait.");
     }
 
@@ -48,7 +48,7 @@ public sealed class MessageQueueTests : IDisposable
     public async Task Abandon_DuringABatch_WarnsOfAtMostAThousandRepeats()
     {
         var queue = new MessageQueue(_report, _time);
-        Enumerable.Repeat(MqttSamples.Message(isRetained: false), 2500).ToList().ForEach(queue.Add);
+        Add(queue, 2500, Qos1);
         await queue.TakeAsync(CancellationToken.None);
 
         queue.Abandon();
@@ -56,20 +56,29 @@ public sealed class MessageQueueTests : IDisposable
         Assert.That(_log.Messages.Single().Message, Does.Contain("may be stored twice: the subscriber stopped during a batch of 1000,"));
     }
 
-    [TestCase(0, 120)]
-    [TestCase(30, 150)]
-    public async Task BacklogEnd_UnderSteadyTraffic_IsTwoMinutesAfterTheLastRetainedMessage(int retainedSeconds, int endSeconds)
+    [Test]
+    public async Task Add_BeyondTheLimit_LeavesQos1MessagesToTheBroker_AndKeepsLateQos0MessagesThatFit()
     {
-        var queue = new MessageQueue(_report, _time);
-        var clock = new SteppingClock(_time, elapsed => queue.Add(MqttSamples.Message(isRetained: elapsed <= TimeSpan.FromSeconds(retainedSeconds))));
+        var queue = new MessageQueue(_report, new SteppingClock(_time));
+        Add(queue, 33, Qos1, bytes: 1 << 20);
+        Add(queue, 1, MqttQualityOfServiceLevel.AtMostOnce, bytes: 1 << 20);
+        Add(queue, 1, MqttQualityOfServiceLevel.AtMostOnce);
+        Add(queue, 1, Qos1);
 
-        Assert.That(await BacklogEnd.WaitAsync(queue, ended: new TaskCompletionSource().Task, onBusy: () => { }, clock), Is.True);
+        int taken = 0;
+        while (await queue.TakeAsync(CancellationToken.None) is [_, ..] batch)
+        {
+            taken += batch.Count;
+        }
 
-        Assert.That(_time.GetUtcNow() - _time.Start, Is.EqualTo(TimeSpan.FromSeconds(endSeconds)));
+        Assert.That((taken, (await queue.TakeLateAsync(CancellationToken.None)).Count, _report.Read().Dropped), Is.EqualTo((31, 1, 1)));
     }
 
-    /// <summary>Lets the time of each timer pass at once, and reports the total before the timer fires.</summary>
-    private sealed class SteppingClock(FakeTimeProvider time, Action<TimeSpan> onStep) : TimeProvider
+    private static void Add(MessageQueue queue, int count, MqttQualityOfServiceLevel level, int bytes = 0) =>
+        Enumerable.Repeat(MqttSamples.Message(level, bytes), count).ToList().ForEach(message => queue.Add(message, isReplay: false));
+
+    /// <summary>Lets the time of each timer pass at once.</summary>
+    private sealed class SteppingClock(FakeTimeProvider time) : TimeProvider
     {
         public override long TimestampFrequency => time.TimestampFrequency;
 
@@ -78,7 +87,6 @@ public sealed class MessageQueueTests : IDisposable
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             time.Advance(dueTime);
-            onStep(time.GetUtcNow() - time.Start);
             return System.CreateTimer(callback, state, TimeSpan.Zero, period);
         }
     }

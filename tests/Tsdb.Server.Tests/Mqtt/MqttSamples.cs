@@ -10,25 +10,22 @@ namespace Tsdb.Server.Tests.Mqtt;
 /// <summary>The settings of a subscriber to <c>busy/+</c>, and its messages.</summary>
 internal static class MqttSamples
 {
-    public static MqttOptions Options { get; } = OptionsFor("busy/{device}");
-
-    public static MqttOptions OptionsFor(params string[] patterns) => new()
+    public static MqttOptions Options { get; } = new()
     {
+        Url = "mqtt://localhost:1883",
         Broker = new DnsEndPoint("localhost", 1883),
         Tls = null,
-        Patterns = Array.ConvertAll(patterns, pattern => new TopicPattern(pattern)),
+        Patterns = [new TopicPattern("busy/{device}")],
         Username = null,
         Password = null,
         ClientId = null,
         IsVersion5 = false,
-        IsAedes = null,
-        QueueLimit = null,
         Token = null,
     };
 
-    public static MqttApplicationMessageReceivedEventArgs Message(bool isRetained, MqttQualityOfServiceLevel level = MqttQualityOfServiceLevel.AtLeastOnce)
+    public static MqttApplicationMessageReceivedEventArgs Message(MqttQualityOfServiceLevel level, int bytes = 0)
     {
-        var message = new MqttApplicationMessage { Topic = "busy/a", Retain = isRetained, QualityOfServiceLevel = level };
+        var message = new MqttApplicationMessage { Topic = "busy/a", PayloadSegment = new byte[bytes], QualityOfServiceLevel = level };
         return new("client", message, new MqttPublishPacket(), (_, _) => Task.CompletedTask);
     }
 }

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Testing.Processes;
 
 /// <summary>Runs the real server as a child process, on a free port.</summary>
-public sealed partial class ServerProcess : IAsyncDisposable
+public sealed partial class ServerProcess : ITestServer
 {
     private readonly Process _process;
     private readonly List<string> _output = [];

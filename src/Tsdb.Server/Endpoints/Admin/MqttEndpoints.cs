@@ -10,7 +10,7 @@ using Tsdb.Server.Mqtt;
 
 namespace Tsdb.Server.Endpoints.Admin;
 
-/// <summary>The status and the commands of this node's MQTT subscriber.</summary>
+/// <summary>The status and the command of this node's MQTT subscriber.</summary>
 /// <param name="report">Null if MQTT is off.</param>
 /// <param name="subscriber">Null if MQTT is off.</param>
 internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? subscriber = null) : IEndpoint
@@ -20,24 +20,21 @@ internal sealed class MqttEndpoints(MqttReport? report = null, MqttSubscriber? s
     {
         routes.MapGet("/api/v1/status/mqtt", StatusAsync).WithMetadata(RoutePolicy.ServerStatus, ErrorForm.Prometheus).Documented(
             "Status", "Returns the state of the MQTT subscriber", "The connection and, for each pattern, its counts, last message and last error.");
-        routes.MapCommand(FilterCommands.ReplacePath, context => RunAsync(context, FilterCommand.Replace)).Documented(
-            "Administration", "Confirms a change of MQTT patterns that the server has withheld",
-            "The broker may discard what it still has for the earlier filters. Returns 409 unless this node is connected and waits for that decision.");
-        routes.MapCommand(FilterCommands.RenewPath, context => RunAsync(context, FilterCommand.Renew)).Documented(
+        routes.MapCommand("/api/v1/admin/mqtt/renew_filters", RenewAsync).Documented(
             "Administration", "Subscribes again to the filters of the MQTT patterns",
-            "It first waits for the end of the backlog. In MQTT 3.1.1, the broker then replays its retained messages, which can fill its queue. "
-            + "Returns 409, with the reason, if this node cannot renew or the broker refuses a filter.");
+            "In MQTT 3.1.1, the broker then replays its retained messages, which can fill its queue. "
+            + "Returns 409, with the reason, if this node is not connected or the broker refuses a filter.");
     }
 
     private Task StatusAsync(HttpContext context) =>
         Envelope.WriteAsync(context, report?.Read() ?? new MqttStatus(Enabled: false), StatusJson.Default.MqttStatus);
 
-    private async Task RunAsync(HttpContext context, FilterCommand command)
+    private async Task RenewAsync(HttpContext context)
     {
-        string? refusal = subscriber is null ? FilterCommands.NoConnection : await subscriber.CommandAsync(command).WaitAsync(context.RequestAborted);
+        string? refusal = subscriber is null ? Subscription.NoConnection : await subscriber.RenewAsync().WaitAsync(context.RequestAborted);
         if (refusal is not null)
         {
-            throw new RequestException(StatusCodes.Status409Conflict, $"{refusal} See /api/v1/status/mqtt.");
+            throw new RequestException(StatusCodes.Status409Conflict, $"The filters are not renewed: {refusal}. See /api/v1/status/mqtt.");
         }
     }
 }

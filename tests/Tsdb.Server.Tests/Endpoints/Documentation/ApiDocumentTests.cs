@@ -33,7 +33,13 @@ public sealed partial class ApiDocumentTests
         string release = Directory.GetFiles(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Endpoints/Documentation/Released")).Single();
         using var json = new GZipStream(File.OpenRead(release), CompressionMode.Decompress);
 
-        Assert.That(new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find(), Is.Empty);
+        string[] changes = new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find();
+
+        // A break needs its step under Upgrading.
+        string[] removed = ["replace_filters", "omitsRenewals", "silentFilters", "skippedCopies", "largeReplays"];
+        string upgrading = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs/operating/upgrading.md"));
+        Assert.That(removed.Where(name => !upgrading.Contains(name, StringComparison.Ordinal)), Is.Empty);
+        Assert.That(changes.Where(change => !removed.Any(name => change.EndsWith($"{name} is gone", StringComparison.Ordinal))), Is.Empty);
     }
 
     [TestCase("paths /write", null, true)]

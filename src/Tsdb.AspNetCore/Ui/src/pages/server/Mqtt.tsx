@@ -1,4 +1,4 @@
-import { timeSince } from "../../text/duration";
+import { formatDuration, timeSince } from "../../text/duration";
 import { formatBytes, formatCount } from "../../text/numbers";
 import { Card, DescriptionList, Tile } from "../../widgets/Card";
 import { Notice } from "../../widgets/Notice";
@@ -31,14 +31,12 @@ export interface MqttStatus {
   active: boolean;
   connected: boolean;
   error?: string;
-  omitsRenewals: boolean;
-  silentFilters: string[];
+  sessionExpirySeconds?: number;
   queuedBytes: number;
   unmatched: number;
   lastUnmatchedTopic?: string;
   dropped: number;
   sessionsLost: number;
-  largeReplays: number;
   patterns: Pattern[];
 }
 
@@ -72,21 +70,9 @@ export function Mqtt({ status }: { status: MqttStatus }) {
           Messages from before the reconnection may be missing. Turn on the broker's persistence.
         </Notice>
       )}
-      {status.largeReplays > 0 && (
-        <Notice kind="warning" title="A replay of retained messages may have filled the broker's queue">
-          Messages from that moment may be missing. Use MQTT 5, or raise the broker's limit and state it as <code>Mqtt:QueueLimit</code>.
-        </Notice>
-      )}
-      {status.omitsRenewals && (
-        <Notice kind="warning" title="A lost subscription would go unnoticed, because marker sessions are unavailable">
-          After a rollback of the broker or this server, one may be missing. If this lasts, pause the publishers and start once with{" "}
-          <code>Mqtt:QueueLimit</code> set to <code>unlimited</code>. If it returns, use MQTT 5, or remove the broker's queue limit and keep that setting.
-        </Notice>
-      )}
-      {status.connected && status.silentFilters.length > 0 && (
-        <Notice kind="warning" title={`No recent message has arrived for ${status.silentFilters.join(", ")}`}>
-          If devices have published there, the session may have lost the subscription. Pause the publishers, confirm any change of patterns, and send{" "}
-          <code>POST /api/v1/admin/mqtt/renew_filters</code>.
+      {status.sessionExpirySeconds && (
+        <Notice kind="warning" title={`The broker keeps the session for only ${formatDuration(status.sessionExpirySeconds * 1000)}`}>
+          If this server is away for longer, the waiting messages are lost. The limit is a setting of the broker.
         </Notice>
       )}
       <div class="tiles">
