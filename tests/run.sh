@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds with assertions, runs tests and prints a one-line summary. Requires only the .NET SDK. Logs and reports stay in artifacts/tests.
+# Builds with assertions, runs tests and prints a line for each project. Requires only the .NET SDK. Logs and reports stay in artifacts/tests.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
@@ -7,12 +7,14 @@ export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling i
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
-usage="Usage: tests/run.sh        the linters, the analyzers, and all tests in their short form
+usage="Usage: tests/run.sh        the unit tests, the tests of a server in the test process, and one server that is killed
+  all                      also the linters, the analyzers, and the short form of all other tests
+  rest                     only what \"all\" adds
   PROJECT [PATTERN]        one project, such as Sql; only the tests whose full names match a regular expression
   changed [REV]            what the changes since a revision affect; by default those that are not committed
   failed                   the tests that failed in the last run
   stress PATTERN           the matching tests, repeatedly, beside busy processes
-  lint | quick | process   a part of the whole: the linters and analyzers, the unit tests, or the tests that use sockets and processes
+  lint | unit | process    a part of \"all\": the linters and analyzers, the unit tests, or the tests that use sockets and processes
   long [PART...]           every test in its long form, on the native executable; takes hours, and resumes"
 
 logs=$PWD/artifacts/tests
@@ -28,11 +30,14 @@ fail() { echo "$*" >&2; exit 2; }
 runs=''
 analyzed=none # all, none, or the names of projects
 linters=()
-form=${1:-all}
+form=${1:-usual}
+all_linters=(check_scripts check_workflows check_chart check_page)
 case $form in
-    all) runs=$(runs_of $all_projects; scalar_runs) analyzed=all linters=(check_scripts check_workflows check_chart check_page) ;;
-    lint) analyzed=all linters=(check_scripts check_workflows check_chart check_page) ;;
-    quick) runs=$(runs_of $unit_projects; scalar_runs) ;;
+    usual) runs=$(usual_runs) analyzed=${TSDB_ANALYZE:-none} ;;
+    rest) runs=$(other_runs) analyzed=all linters=("${all_linters[@]}") ;;
+    all) runs=$(runs_of $all_projects; scalar_runs) analyzed=all linters=("${all_linters[@]}") ;;
+    lint) analyzed=all linters=("${all_linters[@]}") ;;
+    unit) runs=$(runs_of $unit_projects; scalar_runs) ;;
     process) runs=$(runs_of $process_projects) ;;
     changed) select_changed "${2:-HEAD}" ;;
     failed) runs=$(cat "$logs/failures" 2> /dev/null); [ -n "$runs" ] || fail "No test failed in the last run." ;;
@@ -41,10 +46,12 @@ case $form in
     *) [ -d "tests/Tsdb.$form.Tests" ] || fail "$usage"; runs=$(run_of "Tsdb.$form.Tests" "${2:-}") ;;
 esac
 
-rm -rf "$logs"
+# The rest continues the logs and the totals of the usual run before it.
+[ "$form $(cat "$logs/form" 2> /dev/null)" = "rest usual" ] || rm -rf "$logs"
 mkdir -p "$logs"
+echo "$form" > "$logs/form"
 trap 'echo "$runs" > "$logs/failures"; exit 130' INT # an interrupted run has no result, so "failed" repeats it
-[ -z "${CI:-}" ] || start_installing
+[ -z "${CI:-}" ] || [ -e "$logs/installed" ] || start_installing
 find_page_tools
 start_linters
 earlier_status=$status status=0 # a failed installation does not keep the tests from running
@@ -61,4 +68,5 @@ elif [ -n "$runs" ]; then
 fi
 
 report
+[ "$form" != usual ] || echo "tests/run.sh all adds the linters, the analyzers, and the tests of clusters, server processes, the tool and the web UI."
 exit "$status"

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, quick, process]
+        part: [lint, unit, process]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
@@ -43,5 +43,5 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - run: .ci/run quick
+      - run: .ci/run unit
         shell: bash

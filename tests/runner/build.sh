@@ -4,14 +4,15 @@
 build_options=(-p:Assertions=true -p:Analyze=true)
 page=src/Tsdb.AspNetCore/Ui
 
-# Runs a command, and keeps its output in the log.
+# Runs a command, and keeps its output in the log. The output is printed only if the command fails.
 run() {
-    echo "== $*"
-    "$@" 2>&1 | tee -a "$logs/build.log"
-    [ "${PIPESTATUS[0]}" -eq 0 ] || status=1
+    local output failed=0
+    output=$("$@" 2>&1) || failed=1
+    printf '== %s\n%s\n' "$*" "$output" >> "$logs/build.log"
+    ((!failed)) || { printf '== %s\n%s\n' "$*" "$output"; status=1; }
 }
 
-# Runs a function while the build proceeds. Its output is printed by finish_background.
+# Runs a function while the build proceeds. If it fails, finish_background prints its output.
 jobs=()
 in_background() {
     { "$1"; exit "$status"; } > "$logs/$1.out" 2>&1 &
@@ -21,8 +22,7 @@ in_background() {
 finish_background() {
     local job
     [ ${#jobs[@]} -gt 0 ] || return 0
-    for job in "${jobs[@]}"; do wait "$job" || status=1; done
-    cat "$logs"/*.out
+    for job in "${jobs[@]}"; do wait "$job" || { status=1; cat "$logs"/*.out; }; done
 }
 
 # Tests and linters use third-party programs if they are present. They are downloaded only in CI.
@@ -66,5 +66,5 @@ build() {
 
     # The compiler allocates heavily, and its default background collector competes with the build for CPUs.
     DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        run dotnet build "$(solution)" --configuration Release --no-restore "${build_options[@]}" ${only[@]+"${only[@]}"}
+        run dotnet build "$(solution)" --configuration Release --no-restore --verbosity quiet "${build_options[@]}" ${only[@]+"${only[@]}"}
 }

@@ -47,7 +47,7 @@ select_changed() {
     paths=$({ git diff -z --name-only --no-renames "$1" -- && git ls-files -z --others --exclude-standard; } | tr '\0' '\n') || exit 2
     if grep -qE '(^|/)Directory\.[A-Za-z]+\.(props|targets)$|^(global\.json|\.editorconfig|BannedSymbols\.txt)$' <<< "$paths"; then
         echo "The build settings have changed, which affects every project."
-        exec tests/run.sh
+        exec tests/run.sh all
     fi
 
     analyzed=$(while read -r path; do project_of "$path"; done <<< "$paths"; linkers_of "$paths")

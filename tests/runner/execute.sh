@@ -1,6 +1,6 @@
 # Executes runs. Each leaves its log, a TRX file and NUnit's report in a directory of its own.
 
-# Executes one run, and prints its output without interleaving. The tests that fail are added to the file "failures", as a run.
+# Executes one run, and prints its result as one line. The tests that fail are added to the file "failures", as a run.
 execute_run() {
     local project mode selection options=() settings=() failed=0
     IFS=$'\t' read -r project mode selection <<< "$1"
@@ -8,6 +8,8 @@ execute_run() {
     if [ "$mode" = scalar ]; then
         title+=" without vector instructions" results+=.scalar
         options+=(-e DOTNET_EnableHWIntrinsic=0)
+    elif [ "$mode" != vector ]; then
+        title+=" ($mode)" results+=.$mode
     fi
 
     # Naming the assembly saves an MSBuild process. The hang detector is another process, so only tests that use sockets get it.
@@ -18,7 +20,7 @@ execute_run() {
     local TIMEFORMAT="%0U %0S %0R $title"
     { time dotnet test "tests/$project/bin/Release/net10.0/$project.dll" --results-directory "$results" --logger "trx;LogFileName=$project.trx" \
         ${options[@]+"${options[@]}"} -- "NUnit.TestOutputXml=$results" ${settings[@]+"${settings[@]}"} > "$results/log" 2>&1; } 2> "$results/time" || failed=1
-    printf '== %s\n%s\n' "$title" "$(grep -v '^Results File' "$results/log")"
+    printf '%-52s %s\n' "$title" "$(summarize_run "$results")"
     ((failed)) || return 0
 
     # Without a report, as after a crash, the whole run is repeated.
@@ -28,6 +30,13 @@ execute_run() {
     return 1
 }
 
+# Prints the counts and the duration of the run in a directory.
+summarize_run() {
+    local counts
+    counts=$(sed -nE 's/.*Failed: +([0-9]+), Passed: +([0-9]+), Skipped: +([0-9]+).*/\2 passed, \1 failed, \3 skipped/p' "$1/log")
+    echo "${counts:-no result}, $(cut -d ' ' -f 3 "$1/time") s"
+}
+
 # Prints a selection of the methods that have failed in NUnit's report, and of the fixtures whose teardown has.
 select_failures() {
     sed -nE -e "s/.*<test-case .* methodname=\"([^\"]*)\" classname=\"([^\"]*)\".* result=\"Failed\".*/(class == '\2' and method == '\1')/p" \
@@ -35,7 +44,7 @@ select_failures() {
 }
 
 execute_runs() {
-    export -f execute_run select_failures is_listed
+    export -f execute_run summarize_run select_failures is_listed
     export logs process_projects
     tr '\n' '\0' <<< "$runs" | xargs -0 -n 1 -P 4 bash -c 'execute_run "$1"' bash || status=1
 }

@@ -1,4 +1,4 @@
-# The test projects, and runs of them. A run is a line with tabs between a project, a mode (vector or scalar), and NUnit's selection or "all".
+# The test projects, and runs of them. A run is a line with tabs between a project, a mode (vector, scalar, or the name of a part), and NUnit's selection or "all".
 
 # Slow projects come first, so that short ones keep all CPUs busy at the end.
 slow_projects=$(printf 'Tsdb.%s.Tests\n' EndToEnd Cluster Browser Storage Server Tool Differential)
@@ -18,6 +18,21 @@ run_of() {
 runs_of() {
     local project
     for project; do run_of "$project"; done
+}
+
+# The one test of a server process that every run has.
+kill_test=CrashTests.Kill_AtAnyMoment_KeepsAcknowledgedWritesAndDeletions
+
+usual_runs() {
+    runs_of Tsdb.Server.Tests
+    run_of Tsdb.EndToEnd.Tests "$kill_test" kill
+    runs_of $unit_projects
+}
+
+other_runs() {
+    printf "Tsdb.EndToEnd.Tests\tothers\ttest !~ '%s'\n" "$kill_test"
+    runs_of $(grep -vE '\.(EndToEnd|Server)\.' <<< "$process_projects")
+    scalar_runs
 }
 
 # Every SIMD path has a scalar fallback with the same results. In Storage and Ingest, these are chunk merging and prefetching.

@@ -1,4 +1,4 @@
-# Times the phases, and prints the summary.
+# Times the phases, writes the summary, and prints the failures and the totals.
 
 # phase NAME FUNCTION
 phase() {
@@ -33,11 +33,9 @@ print_costliest() {
 print_skipped() {
     local suite source
     grep '^  Skipped ' "$logs/all.log" | sed 's/ \[[^][]*\]$//' | sort -u | cut -c 1-200
-    grep -hs '^Skipping ' "$logs"/*.out | sed 's/^/  /'
     while IFS=$'\t' read -r suite source; do
         [ -d "${TSDB_CONFORMANCE_DIR:-../shared/conformance}/$suite" ] || echo "  Missing suite $suite, from $source"
     done < tests/data/third-party.tsv
-    [ -z "${omitted:-}" ] || echo "  Not run, although they depend on the changes: $omitted"
 }
 
 # Repeats each failure with the start of its message, up to the stack trace. An assertion states the actual value on its third line.
@@ -69,12 +67,13 @@ report() {
     {
         print_slowest
         print_costliest
-        echo "The phases, of $SECONDS s in all:"
+        echo "The phases:"
         cat "$logs/phases"
-        echo "The logs are in ${logs#"$PWD"/}."
         print_skipped
-        print_failures
-        print_totals || status=1
     } > "$logs/summary"
-    cat "$logs/summary"
+    print_failures
+    grep -hs '^Skipping ' "$logs"/*.out
+    [ -z "${omitted:-}" ] || echo "Not run, although they depend on the changes: $omitted"
+    echo "This took $SECONDS s. The logs are in ${logs#"$PWD"/}, whose file summary has the skipped and the slowest tests."
+    print_totals || status=1
 }
