@@ -40,8 +40,10 @@ public sealed class OtlpCollisionTests
     [TestCase("service.name=s,process.pid=1", "service.name=s,process.pid=2", "A:0:60:1 B:70:130:5 B:70:190:6",
         "m_total{job='s'}: 60=1 130=5 190=6", TestName = "a restart")]
     [TestCase("process.pid=1", "process.pid=2", "A:-:60:1 B:-:130:5 B:-:190:6", "m_total: 60=1 130=5 190=6", TestName = "a restart without start times")]
-    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-9000:60:3 B:50:110:5 B:50:170:6",
-        "m_total{job='s'}: 60=3 110=5 170=6", TestName = "a rolling deployment")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-9000:60:30 B:50:110:5 B:50:170:6",
+        "m_total{job='s'}: 60=30 110=5 170=6", TestName = "a rolling deployment")]
+    [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "A:-9000:60:100 B:-100:70:5000 A:-9000:120:101",
+        "m_total{host_name='b',job='s',*}: 70=5000; m_total{job='s'}: 60=100 120=101", TestName = "a new host with a higher total")]
     [TestCase("service.name=s,host.name=a", "service.name=s,host.name=b", "B:70:130:5 A:0:60:9 B:70:190:6",
         "m_total{job='s'}: 60=9 130=5 190=6", TestName = "a late export of the predecessor")]
     [TestCase("service.name=s,service.version=1", "service.name=s,service.version=2", "A:0:60:9 B:70:130:5 A:140:200:1",

@@ -48,13 +48,13 @@ internal struct StreamPoint
             return true;
         }
 
-        if (HasOtherStartThan(owner))
+        // A lower total reads as a reset, which is harmless. Another machine's 1,000,000 after a 5 would read as an increase.
+        if (isOtherMachine && Total > owner.Total)
         {
-            return !MayReplace(owner);
+            return true;
         }
 
-        // A lower total reads as a reset, which is harmless. Another machine's 1,000,000 after a 5 would read as an increase.
-        return isOtherMachine && Total > owner.Total;
+        return HasOtherStartThan(owner) && !MayReplace(owner);
     }
 
     /// <summary>Returns true if this point and the latest one of the same stream come from two running processes that have equal resources.</summary>
