@@ -23,6 +23,7 @@ public sealed class NginxTests
     // Since release 1.29.7, a bare proxy_pass passes on the request of a program such as curl without a trace, which no server can tell from a local one.
     [TestCase("", "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Chrome/140.0", "Accept-Language: en", "Connection: keep-alive")]
     [TestCase("", "User-Agent: Mozilla/5.0 (X11; Linux x86_64) HeadlessChrome/140.0", "Sec-Fetch-Site: none", "Connection: keep-alive")]
+    [TestCase("", "User-Agent: Mozilla/5.0 (X11; Linux x86_64) HeadlessChrome/140.0", "Upgrade-Insecure-Requests: 1", "Connection: keep-alive")]
     [TestCase(Http10, "User-Agent: curl/8.5.0")]
     [TestCase(Http10, "User-Agent: Grafana/12.1.0", "X-Forwarded-For: 127.0.0.1")]
     [TestCase(Http11 + ForwardedFor, "User-Agent: curl/8.5.0")]

@@ -7,6 +7,8 @@ namespace Tsdb.AspNetCore.Access.Guarding;
 /// <summary>Recognizes requests that a program on this machine sent directly. A loopback peer is not enough: proxies connect from there.</summary>
 internal static class LocalRequests
 {
+    private static readonly string[] BrowserHeaders = ["Accept-Language", "Sec-Fetch-Site", "Upgrade-Insecure-Requests"];
+
     // Name prefixes.
     private static readonly string[] ProxyHeaders =
     [
@@ -47,7 +49,7 @@ internal static class LocalRequests
         }
 
         // Later releases only remove the Connection header. Browsers always send one, so an operator who opens the published page learns of the problem.
-        bool hasBrowserHeader = request.Headers.AcceptLanguage.Count > 0 || request.Headers.ContainsKey("Sec-Fetch-Site");
+        bool hasBrowserHeader = Array.Exists(BrowserHeaders, request.Headers.ContainsKey);
         bool isFromBrowser = hasBrowserHeader && HasBrowserAgent(request);
         bool lacksConnection = HttpProtocol.IsHttp11(request.Protocol) && request.Headers.Connection.Count == 0;
         return isFromBrowser && lacksConnection ? "it is a browser's request whose Connection header has been removed" : null;
