@@ -67,7 +67,7 @@ internal static partial class MappingChecks
     [GeneratedRegex(
         "(^|_)(response|request|up|down|elapsed|duration|latency|delay|wait|idle|busy|cpu|gpu|gc|io|user|kernel|processor|wall|run|running|exec|execution|" +
         "process|processing|query|load|render|build|compile|connect|read|write|pause|sleep|lap|cycle|frame|trip|life|total|sum|avg|average|mean|min|max|" +
-        "boot|last|next|expiry|expire|expiration)_")]
+        "real|boot|last|next|expiry|expire|expiration)_")]
     private static partial Regex WordOfOtherTime();
 
     // The unit in which a number is a time from 2000 to 2049; null if there is none.
