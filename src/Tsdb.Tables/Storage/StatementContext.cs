@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
@@ -81,14 +80,7 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
 
     /// <summary>Reports the blocks in a range whose index is corrupt. Any name that a <see cref="Lookup"/> did not find may be in one of them.</summary>
     /// <exception cref="Model.Errors.CorruptionException">There is one, and the statement accepts only a complete result.</exception>
-    public void CheckBlocks(TimeRange range)
-    {
-        if (!range.IsEmpty)
-        {
-            // Every listing reports them, whatever it selects. That of one name is the cheapest.
-            _ = Store.Series.LabelValues(LabelNames.MetricName, Selection([LabelMatcher.OneOf(LabelNames.MetricName, ["none"])], range), Stop);
-        }
-    }
+    public void CheckBlocks(TimeRange range) => Store.Series.CheckRange(Selection([], range), Stop);
 
     /// <summary>Charges values to the budget before they are allocated.</summary>
     public void Hold(long count, int extraBytesEach = 0) => Budget.Take(count, count * (ValueBytes + extraBytesEach));

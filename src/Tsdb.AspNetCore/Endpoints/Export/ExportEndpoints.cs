@@ -143,6 +143,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         (OpenDatabase open, string? database) = (host.For(context.Tenant()).Open, scope?.Database);
         SeriesSelection[] selections = [SelectionOf([new DatabaseScope(database, open).Matcher], range, query)];
+        RequireComplete(open, range, stop);
         var losses = new ExportLosses([.. new InfluxOmissions(open, selections, stop).OfLines(database)]);
         var comments = new SampleComments(open, selections[0], stop);
         losses.CountInexpressible(comments.Missing());
@@ -171,6 +172,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         (HttpContext context, CancellationToken stop) = (output.Context, query.Stop);
         ISeriesSource source = host.For(context).RecordedSource;
         OpenDatabase open = host.For(context).Open;
+        RequireComplete(open, range, stop);
         using IReadPoint? point = source.TakeReadPoint(); // the fields of a row are far apart in the output
         SeriesSelection[] selections = [.. selectors.Within(scope).Select(matchers => SelectionOf([.. matchers], range, query) with { ReadPoint = point })];
         IEnumerable<ISeriesCursor> series = IsTypedOnly(parameters) ? [] : SelectedSeries.Of(source, selections, stop);
@@ -197,6 +199,17 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
         foreach (int pendingBytes in described.Concat(WriteSeries(output, series, writer, lineLength)))
         {
             yield return pendingBytes;
+        }
+    }
+
+    // A lost WAL segment or catalog fails no read of an export, which would then look complete.
+    private static void RequireComplete(OpenDatabase open, TimeRange range, CancellationToken stop)
+    {
+        var notes = ReadingNotes.OfQuery(allowsPartial: false);
+        open.Data.Series.CheckRange(new SeriesSelection([], range) { Notes = notes }, stop);
+        if (open.Data.Schema.LossWarning is { } warning)
+        {
+            notes.ReportLost(warning);
         }
     }
 

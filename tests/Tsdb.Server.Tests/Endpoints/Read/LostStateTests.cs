@@ -35,4 +35,23 @@ public sealed class LostStateTests
 
         bool Warns(string? text) => text?.Contains($"{name} was corrupt or missing", StringComparison.Ordinal) == true;
     }
+
+    [Test]
+    public async Task Export_AfterALoss_FailsBeforeItsFirstByte([Values("SCHEMA", "wal/0001")] string name)
+    {
+        using var directory = new TemporaryDirectory();
+        await using (RunningServer first = await RunningServer.StartInAsync(directory.Path, "--storage-shard-count", "2"))
+        {
+            await first.WriteAsync("/write", string.Concat(Enumerable.Range(0, 20).Select(i => $"m,id={i} v=1\n")));
+        }
+
+        Array.ForEach(Directory.Exists(directory[name]) ? Directory.GetFiles(directory[name]) : [directory[name]], File.Delete);
+        await using RunningServer server = await RunningServer.StartInAsync(directory.Path, "--storage-shard-count", "2");
+
+        foreach (string path in (string[])["export?format=lp", "export?match[]=m_v", "export/csv?match[]=m_v"])
+        {
+            Response response = await server.GetAsync($"/api/v1/{path}");
+            Assert.That($"{response.Status} {response.Text}", Does.StartWith("422 ").And.Contain("tsdb repair"), path);
+        }
+    }
 }
