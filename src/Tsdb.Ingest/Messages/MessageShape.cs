@@ -89,6 +89,11 @@ internal sealed class MessageShape
 
         int fieldsStart = line.WrittenCount;
         WriteFields(row, tags, limits, output);
+        if (_cells.Fields.Length == 0 && _cells.Tags.Length > 0)
+        {
+            line.Write(" received=true"u8); // a doorbell sends only its model and ID, and a row needs a field
+        }
+
         if (line.WrittenCount > fieldsStart)
         {
             if (ReadTime(row, limits, output) is { } timeNs)
@@ -97,10 +102,6 @@ internal sealed class MessageShape
             }
 
             output.EndLine(output.NextTimeNs());
-        }
-        else if (_cells.Fields.Length == 0 && _cells.Tags.Length > 0)
-        {
-            output.Faults.Add((MessageFault.Invalid, "the row has no field; give a column the role field"));
         }
 
         return null;

@@ -71,17 +71,15 @@ internal sealed class TopicPattern
     /// <summary>The options.</summary>
     public TableRequest Request { get; }
 
-    /// <summary>Returns the order in which to try patterns: as stated, but an ignored <c>a/b/#</c> precedes the <c>a/#</c> that would hide it.</summary>
-    public static TopicPattern[] InOrder(IEnumerable<TopicPattern> stated)
+    /// <summary>Returns the order in which to try patterns: the exceptions to ignored ones, then those, and then the others as stated.</summary>
+    /// <remarks>An ignored <c>a/b/#</c> so applies although <c>a/#</c> stands before it, and does not hide <c>a/b/state</c>.</remarks>
+    public static TopicPattern[] InOrder(TopicPattern[] stated)
     {
-        List<TopicPattern> ordered = [];
-        foreach (TopicPattern pattern in stated)
-        {
-            int hiding = pattern.IsIgnored ? ordered.FindIndex(earlier => TopicFilters.Covers(earlier.Filter, pattern.Filter)) : -1;
-            ordered.Insert(hiding < 0 ? ordered.Count : hiding, pattern);
-        }
+        TopicPattern[] ignored = Array.FindAll(stated, pattern => pattern.IsIgnored);
+        IEnumerable<TopicPattern> exceptions = stated.Except(ignored).Where(pattern => ignored.Any(wide => IsNarrower(pattern.Filter, wide.Filter)));
+        return [.. exceptions.Union(ignored).Union(stated)];
 
-        return [.. ordered];
+        static bool IsNarrower(string filter, string other) => filter != other && TopicFilters.Covers(other, filter);
     }
 
     /// <exception cref="MalformedMessageException">The name of the measurement is invalid.</exception>

@@ -85,11 +85,13 @@ internal sealed class BrokerConnection : IDisposable
     public async Task<MqttClientSubscribeResultItem[]> ChangeFiltersAsync(string[] added, string[] removed, CancellationToken cancellationToken)
     {
         _expectsReplay |= added is not [] && !_options.IsVersion5;
-        Task<MqttClientSubscribeResult[]> subscribing = Task.WhenAll(added.Select(SubscribeAsync));
-        Task unsubscribing = Task.WhenAll(removed.Select(filter => _client.UnsubscribeAsync(filter, CancellationToken.None)));
+
+        // With a token, MQTTnet applies no timeout. The answers follow the backlog, which can take minutes on a slow link; the pings detect a dead one.
+        Task<MqttClientSubscribeResult[]> subscribing = Task.WhenAll(added.Select(filter => SubscribeAsync(filter, cancellationToken)));
+        Task unsubscribing = Task.WhenAll(removed.Select(filter => _client.UnsubscribeAsync(filter, cancellationToken)));
         try
         {
-            await Task.WhenAll(subscribing, unsubscribing).WaitAsync(cancellationToken);
+            await Task.WhenAll(subscribing, unsubscribing);
         }
         catch (MqttCommunicationException error) when (added is not [])
         {
@@ -131,7 +133,7 @@ internal sealed class BrokerConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private Task<MqttClientSubscribeResult> SubscribeAsync(string filter)
+    private Task<MqttClientSubscribeResult> SubscribeAsync(string filter, CancellationToken cancellationToken)
     {
         var request = new MqttTopicFilter
         {
@@ -139,7 +141,7 @@ internal sealed class BrokerConnection : IDisposable
             QualityOfServiceLevel = MqttQualityOfServiceLevel.AtLeastOnce,
             RetainHandling = _options.IsVersion5 ? MqttRetainHandling.DoNotSendOnSubscribe : default,
         };
-        return _client.SubscribeAsync(new MqttClientSubscribeOptions { TopicFilters = [request] }, CancellationToken.None);
+        return _client.SubscribeAsync(new MqttClientSubscribeOptions { TopicFilters = [request] }, cancellationToken);
     }
 
     private async Task<MqttClientConnectResult> RequestAsync(string clientId, CancellationToken cancellationToken)
@@ -167,9 +169,11 @@ internal sealed class BrokerConnection : IDisposable
         }
         catch (MqttCommunicationException error) when (_dialer.Stream is not null)
         {
-            // A broker that rejects the protocol or the client's certificate may only end the connection.
-            string certificateAdvice = _options.Tls is null ? "" : $"; or it needs another {MqttSettings.TlsCertificate.Key}";
-            throw new MqttCommunicationException($"{error.GetBaseException().Message.TrimEnd('.')}{ProtocolAdvice}{certificateAdvice}");
+            // A broker that rejects the protocol or the client's certificate may only end the connection, as a port with TLS or WebSockets does.
+            string certificateAdvice = _options.Tls is null ? "" : $", and whether the broker needs another {MqttSettings.TlsCertificate.Key}";
+            throw new MqttCommunicationException(
+                $"no valid answer ({error.GetBaseException().Message.TrimEnd('.')}); check that the URL's scheme suits the port{certificateAdvice}"
+                + (_options.IsVersion5 ? ProtocolAdvice : ""));
         }
     }
 }

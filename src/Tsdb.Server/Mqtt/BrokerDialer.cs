@@ -73,7 +73,7 @@ internal sealed class BrokerDialer(MqttOptions options) : IMqttClientStreamProvi
         {
             webSocket.Dispose();
             throw new MqttCommunicationException(
-                $"{error.GetBaseException().Message.TrimEnd('.')}; check that the port has WebSockets, and the URL's path, which is often /mqtt");
+                $"no WebSocket ({error.Message.TrimEnd('.')}); check that the scheme suits the port, and the URL's path, which is often /mqtt");
         }
     }
 }

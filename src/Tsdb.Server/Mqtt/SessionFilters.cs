@@ -15,6 +15,9 @@ internal sealed class SessionFilters(MqttOptions options, StoredSession session,
     private readonly SemaphoreSlim _updating = new(1, 1);
     private bool _isRenewalDue; // outlasts a connection that ends before the broker has answered
 
+    /// <summary>True if a session that the broker has kept should have exactly the filters of the patterns.</summary>
+    public bool AreRecorded => !_isRenewalDue && session.Value.Broker == options.Url && session.Value.Filters.SequenceEqual(options.Filters);
+
     /// <summary>Subscribes to the missing filters, unsubscribes those of removed patterns, and then records the result.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="renewsAll">True to subscribe also to the recorded filters, as for a new session.</param>

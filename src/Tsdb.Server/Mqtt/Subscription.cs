@@ -121,6 +121,11 @@ internal sealed class Subscription : IDisposable
             _report.SessionLost("the client ID may have been lost with the file STATE");
         }
 
+        if (isPresent && Filters.AreRecorded)
+        {
+            _report.Connected(Session.Value.ClientId, refusal: null, _connection.ShorterExpirySeconds); // the answer to a renewal follows the backlog
+        }
+
         _storing = StoreAsync();
         try
         {

@@ -57,8 +57,9 @@ public sealed class TopicPatternTests
 
     [TestCase("a/# a/b/#?ignore=true", "a/b/#?ignore=true a/#")]
     [TestCase("a/b/state a/{device}/# a/b/#?ignore=true", "a/b/state a/b/#?ignore=true a/{device}/#")]
-    [TestCase("a/+/x a/b/+?ignore=true", "a/+/x a/b/+?ignore=true")]
+    [TestCase("a/{device}/{field} a/b/#?ignore=true", "a/b/#?ignore=true a/{device}/{field}")]
+    [TestCase("a/b/#?ignore=true a/b/state", "a/b/state a/b/#?ignore=true")]
     [TestCase("a/# a/b/#?ignore=false", "a/# a/b/#?ignore=false")]
-    public void InOrder_MovesOnlyAnIgnoredPatternThatWouldBeHidden(string stated, string tried) => Assert.That(
-        TopicPattern.InOrder(stated.Split(' ').Select(text => new TopicPattern(text))).Select(pattern => pattern.Text), Is.EqualTo(tried.Split(' ')));
+    public void InOrder_PutsAnIgnoredPatternBeforeAllButItsExceptions(string stated, string tried) => Assert.That(
+        TopicPattern.InOrder([.. stated.Split(' ').Select(text => new TopicPattern(text))]).Select(pattern => pattern.Text), Is.EqualTo(tried.Split(' ')));
 }

@@ -91,6 +91,24 @@ public sealed class MqttHandshakeTests : MqttFixture
     }
 
     [Test]
+    public async Task Reconnection_InMqtt5_IsUpAndStores_WhileTheAnswerToItsRenewalFollowsTheBacklog()
+    {
+        await using RunningServer server = await StartAsync(Url, [Topic]);
+        await using (NetworkStream first = await AcceptAsync([0x20, 3, 0, 0, 0]))
+        {
+            await first.WriteAsync((byte[])[0x90, 4, .. (await ReadAsync(first, Subscribe))[..2], 0, Granted]);
+            await Subscriber.UntilConnectedAsync(server);
+        }
+
+        await using NetworkStream second = await AcceptAsync([0x20, 3, 1, 0, 0]);
+        await ReadAsync(second, Subscribe);
+        await second.WriteAsync((byte[])[0x30, 7, 0, 3, .. "m/a"u8, 0, .. "7"u8]);
+
+        await Subscriber.UntilHandledAsync(server, 1);
+        Assert.That(await server.Client.GetStringAsync("/metrics"), Does.Match(@"\nmqtt_up(\{.*\})? 1"));
+    }
+
+    [Test]
     public async Task Stop_WhileTheBrokerDoesNotAnswer_StoresTheLateQos0Messages()
     {
         RunningServer stopped = await StartAsync(Url, [Topic], Version311);

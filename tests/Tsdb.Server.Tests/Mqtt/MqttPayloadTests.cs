@@ -38,6 +38,7 @@ public sealed class MqttPayloadTests : MqttFixture
         ("any/twice", """{"ts":1700000000,"v":1}""", ["twice v=1 1700000000000"]),
         ("any/twice", """{"ts":1700000000,"v":2}""", ["twice v=2 1700000000000"]),
         ("any/twice", """{"ts":1700000000,"v":2}""", []),
+        ("bell", """{"ts":1700000000,"id":7}""", ["bell,id=7 received=true 1700000000000"]),
         ("total/a", """{"ts":1700000000,"kwh":1}""", []),
         ("total/a", """{"ts":1700000000,"kwh":2}""", ["total,topic=a kwh=2 1700000000000"]),
         ("any/batch", """[{"sensor":"a","v":1,"ts":1700000000},{"sensor":"b","v":2,"ts":1700000000}]""",
@@ -53,7 +54,7 @@ public sealed class MqttPayloadTests : MqttFixture
         [
             "zigbee2mqtt/{device}?db=home", "tele/zoned/SENSOR?db=home&measurement=zoned&timezone=Europe/Berlin", "tele/{device}/SENSOR?db=home",
             "shelly/{device}/status/+?db=home", "home/{room}/{field}?db=home", "any/{measurement}?db=home", "lines/{site}?db=home",
-            "state/+?db=home&payload=value", "total/+?db=home&duplicates=overwrite",
+            "state/+?db=home&payload=value", "total/+?db=home&duplicates=overwrite", "bell?db=home&columns=id:tag",
         ];
         await using Broker broker = await StartBrokerAsync();
         await using RunningServer server = await SubscribeAsync(broker.Url, topics, "--mqtt-protocol", protocol);
