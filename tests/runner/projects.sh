@@ -31,7 +31,9 @@ usual_runs() {
 
 other_runs() {
     printf "Tsdb.EndToEnd.Tests\tothers\ttest !~ '%s'\n" "$kill_test"
-    runs_of $(grep -vE '\.(EndToEnd|Server)\.' <<< "$process_projects")
+    local projects
+    projects=$(grep -vE '\.(EndToEnd|Server)\.' <<< "$process_projects")
+    runs_of $projects
     scalar_runs
 }
 
