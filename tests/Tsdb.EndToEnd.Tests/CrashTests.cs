@@ -103,7 +103,7 @@ public sealed class CrashTests
         }
 
         TruncateLastSegments();
-        await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"]);
+        await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"], "--query-partial-results", "allow");
         JsonElement result = await again.QueryAsync("crash[30d]", CrashWriter.AfterAllSeconds);
         foreach (CrashWriter writer in load.Writers)
         {
