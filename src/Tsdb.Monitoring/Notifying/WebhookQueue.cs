@@ -101,7 +101,7 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
         LabelSet group = config.HasGroups ? first.GroupLabels : LabelSet.Empty;
         IEnumerable<QueuedAlert> entries = _queue.Select(entry => entry.Queued).Where(queued => !config.HasGroups || queued.GroupLabels == group);
         QueuedAlert[] changes = [.. entries.DistinctBy(queued => queued.Alert.Labels).Take(maxCount)];
-        if (config.Format != WebhookConfig.Json)
+        if (!config.HasGroups)
         {
             return new WebhookBatch(group, changes, Unlisted: 0);
         }

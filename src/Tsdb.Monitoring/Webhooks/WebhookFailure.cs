@@ -9,7 +9,8 @@ namespace Tsdb.Monitoring.Webhooks;
 /// <param name="RetryAfter">The pause that the receiver asks for.</param>
 internal sealed record WebhookFailure(string Reason, bool IsRejection = false, TimeSpan RetryAfter = default)
 {
-    private const long MaxRetryAfterTicks = TimeSpan.TicksPerHour;
+    // All alerts wait meanwhile, and some receivers state milliseconds.
+    private const long MaxRetryAfterTicks = TimeSpan.TicksPerMinute;
 
     public static WebhookFailure Of(HttpResponseMessage response, DateTimeOffset now)
     {

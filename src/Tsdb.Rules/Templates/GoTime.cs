@@ -1,23 +1,26 @@
 using System.Globalization;
 using System.Text;
+using NodaTime;
+using NodaTime.TimeZones;
 
 namespace Tsdb.Rules.Templates;
 
-/// <summary>A <c>time.Time</c> in UTC, between the years 1678 and 2262.</summary>
+/// <summary>A <c>time.Time</c> between the years 1678 and 2262.</summary>
 /// <param name="UnixNs">Nanoseconds since 1970.</param>
 internal sealed record GoTime(long UnixNs)
 {
     private const long SecondNs = GoInteger.SecondNs;
 
     // The elements of a layout: how Go's reference time looks in each. Of those with a common start the longer comes first.
-    private static readonly (string Layout, Func<DateTime, string> Print)[] Elements =
+    private static readonly (string Layout, Func<GoTime, string> Print)[] Elements =
     [
-        ("January", As("MMMM")), ("Jan", As("MMM")), ("Monday", As("dddd")), ("Mon", As("ddd")), ("MST", _ => "UTC"), ("2006", As("yyyy")),
-        ("_2006", As("_yyyy")), ("002", time => $"{time.DayOfYear:000}"), ("__2", time => $"{time.DayOfYear,3}"), ("_2", time => $"{time.Day,2}"),
+        ("January", As("MMMM")), ("Jan", As("MMM")), ("Monday", As("dddd")), ("Mon", As("ddd")), ("MST", time => time.Period?.Name ?? "UTC"),
+        ("2006", As("yyyy")), ("_2006", As("_yyyy")), ("002", time => $"{time.Calendar.DayOfYear:000}"), ("__2", time => $"{time.Calendar.DayOfYear,3}"),
+        ("_2", time => $"{time.Calendar.Day,2}"),
         ("01", As("MM")), ("02", As("dd")), ("03", As("hh")), ("04", As("mm")), ("05", As("ss")), ("06", As("yy")), ("15", As("HH")), ("1", As("%M")),
-        ("2", As("%d")), ("3", As("%h")), ("4", As("%m")), ("5", As("%s")), ("PM", As("tt")), ("pm", time => time.Hour < 12 ? "am" : "pm"),
-        ("-070000", _ => "+000000"), ("-07:00:00", _ => "+00:00:00"), ("-0700", _ => "+0000"), ("-07:00", _ => "+00:00"), ("-07", _ => "+00"),
-        ("Z070000", _ => "Z"), ("Z07:00:00", _ => "Z"), ("Z0700", _ => "Z"), ("Z07:00", _ => "Z"), ("Z07", _ => "Z"),
+        ("2", As("%d")), ("3", As("%h")), ("4", As("%m")), ("5", As("%s")), ("PM", As("tt")), ("pm", time => time.Calendar.Hour < 12 ? "am" : "pm"),
+        .. AsOffset("070000", "+HHmmss"), .. AsOffset("07:00:00", "+HH:mm:ss"), .. AsOffset("0700", "+HHmm"), .. AsOffset("07:00", "+HH:mm"),
+        .. AsOffset("07", "+HH"),
     ];
 
     private static readonly Int128 YearOneNs = (Int128)DateTime.UnixEpoch.Ticks * -100;
@@ -25,9 +28,19 @@ internal sealed record GoTime(long UnixNs)
     /// <summary>The first instant of the year 1, which stands for no time.</summary>
     public static GoTime Zero { get; } = new(long.MinValue);
 
-    private long Nanosecond => this == Zero ? 0 : ((UnixNs % SecondNs) + SecondNs) % SecondNs;
+    /// <summary>The zone of its calendar; null for UTC.</summary>
+    public DateTimeZone? Zone { get; init; }
 
-    private DateTime Calendar => this == Zero ? DateTime.MinValue : DateTime.UnixEpoch.AddTicks(Units(SecondNs) * TimeSpan.TicksPerSecond);
+    /// <summary>True for <see cref="Zero"/> in any zone.</summary>
+    public bool IsZero => UnixNs == long.MinValue;
+
+    private ZoneInterval? Period => IsZero ? null : Zone?.GetZoneInterval(Instant.FromUnixTimeSeconds(FloorOf(SecondNs)));
+
+    private Offset Offset => Period?.WallOffset ?? Offset.Zero;
+
+    private long Nanosecond => IsZero ? 0 : ((UnixNs % SecondNs) + SecondNs) % SecondNs;
+
+    private DateTime Calendar => IsZero ? DateTime.MinValue : DateTime.UnixEpoch.AddTicks((Units(SecondNs) + Offset.Seconds) * TimeSpan.TicksPerSecond);
 
     /// <summary>Converts seconds since 1970, of which Prometheus keeps the milliseconds.</summary>
     public static GoTime FromSeconds(double seconds) => Math.Abs(seconds * 1e9) < long.MaxValue
@@ -43,9 +56,9 @@ internal sealed record GoTime(long UnixNs)
     {
         ("String", []) => ToString(),
         ("Format", [string layout]) => Format(layout),
-        ("UTC" or "Local", []) => this,
-        ("IsZero", []) => this == Zero,
-        ("IsDST", []) => false,
+        ("UTC" or "Local", []) => this with { Zone = null },
+        ("IsZero", []) => IsZero,
+        ("IsDST", []) => Period?.Savings.Seconds > 0,
         ("Unix", []) => new GoInteger(Units(SecondNs), "int64"),
         ("UnixMilli", []) => new GoInteger(Units(1_000_000), "int64"),
         ("UnixMicro", []) => new GoInteger(Units(1000), "int64"),
@@ -71,15 +84,19 @@ internal sealed record GoTime(long UnixNs)
         _ => null,
     };
 
-    private static Func<DateTime, string> As(string format) => time => time.ToString(format, CultureInfo.InvariantCulture);
+    private static Func<GoTime, string> As(string format) => time => time.Calendar.ToString(format, CultureInfo.InvariantCulture);
 
-    private static GoTime At(Int128 unixNs) => Int128.Abs(unixNs) <= long.MaxValue ? new GoTime((long)unixNs) : throw OutOfRange();
+    private static (string Layout, Func<GoTime, string> Print)[] AsOffset(string layout, string format) =>
+    [
+        ($"-{layout}", time => time.Offset.ToString(format, CultureInfo.InvariantCulture)),
+        ($"Z{layout}", time => time.Offset == Offset.Zero ? "Z" : time.Offset.ToString(format, CultureInfo.InvariantCulture)),
+    ];
 
     private static ExpansionException OutOfRange() => new("the time is not between the years 1678 and 2262");
 
-    private static (string Layout, Func<DateTime, string> Print)? ElementAt(ReadOnlySpan<char> rest)
+    private static (string Layout, Func<GoTime, string> Print)? ElementAt(ReadOnlySpan<char> rest)
     {
-        foreach ((string Layout, Func<DateTime, string> Print) element in Elements)
+        foreach ((string Layout, Func<GoTime, string> Print) element in Elements)
         {
             // "Month" and "Janet" are words, not elements.
             if (rest.StartsWith(element.Layout) && !(element.Layout is "Jan" or "Mon" && rest is [_, _, _, >= 'a' and <= 'z', ..]))
@@ -91,16 +108,19 @@ internal sealed record GoTime(long UnixNs)
         return null;
     }
 
-    private long Units(long unitNs) => this == Zero ? (long)(YearOneNs / unitNs) : FloorOf(unitNs);
+    private GoTime At(Int128 unixNs) => Int128.Abs(unixNs) <= long.MaxValue ? this with { UnixNs = (long)unixNs } : throw OutOfRange();
+
+    private long Units(long unitNs) => IsZero ? (long)(YearOneNs / unitNs) : FloorOf(unitNs);
 
     private long FloorOf(long unitNs) => (UnixNs / unitNs) - (UnixNs % unitNs < 0 ? 1 : 0);
 
-    // Days beyond the end of a month carry over into the next.
+    // Days beyond the end of a month carry over into the next. The time of day stays, also if the offset changes.
     private GoTime AddDate(Int128 months, long days)
     {
         DateTime first = Calendar.AddDays(1 - Calendar.Day);
         Int128 ticks = Int128.Abs(months) < 12_000 ? (first.AddMonths((int)months) - first).Ticks : throw OutOfRange();
-        return At(UnixNs + ((ticks + ((Int128)days * TimeSpan.TicksPerDay)) * 100));
+        GoTime moved = At(UnixNs + ((ticks + ((Int128)days * TimeSpan.TicksPerDay)) * 100));
+        return At((Int128)moved.UnixNs + Offset.Nanoseconds - moved.Offset.Nanoseconds);
     }
 
     private string Format(string layout)
@@ -116,9 +136,9 @@ internal sealed record GoTime(long UnixNs)
             }
             else
             {
-                (string Layout, Func<DateTime, string> Print)? element = ElementAt(rest);
+                (string Layout, Func<GoTime, string> Print)? element = ElementAt(rest);
                 length = element?.Layout.Length ?? 1;
-                text.Append(element?.Print(Calendar) ?? rest[..1]);
+                text.Append(element?.Print(this) ?? rest[..1]);
             }
 
             rest = rest[length..];

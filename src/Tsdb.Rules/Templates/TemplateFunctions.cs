@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Net;
+using NodaTime;
 using Tsdb.Model.Time;
 using static Tsdb.Rules.Templates.TemplateOperators;
 
@@ -67,12 +68,13 @@ internal static class TemplateFunctions
         ["stringSlice"] = new(0, Any, (a, _) => Array.ConvertAll(a, object (item) => Text(item))),
         ["trimSpace"] = OfText(text => text.Trim()),
         ["date"] = new(2, 2, (a, _) => Time(a[1]).Call("Format", [Text(a[0])])),
+        ["tz"] = new(2, 2, (a, _) => Time(a[1]) with { Zone = Zone(Text(a[0])) }),
         ["since"] = new(1, 1, (a, run) => new GoTime(run.Data.TimestampMs * Timestamps.NsPerMillisecond).Call("Sub", [Time(a[0])])),
     }.ToFrozenDictionary();
 
     /// <summary>Returns true for a function of Prometheus or, in a message, of Alertmanager.</summary>
     public static bool IsDefined(string name, bool isMessage) =>
-        All.ContainsKey(name) && (isMessage || name is not ("join" or "stringSlice" or "trimSpace" or "date" or "since"));
+        All.ContainsKey(name) && (isMessage || name is not ("join" or "stringSlice" or "trimSpace" or "date" or "tz" or "since"));
 
     /// <summary>Returns the path and query of the page that shows the result of an expression as a table.</summary>
     public static string TableLink(string expression) => $"/graph?g0.expr={GoText.EscapeQuery(expression)}&g0.tab=1";
@@ -108,6 +110,9 @@ internal static class TemplateFunctions
     }
 
     private static GoTime Time(object? value) => value as GoTime ?? throw new ExpansionException($"{TemplateValues.TypeOf(value)} is not a time");
+
+    private static DateTimeZone Zone(string name) =>
+        DateTimeZoneProviders.Tzdb.GetZoneOrNull(name) ?? throw new ExpansionException($"unknown time zone {GoText.Excerpt(name)}");
 
     private static Function Escaping(Func<string, string> escape) =>
         new(0, Any, (a, _) => escape(GoFormatter.PrintAll([.. a.Select(value => value ?? TemplateValues.NoValue)])));

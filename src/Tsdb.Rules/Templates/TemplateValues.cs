@@ -36,7 +36,7 @@ internal static class TemplateValues
         double number => number != 0,
         Complex number => number != Complex.Zero,
         GoInteger integer => integer.Value != 0,
-        GoTime time => time != GoTime.Zero, // unlike in Go, so that "if .EndsAt" tells whether an alert has ended
+        GoTime time => !time.IsZero, // unlike in Go, so that "if .EndsAt" tells whether an alert has ended
         LabelSet labels => !labels.IsEmpty,
         System.Collections.ICollection items => items.Count > 0,
         _ => true,

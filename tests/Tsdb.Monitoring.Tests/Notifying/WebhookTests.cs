@@ -73,7 +73,7 @@ public sealed class WebhookTests : IDisposable
         await TestContext.Out.WriteLineAsync($"{_receiver.Bodies.Count} messages");
     }
 
-    [TestCase(429, "Retry-After: 600", 600)]
+    [TestCase(429, "Retry-After: 45", 45)]
     [TestCase(429, null, 60)]
     [TestCase(302, "Location: /login", 5)]
     public async Task Send_NotAccepted_IsRetriedAfterThePause(int status, string? header, int seconds)
@@ -91,6 +91,24 @@ public sealed class WebhookTests : IDisposable
 
         Assert.That((times[1] - times[0]).TotalSeconds, Is.AtLeast(seconds));
         Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing"]));
+    }
+
+    [Test]
+    public void Failure_LongRetryAfter_PausesForAMinute()
+    {
+        using var response = new HttpResponseMessage(HttpStatusCode.TooManyRequests) { Headers = { RetryAfter = new(TimeSpan.FromSeconds(1900)) } };
+
+        Assert.That(WebhookFailure.Of(response, Now).RetryAfter, Is.EqualTo(TimeSpan.FromMinutes(1)));
+    }
+
+    [Test]
+    public async Task Template_OneOfTwoResolves_HasTheWholeGroup([Values("ntfy", "slack")] string format)
+    {
+        await using Notifier notifier = Start($"format={format},", "{{ .Status }} {{ len .Alerts.Firing }} of {{ len .Alerts }}");
+        await DeliverAsync(notifier, Alert("a"), Alert("b"));
+        await DeliverAsync(notifier, Resolved("a"));
+
+        Assert.That(_receiver.Bodies[^1], Does.Contain("firing 1 of 2"));
     }
 
     [Test]
@@ -188,6 +206,10 @@ public sealed class WebhookTests : IDisposable
     [TestCase("{{ ((index .Alerts 0).Labels.Remove .GroupLabels.Names).Values | join \" \" }}", "a")]
     [TestCase("{{ with index .Alerts 0 }}{{ .EndsAt }} {{ .EndsAt.IsZero }} {{ if .EndsAt }}ended{{ end }}{{ end }}", "0001-01-01 00:00:00 +0000 UTC true ")]
     [TestCase("{{ (index .Alerts 0).EndsAt | date \"2006\" }} {{ trimSpace \" a \" }} {{ stringSlice \"b\" | len }}", "0001 a 1")]
+    [TestCase("{{ toTime 1783000000 | tz \"Europe/Berlin\" }}", "2026-07-02 15:46:40 +0200 CEST")]
+    [TestCase("{{ (toTime 1783000000 | tz \"Europe/Berlin\").AddDate 0 6 0 }}", "2027-01-02 15:46:40 +0100 CET")]
+    [TestCase("{{ toTime 1783000000 | tz \"America/St_Johns\" | date \"3:04pm Z07:00\" }}", "11:16am -02:30")]
+    [TestCase("{{ if (index .Alerts 0).EndsAt | tz \"Asia/Tokyo\" }}ended{{ end }}", "")]
     public async Task Template_OfAlertmanager_HasItsFields(string text, string expected)
     {
         await using Notifier notifier = Start(template: $"[\"{text}\"]");
