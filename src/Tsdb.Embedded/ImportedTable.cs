@@ -37,6 +37,9 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
     /// <summary>True if the directory forwards its data when its own program runs, although it was opened without that.</summary>
     public bool IsForwardedLater { get; init; }
 
+    /// <summary>Receives the time range and the condition on tags before rows are deleted.</summary>
+    public Action<TimeRange, string>? OnDelete { get; init; }
+
     /// <summary>Returns the stored mapping; null if there is none.</summary>
     public string? ReadMapping() => FindMapping(ReadSchemas()).Entry?.Json;
 
@@ -117,6 +120,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
             if (open.InfluxQL.SelectorsAsRead(statement, range, _name, policy, cancellationToken) is [_, ..] selectors)
             {
                 ThrowIfForwarded(selectors, range, cancellationToken);
+                OnDelete?.Invoke(range, condition);
                 await open.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
             }
         }

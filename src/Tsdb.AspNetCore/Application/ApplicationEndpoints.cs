@@ -86,7 +86,7 @@ internal sealed class ApplicationEndpoints
                 size.MaxRequestBodySize = maxRequestBytes;
             }
 
-            return RoutePolicy.Of(context).Permission == AccessRights.Admin ? audit.ServeAsync(context, AuthorizeAsync) : AuthorizeAsync(context);
+            return AuditLog.Covers(context) ? audit.ServeAsync(context, AuthorizeAsync) : AuthorizeAsync(context);
         }
 
         Task AuthorizeAsync(HttpContext context)

@@ -36,4 +36,28 @@ public sealed class AuditLogTests
             log.Logger.Messages.Select(message => message.Message),
             Has.Some.EqualTo("Token root for tenant shop at 127.0.0.1: POST /api/v1/admin/tsdb/delete_series tenant=shop match[]=up: 204"));
     }
+
+    [TestCase(
+        "POST /api/v2/delete?bucket=plant", """{"start":"2026-01-01T00:00:00Z","stop":"2026-02-01T00:00:00Z","predicate":"room=\"cellar\""}""",
+        """deletes [room="cellar"] from 2026-01-01T00:00:00Z to 2026-02-01T00:00:00Z: 204""")]
+    [TestCase(
+        "POST /api/v1/import/table/delete?db=plant&measurement=boiler", """{"minTimeNs":"0","maxTimeNs":"1767225600000000000","tags":{"room":["cellar"]}}""",
+        "=~ /^(cellar)$/] from 1970-01-01T00:00:00Z to 2026-01-01T00:00:00Z: 204")]
+    [TestCase(
+        "POST /api/v1/import/table?db=plant&measurement=boiler&replace=true", "time,room,celsius\n2026-01-01T00:00:00Z,cellar,61\n",
+        "=~ /^(cellar)$/] from 2026-01-01T00:00:00Z to 2026-01-01T00:00:00")]
+    [TestCase("DELETE /api/v1/import/table/mapping?db=plant&measurement=boiler", "", "mapping db=plant measurement=boiler: 204")]
+    [TestCase("DELETE /metrics/job/nightly", "", "DELETE /metrics/job/nightly: 202")]
+    public async Task Deletion_OnAnyRoute_LogsWhatItDeletes(string route, string body, string expected)
+    {
+        using var log = new ListLoggerFactory();
+        await using RunningServer server = await RunningServer.StartLoggedAsync(log);
+        using var line = new StringContent("boiler,room=cellar celsius=60 1767225600000000000");
+        (await server.Client.PostAsync("/write?db=plant", line)).EnsureSuccessStatusCode().Dispose();
+
+        using var request = new HttpRequestMessage(new HttpMethod(route.Split(' ')[0]), route.Split(' ')[1]) { Content = new StringContent(body) };
+        (await server.Client.SendAsync(request)).EnsureSuccessStatusCode().Dispose();
+
+        Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains(expected));
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
@@ -54,7 +55,10 @@ internal sealed class StoredTableEndpoints(IDatabaseHost host) : IEndpoint
     private ImportedTable TableOf(HttpContext context)
     {
         var parameters = RequestParameters.Of(context);
-        return new ImportedTable(host.For(context).Open, parameters.Find("db"), parameters.Find("rp"), parameters.Text(TableRequest.MeasurementParameter));
+        return new ImportedTable(host.For(context).Open, parameters.Find("db"), parameters.Find("rp"), parameters.Text(TableRequest.MeasurementParameter))
+        {
+            OnDelete = (range, condition) => AuditLog.AddDeletion(context, range, condition),
+        };
     }
 
     private Task GetAsync(HttpContext context)

@@ -181,6 +181,7 @@ internal sealed class TableEndpoints(
         var table = new ImportedTable(open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement)
         {
             MayRead = access.RightsOf(context).HasFlag(AccessRights.Read),
+            OnDelete = (range, condition) => AuditLog.AddDeletion(context, range, condition),
         };
         using Spool body = await ReadBodyAsync(context, request, CreateScratch);
         using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };

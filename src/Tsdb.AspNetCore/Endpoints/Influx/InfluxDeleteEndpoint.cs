@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
@@ -43,6 +44,7 @@ internal sealed class InfluxDeleteEndpoint(IDatabaseHost host) : IEndpoint
         {
             using JsonDocument body = await RequestBody.ReadJsonAsync(context);
             deletion = await InfluxDeletion.ReadAsync(body.RootElement, bucket, database.Open, context.RequestAborted);
+            AuditLog.AddDeletion(context, deletion.Range, RequestBody.TextOf(body.RootElement, "predicate") ?? "");
         }
         catch (JsonException error)
         {

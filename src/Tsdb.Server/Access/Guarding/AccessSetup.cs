@@ -51,7 +51,7 @@ internal static class AccessSetup
 
         // Outside the authorization, so that it logs rejected requests too.
         AuditLog audit = application.Services.GetRequiredService<AuditLog>();
-        application.Use((context, next) => RoutePolicy.Of(context).Permission == AccessRights.Admin ? audit.ServeAsync(context, next) : next(context));
+        application.Use((context, next) => AuditLog.Covers(context) ? audit.ServeAsync(context, next) : next(context));
         application.UseMiddleware<AccessMiddleware>();
         application.UseMiddleware<TenantMiddleware>();
     }
