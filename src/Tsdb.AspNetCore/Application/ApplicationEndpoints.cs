@@ -14,7 +14,6 @@ using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Placement;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.AspNetCore.Application;
 

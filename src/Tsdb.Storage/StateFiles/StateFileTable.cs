@@ -66,6 +66,8 @@ internal static class StateFileTable
 
     public static StateFile Role { get; } = Node("role.json", (bytes, path) => ClusterFormats.DecodeRole(bytes, path, _ => true));
 
+    public static StateFile Member { get; } = Node("member") with { NeedsContentCheck = true };
+
     public static StateFile JoinTokens { get; } = new("cluster/tokens", LossPolicy.Ignore) { NeedsContentCheck = true };
 
     /// <summary>The Raft directory as a whole. A library writes it, so it has a check file only after a clean shutdown.</summary>
@@ -143,7 +145,7 @@ internal static class StateFileTable
         InventoryRow(StateFile.ClusterPrefix + InventoryFiles.CopyName),
         Node("authority.pem") with { NeedsContentCheck = true },
         Node("node.pem") with { NeedsContentCheck = true },
-        Node("member") with { NeedsContentCheck = true },
+        Member,
         Role,
         Startup,
         JoinTokens,

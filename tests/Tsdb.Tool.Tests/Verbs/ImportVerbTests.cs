@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Samples;
 using Tsdb.Testing.Files;
@@ -75,6 +76,19 @@ public sealed class ImportVerbTests
         Assert.That(database.Databases.All, Is.EquivalentTo(new[] { "empty", "d" }));
         Assert.That(
             found.Select(series => $"{series.Labels} {series.Samples.Count}"), Is.EquivalentTo(new[] { "m{__rp__=\"year\",db=\"d\"} 3", "m{db=\"d\"} 1" }));
+    }
+
+    [TestCase("member", "")]
+    [TestCase("role.json", """{"version":2,"follows":"first.example.org:9202"}""")]
+    public void Import_IntoTheDirectoryOfAReplica_IsRefused(string file, string content)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory["lines"], "m value=1 1\n");
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(directory["data/cluster"]).FullName, file), content);
+
+        Assert.That(
+            () => ImportVerb.Create().Parse([directory["lines"], "--data-dir", directory["data"]]).InvokeAsync(new() { EnableDefaultExceptionHandler = false }),
+            Throws.TypeOf<DataFolderException>().With.Message.Contains("Import with --to"));
     }
 
     private static async Task<(int ExitCode, string Samples)> ImportAsync(string name, string latin1, string options)

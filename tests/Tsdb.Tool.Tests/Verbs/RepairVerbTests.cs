@@ -41,6 +41,27 @@ public sealed class RepairVerbTests
         Assert.That(await CountSeriesAsync(), Is.EqualTo(1));
     }
 
+    [TestCase("nothing", ExpectedResult = true)]
+    [TestCase("chunk", ExpectedResult = false)]
+    [TestCase("block", ExpectedResult = false)]
+    [TestCase("block MANIFEST", ExpectedResult = false)]
+    public bool Run_ClusterNode_KeepsItsDirectoryIdOnlyIfNothingIsLost(string lost)
+    {
+        string id = Path.Combine(_database.DataPath, "DIRECTORY_ID");
+        File.WriteAllText(id, "1");
+        Dictionary<string, Action> losses = new()
+        {
+            ["chunk"] = () => SmallDatabase.Flip(Path.Combine(_database.Block, "chunks.dat"), 93),
+            ["block"] = () => Directory.Delete(_database.Block, recursive: true),
+            ["MANIFEST"] = () => File.Delete(Path.Combine(_database.DataPath, "MANIFEST")),
+        };
+        Array.ForEach(lost.Split(' '), name => losses.GetValueOrDefault(name)?.Invoke());
+
+        RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
+
+        return File.Exists(id);
+    }
+
     [TestCase("chunks.dat")]
     [TestCase("index.dat")]
     [TestCase("meta.json")]

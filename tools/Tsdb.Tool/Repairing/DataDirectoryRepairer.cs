@@ -45,6 +45,8 @@ internal sealed class DataDirectoryRepairer(
     /// <summary>The quarantined blocks to make live again, by id or path.</summary>
     public IReadOnlyList<string> Unquarantined { private get; init; } = [];
 
+    private StateFileRepairer StateFiles => field ??= new StateFileRepairer(_files, directory, report);
+
     private TieredFileRestorer Restorer => field ??= new TieredFileRestorer(tier is null ? throw DirectoryTier.Unknown(directory) : _blocks, directory, report);
 
     /// <summary>Repairs all corrupt blocks.</summary>
@@ -61,16 +63,16 @@ internal sealed class DataDirectoryRepairer(
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process: stop it first.");
         var quarantine = new QuarantinedBlocks(_files, directory, report);
         IReadOnlyList<(string Path, BlockMeta Meta)> restored = quarantine.Find(Unquarantined);
-        var stateFiles = new StateFileRepairer(_files, directory, report);
-        stateFiles.RepairFiles();
+        StateFiles.RepairFiles();
         using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild);
         if (rebuild is not null)
         {
             report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
+            StateFiles.RequireResync(); // it does not list the blocks that were lost with it
         }
 
         quarantine.Restore(restored, manifest);
-        stateFiles.AcknowledgeWal(manifest.State, cancellationToken);
+        StateFiles.AcknowledgeWal(manifest.State, cancellationToken);
         int repaired = 0;
         foreach (BlockId id in manifest.State.Blocks)
         {
@@ -79,7 +81,7 @@ internal sealed class DataDirectoryRepairer(
         }
 
         repaired += SkipsTier ? 0 : RepairTier(manifest, cancellationToken);
-        stateFiles.RequireStartable();
+        StateFiles.RequireStartable();
         return repaired;
     }
 
@@ -252,6 +254,7 @@ internal sealed class DataDirectoryRepairer(
 
     private void Replace(BlockId corrupt, BlockId? salvaged, Manifest manifest)
     {
+        StateFiles.RequireResync();
         var edit = new ManifestEdit { Removed = [corrupt], Added = salvaged is { } id ? [id] : [] };
         _blocks.Pending.Unmark(edit.Removed); // a crash may have left the marker, and startup would then delete the block
         manifest.Append(edit);

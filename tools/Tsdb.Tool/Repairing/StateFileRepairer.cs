@@ -100,6 +100,18 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
         files.SyncDirectory(home);
     }
 
+    /// <summary>Makes a cluster node count its data as lost. Call before a loss is repaired.</summary>
+    /// <remarks>Repaired data looks complete, so the node would pass the loss on to the nodes that still have it.</remarks>
+    public void RequireResync()
+    {
+        if (files.FileExists(directory.DirectoryIdFile))
+        {
+            files.DeleteFile(directory.DirectoryIdFile);
+            files.SyncDirectory(directory.Path);
+            report("At its next start, this cluster node counts its data as lost, and copies that of another node.");
+        }
+    }
+
     private static bool IsTombstones(StateFile file) => file.Name is TombstoneFile.Name or TombstoneFile.CopyName;
 
     private static bool IsRepairable(StateFile file) => file.IsInCluster
@@ -193,17 +205,6 @@ internal sealed class StateFileRepairer(IFileSystem files, DataDirectory directo
         if (files.TryReadWhole(file.PathIn(directory.Path)) is { } bytes)
         {
             report($"The former {file.Name} is kept as {QuarantinedCopy.Save(files, directory, file.ListedName, bytes)}.");
-        }
-    }
-
-    // A repaired file looks complete, so a cluster node would pass the loss on to the nodes that still have the data.
-    private void RequireResync()
-    {
-        if (files.FileExists(directory.DirectoryIdFile))
-        {
-            files.DeleteFile(directory.DirectoryIdFile);
-            files.SyncDirectory(directory.Path);
-            report("At its next start, this cluster node counts its data as lost, and copies that of another node.");
         }
     }
 }

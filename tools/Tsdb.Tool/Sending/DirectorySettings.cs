@@ -1,17 +1,26 @@
+using System.Text.Json;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;
+using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Tool.Sending;
 
-/// <summary>Keeps an import into the directory of a stopped server from expiring what that server keeps.</summary>
+/// <summary>Keeps an import into the directory of a stopped server from expiring what that server keeps, and from bypassing replication.</summary>
 internal static class DirectorySettings
 {
     /// <summary>Returns options that enforce the retention policies that the directory's server enforces.</summary>
+    /// <exception cref="DataFolderException">The directory is a copy that other nodes must share.</exception>
     public static StorageOptions Apply(StorageOptions options, string directory)
     {
+        if (IsReplica(directory))
+        {
+            throw new DataFolderException(
+                directory, $"{directory} belongs to a cluster member or a standby, whose other nodes would not get the changes. Import with --to instead.");
+        }
+
         string path = StateFileTable.Settings.PathIn(directory);
         try
         {
@@ -22,5 +31,15 @@ internal static class DirectorySettings
         {
             return options.EnforcingPolicies(false); // the engine reports the file
         }
+    }
+
+    private static bool IsReplica(string directory)
+    {
+        string role = StateFileTable.Role.PathIn(directory);
+        return !File.Exists(StateFileTable.Left.PathIn(directory))
+            && (File.Exists(StateFileTable.Member.PathIn(directory))
+                || (File.Exists(role) && ClusterFormats.DecodeRole(File.ReadAllBytes(role), role, Follows)));
+
+        static bool Follows(JsonElement root) => root.TryGetProperty("follows", out JsonElement primary) && primary.ValueKind == JsonValueKind.String;
     }
 }

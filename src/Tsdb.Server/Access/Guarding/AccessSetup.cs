@@ -4,7 +4,6 @@ using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Tenants;
-using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Server.Access.Guarding;
 
