@@ -26,6 +26,9 @@ internal sealed record ApiRequest(string Path)
 
     public bool IsWrite { get; init; }
 
+    /// <summary>True if the sender can divide it, so that status 413 is final, whoever sends it.</summary>
+    public bool CanShrink { get; init; }
+
     /// <summary>True if success is status 204.</summary>
     public bool HasNoResult { get; init; }
 

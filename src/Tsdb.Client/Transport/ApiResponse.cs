@@ -19,14 +19,14 @@ internal sealed record ApiResponse(Uri Endpoint, HttpStatusCode Status, byte[] B
         204 => request.HasNoResult,
         200 => !request.HasNoResult && (request.IsInflux ? message.Content.Headers.ContentType?.MediaType == request.Accept : FindText("status") == "success"),
         < 400 => false,
+        413 when request.CanShrink => true,
         _ when request.IsInflux => message.Headers.Contains("X-Influxdb-Error"),
         _ => FindText("status") == "error" && FindText("errorType") is not (null or "not_found"),
     };
 
     /// <summary>Describes a response for which <see cref="IsFromServer"/> is false.</summary>
     public TsdbRequestException ToForeignError() => new(
-        $"The response with status {(int)Status} is not from TsdbServer's API: check the URL, and any proxy or authentication in front of it" +
-        $"{(Status == HttpStatusCode.RequestEntityTooLarge ? $", or lower the setting {nameof(TsdbClientOptions.MaxBatchBytes)}" : "")}{Quote()}",
+        $"The response with status {(int)Status} is not from TsdbServer's API: check the URL, and any proxy or authentication in front of it{Quote()}",
         Status);
 
     /// <summary>The body if it is a JSON object; otherwise null. Parses it on each call.</summary>

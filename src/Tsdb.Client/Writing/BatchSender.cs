@@ -23,6 +23,7 @@ internal sealed class BatchSender(
         $"api/v1/import?precision=ns{(options.Database is null or SchemaNames.DefaultDatabase ? "" : $"&db={Uri.EscapeDataString(options.Database)}")}";
 
     private readonly bool _compresses = options.CompressWrites ?? !options.Endpoints.All(endpoint => endpoint.IsLoopback);
+    private volatile int _tooLargeBytes = int.MaxValue; // the size of a request that got 413
 
     /// <summary>Runs until it is canceled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -30,15 +31,7 @@ internal sealed class BatchSender(
         while (true)
         {
             Batch batch = await buffer.TakeAsync(stop).ConfigureAwait(false);
-            PartialWriteException? rejected = null;
-            if (batch.Samples is { Count: > 0 } samples)
-            {
-                _body.ResetWrittenCount();
-                samples.Encode(_body);
-                ApiRequest request = Request(_importPath, "application/stream+json", _body.WrittenMemory);
-                rejected = await WriteAsync(request, samples.Count, response => Rejections.Of(samples, response), stop).ConfigureAwait(false);
-            }
-
+            PartialWriteException? rejected = batch.Samples.Count > 0 ? await WriteSamplesAsync(batch.Samples, stop).ConfigureAwait(false) : null;
             foreach ((string database, RecordBatch lines) in batch.Lines)
             {
                 rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, lines, stop).ConfigureAwait(false));
@@ -91,10 +84,21 @@ internal sealed class BatchSender(
         HasNoResult = true,
     };
 
+    private Task<PartialWriteException?> WriteSamplesAsync(ImportBatch samples, CancellationToken stop)
+    {
+        _body.ResetWrittenCount();
+        samples.Encode(_body);
+        return WriteAsync(
+            Request(_importPath, "application/stream+json", _body.WrittenMemory), samples.Count, response => Rejections.Of(samples, response),
+            () => samples.Halves().Select(half => WriteSamplesAsync(half, stop)), stop);
+    }
+
     private Task<PartialWriteException?> WriteLinesAsync(string database, RecordBatch lines, CancellationToken stop)
     {
         string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}";
-        return WriteAsync(Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, Reject, stop);
+        return WriteAsync(
+            Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, Reject,
+            () => lines.Halves().Select(half => WriteLinesAsync(database, half, stop)), stop);
 
         PartialWriteException Reject(ApiResponse response)
         {
@@ -103,18 +107,36 @@ internal sealed class BatchSender(
         }
     }
 
+    // Each write of the halves starts only when it is enumerated, so they keep their order.
     private async Task<PartialWriteException?> WriteAsync(
-        ApiRequest request, int count, Func<ApiResponse, PartialWriteException> rejectionOf, CancellationToken stop)
+        ApiRequest request, int count, Func<ApiResponse, PartialWriteException> rejectionOf, Func<IEnumerable<Task<PartialWriteException?>>> writeHalves,
+        CancellationToken stop)
     {
-        PartialWriteException? rejected;
+        PartialWriteException? rejected = null;
+        bool isTooLarge = count > 1 && request.Body.Length >= _tooLargeBytes;
         try
         {
-            ApiResponse response = await SendAsync(request, stop).ConfigureAwait(false);
-            rejected = response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
+            if (!isTooLarge)
+            {
+                ApiResponse response = await SendAsync(request with { CanShrink = count > 1 }, stop).ConfigureAwait(false);
+                isTooLarge = count > 1 && response.Status == HttpStatusCode.RequestEntityTooLarge;
+                rejected = isTooLarge || response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
+            }
         }
         catch (Exception error) when (!stop.IsCancellationRequested)
         {
             rejected = new PartialWriteException(count, [], error); // such as an exception of the caller's handler
+        }
+
+        if (isTooLarge)
+        {
+            _tooLargeBytes = Math.Min(_tooLargeBytes, request.Body.Length);
+            foreach (Task<PartialWriteException?> half in writeHalves())
+            {
+                rejected = PartialWriteException.Combine(rejected, await half.ConfigureAwait(false));
+            }
+
+            return rejected;
         }
 
         telemetry.Written(count, rejected?.RejectedSamples ?? 0);

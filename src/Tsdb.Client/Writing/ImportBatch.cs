@@ -54,6 +54,9 @@ internal sealed class ImportBatch(int maxBytes)
         return true;
     }
 
+    /// <summary>Returns the earlier and the later half of its samples, to which nothing can be added.</summary>
+    public ImportBatch[] Halves() => [.. _entries.Chunk((Count + 1) / 2).Select(Part)];
+
     /// <summary>Appends the body. Timestamps are in nanoseconds.</summary>
     public void Encode(IBufferWriter<byte> output)
     {
@@ -104,6 +107,19 @@ internal sealed class ImportBatch(int maxBytes)
         }
 
         return length - 1;
+    }
+
+    // Not by TryAdd, because the series are shared with the batch that is being filled.
+    private ImportBatch Part(Entry[] entries)
+    {
+        var part = new ImportBatch(maxBytes: 0) { _bytes = _bytes };
+        foreach (IGrouping<int, Entry> line in entries.GroupBy(entry => entry.Line))
+        {
+            part._entries.AddRange(line.Select(entry => entry with { Line = part._lines.Count }));
+            part._lines.Add(new Line(_lines[line.Key].Series, line.Count()));
+        }
+
+        return part;
     }
 
     // A counting sort: it keeps the write order of each series, and reads the entries sequentially, since a queued batch has left the CPU's cache.

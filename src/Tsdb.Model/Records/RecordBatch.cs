@@ -29,6 +29,26 @@ internal sealed class RecordBatch
         Clear();
     }
 
+    /// <summary>Returns the earlier and the later half of its records, which must be text.</summary>
+    public RecordBatch[] Halves()
+    {
+        RecordBatch[] halves = [new(), new()];
+        ReadOnlySpan<byte> rest = _body.WrittenSpan;
+        for (int i = 0; i < Count; i++)
+        {
+            (int lines, int length) = (_lastLines[i] - (i == 0 ? 0 : _lastLines[i - 1]), 0);
+            for (int line = 0; line < lines; line++)
+            {
+                length += rest[length..].IndexOf((byte)'\n') + 1;
+            }
+
+            halves[i < Count / 2 ? 0 : 1].Add(rest[..length], lines, _claims[i]);
+            rest = rest[length..];
+        }
+
+        return halves;
+    }
+
     public void Clear()
     {
         _body.ResetWrittenCount();

@@ -33,6 +33,9 @@ public sealed class ServerConnectionTests
     [TestCase("20", "sending the request")]
     [TestCase("502 Bad Gateway\r\n\r\n<html>down", "/path returned 502 Bad Gateway: <html>down")]
     [TestCase("503 Busy\r\n\r\n{\"error\":\"no quorum\"}", "^no quorum$")]
+    [TestCase("302 Found\r\nLocation: /login?state=1\r\n\r\n", "the redirect to /login is not followed")]
+    [TestCase("200 OK\r\nContent-Type: text/html\r\n\r\n<title>Sign in", "200 OK: a web page")]
+    [TestCase("200 OK\r\n\r\n{}", "not the answer of a TsdbServer")]
     public async Task Command_Fails_IsReportedAndNotRepeated(string response, string pattern)
     {
         Task serving = ServeAsync(response);
@@ -40,6 +43,21 @@ public sealed class ServerConnectionTests
         await Assert.ThatAsync(
             () => ServerConnection.SendAsync(Server, HttpMethod.Post, "path?p=secret", CancellationToken.None),
             Throws.TypeOf<HttpRequestException>().With.Message.Matches(pattern));
+        await serving;
+    }
+
+    [Test]
+    public async Task Write_AnswerOfAnotherProgram_IsNoAcknowledgment(
+        [Values("200 OK\r\n\r\nOK", "301 Moved\r\nLocation: /tsdb/\r\n\r\n", "400 Bad Request\r\nContent-Type: text/html\r\n\r\n")] string response)
+    {
+        Task serving = ServeAsync(response);
+        var stats = new SendStats();
+        await using var target = new HttpTarget(ServerConnection.Open(Server, ServerConnection.DefaultTimeout), Server, connections: 1, stats);
+
+        await target.SendAsync(TextChunk.Copy("m v=1\n"u8, lineCount: 1, sampleCount: 1), CancellationToken.None);
+
+        await Assert.ThatAsync(target.CompleteAsync, Throws.TypeOf<HttpRequestException>().With.Message.Contains("check the URL"));
+        Assert.That(stats.Lines, Is.Zero);
         await serving;
     }
 

@@ -12,6 +12,8 @@ public sealed class TableFileTests
 
     [TestCase("/", "/query?db=d&q=x")]
     [TestCase("/app/api/v2/write?org=o&bucket=b/year", "/app/query?db=b&rp=year&q=x")]
+    [TestCase("/app", "/app/query?db=d&q=x")]
+    [TestCase("/app/api/v1/import/csv", "/app/query?db=d&q=x")]
     public void Beside_WriteEndpoint_AsksItsDatabase(string write, string query)
     {
         var request = new ImportRequest { Format = ImportFormat.Csv, Database = "d" };

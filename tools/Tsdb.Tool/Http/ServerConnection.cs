@@ -35,7 +35,8 @@ internal static class ServerConnection
     /// <param name="timeout">The response timeout of each attempt.</param>
     public static HttpClient Open(Uri server, TimeSpan timeout)
     {
-        var client = new HttpClient(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(15) })
+        // A redirect would turn a write into a GET request, whose success would hide the loss.
+        var client = new HttpClient(new PageGuard(new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(15), AllowAutoRedirect = false }))
         {
             BaseAddress = server.AbsolutePath.EndsWith('/') ? server : new Uri(server + "/"),
             Timeout = timeout,
@@ -114,13 +115,18 @@ internal static class ServerConnection
             return default;
         }
 
-        var body = JsonElement.Parse(await response.Content.ReadAsStringAsync(cancellationToken));
+        if (ServerError.FindObject(await response.Content.ReadAsStringAsync(cancellationToken)) is not { } body
+            || !body.TryGetProperty("data", out JsonElement data))
+        {
+            throw new ServerError(response, ServerError.Foreign).ToException();
+        }
+
         foreach (JsonElement warning in body.TryGetProperty("warnings", out JsonElement warnings) ? warnings.EnumerateArray().ToArray() : [])
         {
             await Console.Error.WriteLineAsync(warning.GetString());
         }
 
-        return body.GetProperty("data");
+        return data;
     }
 
     private static bool IsBroken(HttpRequestException error) =>

@@ -32,6 +32,10 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>True if the lines are not those of the file, so that their numbers mean nothing to the user.</summary>
     public bool IsConverted { get; init; }
 
+    /// <summary>Returns the origin of the lines that follow the first ones.</summary>
+    public ChunkOrigin After(int lines) =>
+        this with { LinesBefore = LinesBefore + lines, FirstRows = FirstRows?.Skip(lines).ToArray(), SourceLines = SourceLines?.Skip(lines).ToArray() };
+
     /// <summary>Describes a rejected line by its position in the file.</summary>
     /// <param name="line">Its number among these lines, from 1.</param>
     /// <param name="reason">Why it was rejected.</param>

@@ -19,7 +19,7 @@ internal sealed class FormattedFile
     private readonly ImportFormat _format;
     private readonly Dictionary<string, string> _parameters;
     private readonly CsvHeaders? _headers;
-    private readonly ArrayBufferWriter<byte> _text = new(ChunkBytes);
+    private readonly ArrayBufferWriter<byte> _text = new();
     private byte[] _context = []; // what the next chunk begins with
     private long _linesBefore;
 
@@ -54,9 +54,12 @@ internal sealed class FormattedFile
 
     /// <summary>Reads the lines.</summary>
     /// <exception cref="InvalidDataException">The compressed file is corrupt or truncated, or a line exceeds the server's limit.</exception>
-    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream text, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<TextChunk> ReadAsync(Stream text, CancellationToken cancellationToken) => ReadAsync(text, ChunkBytes, cancellationToken);
+
+    /// <summary>Reads the lines in chunks of about a given size.</summary>
+    public async IAsyncEnumerable<TextChunk> ReadAsync(Stream text, int chunkBytes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        byte[] bytes = new byte[ChunkBytes];
+        byte[] bytes = new byte[chunkBytes];
         int count = 0;
         bool isAtEnd = false;
         while (!isAtEnd)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Tool.Http;
 
@@ -11,9 +12,7 @@ namespace Tsdb.Tool.Sending;
 /// <param name="stats">Receives counts and rejections.</param>
 internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendStats stats) : IMessageTarget
 {
-    private const string DefaultPath = "/api/v1/write";
-
-    private readonly Uri _endpoint = uri.AbsolutePath == "/" ? new Uri(uri, DefaultPath + uri.Query) : uri;
+    private readonly Uri _endpoint = new WriteAddress(uri).OrDefault("/api/v1/write");
 
     /// <inheritdoc/>
     public async Task WriteAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
@@ -30,7 +29,14 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendStats st
             return;
         }
 
-        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
+        if (response.StatusCode == HttpStatusCode.RequestEntityTooLarge && FindMiddle(message.Span) is > 0 and int middle)
+        {
+            await WriteAsync(message[..middle], cancellationToken);
+            await WriteAsync(message[middle..], cancellationToken);
+            return;
+        }
+
+        await ServerError.ThrowUnlessAcknowledgedAsync(response, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -41,5 +47,18 @@ internal sealed class HttpMessageTarget(HttpClient client, Uri uri, SendStats st
     {
         client.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    // A message is a list of series, so it can be cut after any of them. Returns 0 if it has only one.
+    private static int FindMiddle(ReadOnlySpan<byte> message)
+    {
+        var reader = new ProtobufReader(message);
+        int middle = 0;
+        while (middle < message.Length / 2 && reader.TryReadTag(out uint tag) && reader.TrySkip(tag) && !reader.IsAtEnd)
+        {
+            middle = reader.Position;
+        }
+
+        return middle;
     }
 }

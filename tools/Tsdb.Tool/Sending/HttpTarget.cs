@@ -19,10 +19,11 @@ internal sealed class HttpTarget : ILineTarget
     private readonly TaskCompletionSource _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _senders; // started here, awaited by CompleteAsync and DisposeAsync
+    private volatile int _tooLargeBytes = int.MaxValue; // the size of a request that got 413
 
     /// <summary>Starts the connections.</summary>
     /// <param name="client">See <see cref="OwnsClient"/>.</param>
-    /// <param name="uri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
+    /// <param name="uri">As for <see cref="WriteAddress"/>.</param>
     /// <param name="connections">Requests in flight at once. With 1, chunks are applied in order, also across retries.</param>
     /// <param name="stats">Counts what arrived.</param>
     public HttpTarget(HttpClient client, Uri uri, int connections, SendStats stats)
@@ -99,24 +100,54 @@ internal sealed class HttpTarget : ILineTarget
     {
         using (chunk)
         {
-            await PostAsync(chunk, cancellationToken);
+            await PostInPartsAsync(chunk, cancellationToken);
             _tally.AddSent(chunk);
         }
     }
 
-    private async Task PostAsync(TextChunk chunk, CancellationToken cancellationToken)
+    private async Task PostInPartsAsync(TextChunk chunk, CancellationToken cancellationToken)
+    {
+        if (chunk.Text.Length < _tooLargeBytes && await TryPostAsync(chunk, canShrink: true, cancellationToken))
+        {
+            return;
+        }
+
+        _tooLargeBytes = Math.Min(_tooLargeBytes, chunk.Text.Length);
+        TextChunk[] parts = await ChunkParts.OfAsync(chunk, cancellationToken);
+        if (parts is [])
+        {
+            await TryPostAsync(chunk, canShrink: false, cancellationToken);
+        }
+
+        foreach (TextChunk part in parts)
+        {
+            using (part)
+            {
+                await PostInPartsAsync(part, cancellationToken);
+            }
+        }
+    }
+
+    // Returns false if it is too large, and can shrink.
+    private async Task<bool> TryPostAsync(TextChunk chunk, bool canShrink, CancellationToken cancellationToken)
     {
         using var content = new ReadOnlyMemoryContent(chunk.Text);
         content.Headers.ContentType = new MediaTypeHeaderValue(
             chunk.Origin?.Format == ImportFormat.OpenMetrics ? "application/openmetrics-text" : "text/plain", "utf-8");
         using HttpResponseMessage response = await ServerConnection.RetryAsync(
             () => _client.PostAsync(_address.For(chunk.Origin), content, cancellationToken), waitsIfBusy: true, cancellationToken, _tally.AddRetry);
-        if (response.StatusCode == HttpStatusCode.BadRequest)
+        if (response.StatusCode == HttpStatusCode.RequestEntityTooLarge && canShrink)
         {
-            _tally.AddPartial(WriteErrors.Describe(await response.Content.ReadAsStringAsync(cancellationToken), chunk.Origin));
-            return;
+            return false;
         }
 
-        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
+        if (response is { StatusCode: HttpStatusCode.BadRequest, Content.Headers.ContentType.MediaType: "application/json" })
+        {
+            _tally.AddPartial(WriteErrors.Describe(await response.Content.ReadAsStringAsync(cancellationToken), chunk.Origin));
+            return true;
+        }
+
+        await ServerError.ThrowUnlessAcknowledgedAsync(response, cancellationToken);
+        return true;
     }
 }

@@ -66,7 +66,7 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
             return false;
         }
 
-        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
+        await ServerError.ThrowUnlessAcknowledgedAsync(response, cancellationToken);
         return true;
     }
 
@@ -95,7 +95,7 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
 
         string body = JsonSerializer.Serialize(rows, MappingJson.Default.RowSelection);
         using HttpResponseMessage response = await SendAsync(HttpMethod.Post, "api/v1/import/table/delete", body, expected: null, cancellationToken);
-        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
+        await ServerError.ThrowUnlessAcknowledgedAsync(response, cancellationToken);
     }
 
     private static async Task<string?> MappingOfAsync(HttpResponseMessage response, CancellationToken cancellationToken) =>

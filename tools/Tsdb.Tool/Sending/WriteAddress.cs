@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Web;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
@@ -7,8 +8,8 @@ using Tsdb.Model.Schema;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Where lines are posted to: a write endpoint with the parameters that its user did not state.</summary>
-/// <param name="baseUri">The server, or the full address of a write endpoint; a bare server gets the v2 endpoint.</param>
-internal sealed class WriteAddress(Uri baseUri)
+/// <param name="baseUri">The server, which may have a path prefix, or the full address of a write endpoint; a server gets the v2 endpoint.</param>
+internal sealed partial class WriteAddress(Uri baseUri)
 {
     private const string V1 = "/write";
     private const string V2 = "/api/v2/write";
@@ -25,6 +26,9 @@ internal sealed class WriteAddress(Uri baseUri)
         _ => "ns",
     };
 
+    /// <summary>The address itself if it is that of an endpoint, and otherwise this endpoint of its server.</summary>
+    public Uri OrDefault(string endpoint) => Endpoint().IsMatch(baseUri.AbsolutePath) ? baseUri : OfServer(endpoint).Uri;
+
     /// <summary>The address for lines of some origin.</summary>
     public Uri For(ChunkOrigin? origin)
     {
@@ -40,7 +44,7 @@ internal sealed class WriteAddress(Uri baseUri)
 
         LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
         bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours || origin?.Policy is not null;
-        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, (isOnlyV1 ? V1 : V2) + baseUri.Query) : baseUri);
+        var address = new UriBuilder(OrDefault(isOnlyV1 ? V1 : V2));
         bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
         Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
         if (origin?.Database is { Length: > 0 } database && HttpUtility.ParseQueryString(baseUri.Query)[isV2 ? "db" : "bucket"] is null)
@@ -66,12 +70,9 @@ internal sealed class WriteAddress(Uri baseUri)
     /// <summary>The address of another route, for the database and retention policy that the lines of a request go to.</summary>
     public Uri Beside(string path, ImportRequest request, params (string Name, string Value)[] parameters)
     {
-        Uri write = WithoutFormat(V1);
-        var address = new UriBuilder(new Uri(write, write.AbsolutePath.EndsWith(V2, StringComparison.Ordinal) ? $"../../{path}" : path))
-        {
-            Query = string.Join('&', write.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "rp" or "u" or "p")),
-        };
-        string[] bucket = HttpUtility.ParseQueryString(write.Query)["bucket"]?.Split('/', 2) ?? [];
+        UriBuilder address = OfServer($"/{path}");
+        address.Query = string.Join('&', baseUri.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "rp" or "u" or "p"));
+        string[] bucket = HttpUtility.ParseQueryString(baseUri.Query)["bucket"]?.Split('/', 2) ?? [];
         Add(address, ImportParameters.Database, bucket.FirstOrDefault() ?? request.Database ?? SchemaNames.DefaultDatabase);
         if ((bucket.ElementAtOrDefault(1) ?? request.RetentionPolicy) is { Length: > 0 } policy)
         {
@@ -90,7 +91,7 @@ internal sealed class WriteAddress(Uri baseUri)
             ImportFormat.Csv => "/api/v1/import/csv",
             _ => Import,
         };
-        var address = new UriBuilder(baseUri.AbsolutePath == "/" ? new Uri(baseUri, path + baseUri.Query) : baseUri);
+        var address = new UriBuilder(OrDefault(path));
         foreach ((string name, string value) in parameters)
         {
             Add(address, name, value);
@@ -98,6 +99,8 @@ internal sealed class WriteAddress(Uri baseUri)
 
         return address.Uri;
     }
+
+    private UriBuilder OfServer(string route) => new(baseUri) { Path = Endpoint().Replace(baseUri.AbsolutePath, "").TrimEnd('/') + route };
 
     // Removes the stated unit, and replaces an import endpoint.
     private Uri WithoutFormat(string endpoint)
@@ -116,4 +119,7 @@ internal sealed class WriteAddress(Uri baseUri)
             address.Query = string.Join('&', [.. existing, $"{name}={Uri.EscapeDataString(value)}"]);
         }
     }
+
+    [GeneratedRegex(@"(/api/v\d/(write(_lp)?|import(/\w+)?)|/write)/?$")]
+    private static partial Regex Endpoint();
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Tsdb.Client;
 using Tsdb.Model.Errors;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
@@ -42,6 +43,22 @@ public sealed class ClientProxyTests
     }
 
     [Test]
+    public async Task Write_Status413_SendsSmallerRequests()
+    {
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory.Path, "--write-max-line-protocol-bytes", "4KiB");
+        await using var client = new TsdbClient($"{server.Client.BaseAddress}");
+        Remark[] remarks = [.. Enumerable.Range(0, 1000).Select(i => new Remark(Time.AddSeconds(-i), $"two\nlines {i}"))];
+
+        Array.ForEach(remarks, remark => client.Write($"odd_{remark.Time.Second % 2}", remark.Time, 1));
+        await client.WriteRecordsAsync(remarks);
+        await client.SyncAsync();
+
+        Assert.That((await client.QueryAsync("sum(sum_over_time(odd_0[1d]) + sum_over_time(odd_1[1d]))", Time)).Series.Single().Value, Is.EqualTo(1000));
+        Assert.That(await client.QueryRecordsAsync<Remark>("SELECT * FROM remark ORDER BY time DESC").ToArrayAsync(), Is.EqualTo(remarks));
+    }
+
+    [Test]
     public async Task QueryRecords_ResponseBreaksOff_Throws()
     {
         await using var writer = new TsdbClient(SharedServer.Address);
@@ -70,6 +87,8 @@ public sealed class ClientProxyTests
     }
 
     internal sealed record Level(DateTimeOffset Time, double Value);
+
+    internal sealed record Remark(DateTimeOffset Time, string Text);
 
     private sealed class Stub : IAsyncDisposable
     {
