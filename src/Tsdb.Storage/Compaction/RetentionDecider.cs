@@ -43,8 +43,6 @@ internal sealed class RetentionDecider(
     /// <summary>True if nothing may be removed, because this node's settings may be outdated and no cluster supplies others.</summary>
     public bool IsSuspended => AreSettingsLost && appender.Replicas is null;
 
-    public bool HasSizeLimit => _own.MaxBytes < long.MaxValue;
-
     /// <summary>True while a full disk stops writes or flushes.</summary>
     public bool IsOutOfSpace => grace.IsOutOfSpace || IsDiskFull();
 
@@ -139,7 +137,7 @@ internal sealed class RetentionDecider(
         bool enforcesPolicies = hasPolicies && settings.Policies >= _own.Policies;
         IEnumerable<RetentionScope> omitted = enforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
         long maxBytes = space.BlockLimit(settings.MaxBytes, IsOutOfSpace);
-        long oversizeNs = Oversize(maxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.Last.OversizeThroughNs).Max();
+        long oversizeNs = Oversize(maxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.OversizeThroughNs).Max();
         return new RetentionDecision(
             RemovalPolicy.At(policy.Time, policy.Limits.RemoveRange(omitted), policy.Former), History.Grace, History.Now, maxBytes, oversizeNs);
     }

@@ -26,10 +26,10 @@ namespace Tsdb.Storage.Repair;
 /// <param name="retention">The retention rules.</param>
 /// <param name="tenantRetention">The tenants' retention limits.</param>
 /// <param name="policies">The durations of retention policies.</param>
-/// <param name="hasSizeLimit">Returns true if size-based retention is enabled.</param>
+/// <param name="logged">Knows how far the size limit has deleted.</param>
 internal sealed class ContentDigester(
     EngineSeriesSource series, BlockSet blocks, Shard[] shards, SampleMasks masks, RetentionPolicy retention, TenantRetention tenantRetention,
-    PolicyRetention policies, Func<bool> hasSizeLimit)
+    PolicyRetention policies, LoggedRetention logged)
 {
     /// <summary>Digests all samples of a local block that the caller holds, by day.</summary>
     /// <exception cref="Model.Errors.CorruptionException">Some of the samples are corrupt.</exception>
@@ -78,10 +78,10 @@ internal sealed class ContentDigester(
             .Where(edgeNs => edgeNs != long.MinValue)
             .Distinct()
             .Select(edgeNs => new TimeRange(Timestamps.AddSaturating(edgeNs, -elapsedNs), edgeNs)));
-        if (hasSizeLimit() && blocks.All.Min(block => (long?)block.Meta.Range.MaxTimeNs) is { } oldestEndNs)
+        if (logged.OversizeThroughNs is > long.MinValue and long deletedNs)
         {
-            // Size-based retention deletes blocks in the order of their end times, and does not record how far it got.
-            digest.RetentionEdges.Add(new TimeRange(long.MinValue, oldestEndNs));
+            // Each node deletes whole blocks, whose boundaries differ.
+            digest.RetentionEdges.Add(new TimeRange(long.MinValue, deletedNs));
         }
 
         return digest;

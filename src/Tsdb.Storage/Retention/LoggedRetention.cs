@@ -32,6 +32,10 @@ internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, 
     /// <summary>The decision in force.</summary>
     public RetentionDecision Last => Covering(default);
 
+    /// <summary>The size limit has removed no block that ends later, on any node. Unlike <see cref="Last"/>, it outlasts a restart.</summary>
+    public long OversizeThroughNs => Math.Max(
+        _adopted.Decision.OversizeThroughNs, FindHead() is { } head ? RetentionDecision.Read(head, []).OversizeThroughNs : long.MinValue);
+
     /// <summary>Adopts each decision that arrives from a primary from now on.</summary>
     public void Start() => state.Observe(StateKind.Retention, changes =>
     {
@@ -60,7 +64,7 @@ internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, 
         lock (state.Gate)
         {
             _heartbeats = default;
-            byte[]? previous = state.Find(StateKind.Retention, RetentionDecision.Head.Tenant, []);
+            byte[]? previous = FindHead();
             state.Write([.. state.List(StateKind.Retention).Select(record => record.AsRemoval()), .. decision.HasLimits ? decision.ToRecords(previous) : []]);
         }
 
@@ -92,6 +96,8 @@ internal sealed class LoggedRetention(StateLog state, SequenceCounter sequence, 
 
     /// <inheritdoc/>
     public ISeriesMask? MaskOf(SeriesTable series, TimeRange held) => null;
+
+    private byte[]? FindHead() => state.Find(StateKind.Retention, RetentionDecision.Head.Tenant, []);
 
     private sealed record Adopted(RetentionDecision Decision, SequenceNumber Through, int Extensions);
 

@@ -24,7 +24,7 @@ internal sealed record RetentionDecision(RemovalPolicy Policy, GracePeriods Grac
     public static RetentionDecision None { get; } =
         new(RemovalPolicy.At(DateTimeOffset.UnixEpoch, [], []), new GracePeriods(default, null, null), default, long.MaxValue, long.MinValue);
 
-    public bool HasLimits => !Policy.Limits.IsEmpty || MaxBytes < long.MaxValue;
+    public bool HasLimits => !Policy.Limits.IsEmpty || MaxBytes < long.MaxValue || OversizeThroughNs > long.MinValue;
 
     public static RetentionDecision Read(byte[] head, IEnumerable<StateRecord> records) => ChecksummedJson.Decode(head, Source, root =>
     {

@@ -106,6 +106,25 @@ public sealed class SizeLimitTests
     }
 
     [Test]
+    public async Task Digest_WithALimit_SkipsOnlyWhatItHasDeleted()
+    {
+        await using (EngineHarness before = await OpenAsync(limit: 2 * MiB))
+        {
+            await FillBlocksAsync(before, blocks: 2, writesEach: 1);
+            Assert.That(EdgesOf(before), Is.Empty);
+            await FillBlocksAsync(before, blocks: 12, writesEach: 2);
+            await UntilAsync(() => before.Engine.Statistics.BlockBytes <= 2 * MiB);
+        }
+
+        await using EngineHarness harness = await OpenAsync(limit: null);
+        await harness.Engine.CompactAsync(CancellationToken.None);
+
+        Assert.That(EdgesOf(harness).Single().MaxTimeNs, Is.InRange(harness.ReadAll()[Series[0]][0].TimestampNs - StepNs, (_steps - StepsPerWrite) * StepNs));
+
+        static List<TimeRange> EdgesOf(EngineHarness node) => node.Engine.Repair.Digester.Digest(TimeRange.All, CancellationToken.None).RetentionEdges;
+    }
+
+    [Test]
     public async Task DiskFilledByTheWal_Recovers([Values] bool hasCheckpoint)
     {
         await using (EngineHarness before = await OpenAsync(limit: null, shards: 4))

@@ -14,7 +14,7 @@ internal static class VerifyReportText
         string[] days = Texts(report, "comparedDays");
         string through = $"{report.GetProperty("through")} (1 minute before the start)";
         yield return days.Length == 0
-            ? $"Found no samples to compare up to {through}."
+            ? $"Compared no samples up to {through}."
             : $"Compared the samples of {days.Length} day(s), {days[0]} to {days[^1]}, up to {through}.";
         yield return "Never compared: rollups, and state that changes during the run.";
         if (Texts(report, "retentionDays") is { Length: > 0 } cut)
@@ -65,7 +65,9 @@ internal static class VerifyReportText
     {
         if (differences == 0)
         {
-            return report.GetProperty("isConsistent").GetBoolean() ? "No differences." : "Not every data node could be compared.";
+            return !report.GetProperty("isConsistent").GetBoolean() ? "Not every data node could be compared."
+                : Texts(report, "comparedDays") is [] ? "No samples were compared. The schema and other state are equal."
+                : "No differences.";
         }
 
         string next = report.TryGetProperty("resyncing", out JsonElement address) ? $"Requested a full resync of {address}; verify again when it is in sync."
