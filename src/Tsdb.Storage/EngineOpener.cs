@@ -137,7 +137,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         published.Files.Packer!.Catalogs = () => schema.State;
         stateFiles.TryWrite();
         clock.Initialize(NewestSampleNs(published.Samples, shards));
-        StartRetention(history, published, shards);
+        StartRetention(history, published, shards, share);
         logged.Start();
 
         var changes = new EngineChanges(_changes, retention, clock, tenantRetention, policies, published.Rollups);
@@ -189,7 +189,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Space = space,
         };
         var grace = new RetentionGrace(
-            history, new GraceSurvey(history, published, shards, deleted, stored), files,
+            history, new GraceSurvey(history, published, shards, deleted, stored, space), files,
             () => shards.Select(shard => shard.WalOutage?.Cause).Append(flushing.Failure), services.Time, _log);
         grace.Save();
         metrics.ObserveRetentionGrace(() => grace.Last.Samples, () => grace.Last.Deadline);
@@ -299,7 +299,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new PublishedBlocks(blockFiles, manifest, samples, set);
     }
 
-    private void StartRetention(RetentionHistory history, PublishedBlocks published, Shard[] shards)
+    private void StartRetention(RetentionHistory history, PublishedBlocks published, Shard[] shards, WalShare share)
     {
         history.Set(options.RetentionSettings);
         foreach (long resolutionNs in published.Rollups.Blocks.All.Select(block => block.Meta.RollupNs).Except(published.Rollups.Periods.Keys))
@@ -307,7 +307,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             history.Set(new RollupScope(resolutionNs), RetentionLimit.Unlimited);
         }
 
-        history.Start(new ScopeData(published, shards).Exists);
+        history.Start(new ScopeData(published, shards, share).Exists);
         published.Rollups.HideExpired(history.Clock);
     }
 

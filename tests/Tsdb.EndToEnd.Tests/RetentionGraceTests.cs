@@ -24,7 +24,7 @@ public sealed class RetentionGraceTests
         {
             await typo.SendAsync("POST /api/v1/admin/tsdb/compact");
             Assert.That(await typo.SendAsync(Export), Is.Empty);
-            Assert.That(await ToolAsync("status", typo), Does.Contain("hides about 2 samples").And.Contain("the retention or its rules"));
+            Assert.That(await ToolAsync("status", typo), Does.Contain("affects about 2 samples").And.Contain("the retention or its rules"));
             Assert.That(await typo.SendAsync("GET /metrics"), Does.Match(@"\nstorage_retention_grace_samples\S* 2\b"));
         }
 

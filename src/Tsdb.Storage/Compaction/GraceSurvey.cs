@@ -19,7 +19,9 @@ namespace Tsdb.Storage.Compaction;
 /// <param name="shards">The memtables.</param>
 /// <param name="deleted">The deleted samples, which are not counted.</param>
 /// <param name="stored">Reads the samples regardless of retention.</param>
-internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks published, Shard[] shards, DeletedSamples deleted, EngineSeriesSource stored)
+/// <param name="space">Measures what the size limit leaves to the blocks.</param>
+internal sealed class GraceSurvey(
+    RetentionHistory history, PublishedBlocks published, Shard[] shards, DeletedSamples deleted, EngineSeriesSource stored, SpaceBudget space)
 {
     public RetentionGraceStatus Run()
     {
@@ -30,7 +32,7 @@ internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks publ
         }
 
         string[] settings = [.. policy.Former.Select(former => former.Scope.Describe(history.NameOf)).Distinct()];
-        RetentionGraceStatus total = RetentionGraceStatus.None with { Settings = settings };
+        RetentionGraceStatus total = SurveySize(policy) with { Settings = settings };
         foreach (BlockSet set in published.Sets)
         {
             var held = new List<Block>();
@@ -68,6 +70,21 @@ internal sealed class GraceSurvey(RetentionHistory history, PublishedBlocks publ
                 };
             }
         }
+    }
+
+    private RetentionGraceStatus SurveySize(RemovalPolicy policy)
+    {
+        if (policy.FormerSizes.MaxBy(size => size.Limit.MaxBytes) is not { } largest)
+        {
+            return RetentionGraceStatus.None;
+        }
+
+        BlockMeta[] kept = [.. Beyond(policy.Limits[largest.Scope]).Except(Beyond(largest.Limit))];
+        DateTimeOffset? deadline = kept is [] ? null : history.Grace.EndOf(largest);
+        return new RetentionGraceStatus(kept.Sum(block => block.SampleCount), kept.Sum(ExpiredBlocks.SizeOf), deadline, []);
+
+        IReadOnlyList<BlockMeta> Beyond(RetentionLimit size) =>
+            ExpiredBlocks.Beyond(space.BlockLimit(size.MaxBytes, isDiskFull: false), BlockExpiry.MetasOf(published));
     }
 
     // A binary search, because a changed default gives every tenant a former limit.

@@ -136,10 +136,12 @@ internal sealed class RetentionDecider(
         // The limits are those of this node's own setting. If the cluster has since chosen to enforce fewer policies, none expires until the restart.
         bool enforcesPolicies = hasPolicies && settings.Policies >= _own.Policies;
         IEnumerable<RetentionScope> omitted = enforcesPolicies ? [] : policy.Limits.Keys.OfType<PolicyScope>();
-        long maxBytes = space.BlockLimit(settings.MaxBytes, IsOutOfSpace);
+        bool isFull = IsOutOfSpace;
+        long maxBytes = space.BlockLimit(policy.FormerSizes.Where(_ => !isFull).Select(size => size.Limit.MaxBytes).Append(settings.MaxBytes).Max(), isFull);
         long oversizeNs = Oversize(maxBytes).Select(block => block.Range.MaxTimeNs).Append(logged.OversizeThroughNs).Max();
-        return new RetentionDecision(
-            RemovalPolicy.At(policy.Time, policy.Limits.RemoveRange(omitted), policy.Former), History.Grace, History.Now, maxBytes, oversizeNs);
+        var periods = RemovalPolicy.At(
+            policy.Time, policy.Limits.RemoveRange(omitted.Append(new SizeScope())), policy.Former.RemoveAll(former => former.Scope is SizeScope));
+        return new RetentionDecision(periods, History.Grace, History.Now, maxBytes, oversizeNs);
     }
 
     // The horizons move all the time. Between renewals, only a whole block or new old data is worth a record.

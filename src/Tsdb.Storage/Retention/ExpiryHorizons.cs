@@ -26,7 +26,7 @@ internal sealed class ExpiryHorizons
         _clock = clock;
         ILookup<RetentionScope, RetentionLimit> earlier = former.ToLookup(entry => entry.Scope, entry => entry.Limit);
         Dictionary<RetentionScope, RetentionLimit[]> finite = current
-            .Where(entry => !earlier[entry.Key].Any(limit => limit.IsUnlimited))
+            .Where(entry => entry.Key is not SizeScope && !earlier[entry.Key].Any(limit => limit.IsUnlimited))
             .ToDictionary(entry => entry.Key, entry => earlier[entry.Key].Append(entry.Value).ToArray());
         finite.Remove(new SamplesScope(), out RetentionLimit[]? samples);
         _samples = [.. (samples ?? []).Select(limit => new RetentionPolicy(limit.Period, limit.Rules, clock))];

@@ -20,6 +20,9 @@ internal sealed class RemovalPolicy(ImmutableDictionary<RetentionScope, Retentio
     /// <summary>What the limits in force hide.</summary>
     public ExpiryHorizons Hidden => After(former.Length);
 
+    /// <summary>The former size limits that still protect blocks.</summary>
+    public IEnumerable<FormerLimit> FormerSizes => former.Where(limit => limit is { Scope: SizeScope, IsTieredOnly: false });
+
     private ConcurrentDictionary<int, ExpiryHorizons> Horizons { get; init; } = [];
 
     /// <summary>Creates a policy whose horizons do not move.</summary>

@@ -28,8 +28,8 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
             ? throw new DataFolderException(path, $"{path} has format version {version}, but this release reads only up to version {Version}.")
             : new RetentionFile(
                 root.GetProperty("written").GetDateTimeOffset(),
-                root.GetProperty("limits").EnumerateArray().ToImmutableDictionary(ReadScope, ReadLimit),
-                [.. root.GetProperty("former").EnumerateArray().Select(ReadFormer)]));
+                Entries(root, "limits", "sizeLimits").ToImmutableDictionary(ReadScope, ReadLimit),
+                [.. Entries(root, "former", "formerSizeLimits").Select(ReadFormer).OrderBy(former => former.Since)]));
 
     /// <summary>Returns bytes that identify a scope.</summary>
     public static byte[] KeyOf(RetentionScope scope) => ChecksummedJson.Encode(json => Write(json, scope, RetentionLimit.Unlimited));
@@ -38,23 +38,39 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     {
         json.WriteNumber("version", Version);
         json.WriteString("written", Written.UtcDateTime);
+        WriteLimits(json, "limits", "former", scope => scope is not SizeScope);
+        if (Limits.ContainsKey(new SizeScope()))
+        {
+            WriteLimits(json, "sizeLimits", "formerSizeLimits", scope => scope is SizeScope); // apart, since 0.6.0 rejects an unknown scope
+        }
+    });
+
+    private static IEnumerable<JsonElement> Entries(JsonElement root, string name, string optionalName) => root.GetProperty(name).EnumerateArray()
+        .Concat(root.TryGetProperty(optionalName, out JsonElement more) ? more.EnumerateArray() : Enumerable.Empty<JsonElement>());
+
+    private void WriteLimits(Utf8JsonWriter json, string name, string formerName, Func<RetentionScope, bool> includes)
+    {
         WriteObjects(
             json,
-            "limits",
-            Limits.OrderBy(limit => limit.Key.Describe(id => $"{id.Value:x8}"), StringComparer.Ordinal),
+            name,
+            Limits.Where(limit => includes(limit.Key)).OrderBy(limit => limit.Key.Describe(id => $"{id.Value:x8}"), StringComparer.Ordinal),
             limit => Write(json, limit.Key, limit.Value));
-        WriteObjects(json, "former", Former, former =>
+        WriteObjects(json, formerName, Former.Where(former => includes(former.Scope)), former =>
         {
             Write(json, former.Scope, former.Limit);
             json.WriteString("since", former.Since.UtcDateTime);
             json.WriteBoolean("tieredOnly", former.IsTieredOnly);
         });
-    });
+    }
 
     private static void Write(Utf8JsonWriter json, RetentionScope scope, RetentionLimit limit)
     {
         switch (scope)
         {
+            case SizeScope:
+                json.WriteString("scope", "size");
+                json.WriteNumber("maxBytes", limit.MaxBytes);
+                break;
             case RollupScope rollups:
                 json.WriteString("scope", "rollups");
                 json.WriteNumber("resolutionNs", rollups.ResolutionNs);
@@ -121,6 +137,7 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     private static RetentionScope ReadScope(JsonElement entry) => Text(entry, "scope") switch
     {
         "samples" => new SamplesScope(),
+        "size" => new SizeScope(),
         "rollups" => new RollupScope(entry.GetProperty("resolutionNs").GetInt64()),
         "tenant" => new TenantScope(ReadTenant(entry)),
         "policy" => new PolicyScope(ReadTenant(entry), Text(entry, "database"), Text(entry, "policy")),
@@ -128,7 +145,10 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     };
 
     private static RetentionLimit ReadLimit(JsonElement entry) =>
-        new(ReadPeriod(entry), entry.TryGetProperty("rules", out JsonElement rules) ? [.. rules.EnumerateArray().Select(ReadRule)] : []);
+        new(ReadPeriod(entry), entry.TryGetProperty("rules", out JsonElement rules) ? [.. rules.EnumerateArray().Select(ReadRule)] : [])
+        {
+            MaxBytes = entry.TryGetProperty("maxBytes", out JsonElement size) ? size.GetInt64() : long.MaxValue,
+        };
 
     private static RetentionRule ReadRule(JsonElement rule) => new([.. rule.GetProperty("matchers").EnumerateArray().Select(ReadMatcher)], ReadPeriod(rule))
     {

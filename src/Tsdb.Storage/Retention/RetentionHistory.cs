@@ -125,8 +125,12 @@ internal sealed class RetentionHistory
         }
     }
 
-    /// <summary>Puts the limits of samples and rollups in force.</summary>
-    public void Set(RetentionSettings settings) => settings.Limits.ToList().ForEach(limit => Set(limit.Key, limit.Value));
+    /// <summary>Puts the limits of samples, rollups and size in force.</summary>
+    public void Set(RetentionSettings settings)
+    {
+        settings.Limits.ToList().ForEach(limit => Set(limit.Key, limit.Value));
+        Set(new SizeScope(), new RetentionLimit(period: null) { MaxBytes = settings.MaxBytes });
+    }
 
     /// <summary>Counts every limit as new, because the former limits of some data are unknown.</summary>
     public void Restart()
@@ -173,7 +177,8 @@ internal sealed class RetentionHistory
         lock (_gate)
         {
             FollowClock();
-            return _policy.Former.IsEmpty ? null : new RetentionFile(_now, [], _policy.Former).Encode();
+            FormerLimit[] moved = [.. _policy.Former.Where(former => former.Scope is not SizeScope)];
+            return moved is [] ? null : new RetentionFile(_now, [], moved).Encode();
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed class RetentionLimit(TimeSpan? period, params IReadOnlyList<Rete
 
     public IReadOnlyList<RetentionRule> Rules => rules;
 
+    /// <summary>The size, which only the <see cref="SizeScope"/> limits.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
+
     public bool IsUnlimited => Covers(Unlimited);
 
     private IEnumerable<TimeSpan> Periods => rules.Select(rule => rule.Retention).Append(period).Select(kept => kept ?? TimeSpan.MaxValue);
@@ -18,8 +21,8 @@ internal sealed class RetentionLimit(TimeSpan? period, params IReadOnlyList<Rete
     private IEnumerable<string> Selectors => rules.Select(rule => $"{rule.Tenant?.Value} {string.Join(',', rule.Matchers)}");
 
     /// <summary>Returns true if this keeps everything that another limit keeps. False if that depends on which series exist.</summary>
-    public bool Covers(RetentionLimit other) => Periods.Min() >= other.Periods.Max()
-        || (Selectors.SequenceEqual(other.Selectors) && Periods.Zip(other.Periods).All(pair => pair.First >= pair.Second));
+    public bool Covers(RetentionLimit other) => MaxBytes >= other.MaxBytes && (Periods.Min() >= other.Periods.Max()
+        || (Selectors.SequenceEqual(other.Selectors) && Periods.Zip(other.Periods).All(pair => pair.First >= pair.Second)));
 
     /// <summary>Returns a limit that covers this one and another.</summary>
     public RetentionLimit Union(RetentionLimit other) => Covers(other) ? this

@@ -18,6 +18,12 @@ internal sealed record SamplesScope : RetentionScope
     public override string Describe(Func<TenantId, string> nameOf) => "the retention or its rules";
 }
 
+/// <summary>All blocks of a node, under its size limit. It hides nothing, and is no part of a decision or a move.</summary>
+internal sealed record SizeScope : RetentionScope
+{
+    public override string Describe(Func<TenantId, string> nameOf) => "the size limit";
+}
+
 /// <summary>The rollups of one resolution.</summary>
 internal sealed record RollupScope(long ResolutionNs) : RetentionScope
 {

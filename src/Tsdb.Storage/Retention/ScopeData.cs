@@ -11,16 +11,20 @@ using Tsdb.Storage.Postings;
 namespace Tsdb.Storage.Retention;
 
 /// <summary>Finds out from the indexes whether a retention setting has any data to expire. Safe for concurrent use.</summary>
-internal sealed class ScopeData(PublishedBlocks published, Shard[] shards)
+internal sealed class ScopeData(PublishedBlocks published, Shard[] shards, WalShare share)
 {
     /// <summary>Returns true if a scope has a series, or an unreadable block may have one.</summary>
     public bool Exists(RetentionScope scope) => scope switch
     {
+        SizeScope => StoredBytes() > share.LimitBytes / 2, // at least half of a limit stays for blocks
         RollupScope rollups => published.Rollups.Blocks.All.Any(block => block.Meta.RollupNs == rollups.ResolutionNs),
         TenantScope tenant => HasSeries(tenant.Tenant, []),
         PolicyScope policy => HasSeries(policy.Tenant, policy.Matchers()),
         _ => shards.Any(shard => shard.Series.Count > 0) || !published.Samples.All.IsEmpty,
     } || published.Sets.Any(set => set.Excluded.Count > 0);
+
+    private long StoredBytes() =>
+        shards.Sum(shard => shard.Memtables.OldestFirst.Sum(memtable => memtable.ArenaBytes)) + BlockExpiry.MetasOf(published).Sum(ExpiredBlocks.SizeOf);
 
     // The head comes first, so that a series that is flushed and evicted meanwhile is found in its block.
     private bool HasSeries(TenantId tenant, LabelMatcher[] matchers)

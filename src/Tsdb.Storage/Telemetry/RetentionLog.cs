@@ -6,14 +6,14 @@ namespace Tsdb.Storage.Telemetry;
 internal static partial class RetentionLog
 {
     [LoggerMessage(140, LogLevel.Warning,
-        "A new or shortened retention hides about {Samples} samples ({Bytes} bytes in blocks), which will be deleted from {Deadline:u} on. "
+        "A new or shortened retention or size limit affects about {Samples} samples ({Bytes} bytes in blocks), which will be deleted from {Deadline:u} on. "
         + "To keep them, restore {Settings} before then. To delete them now, run `tsdb retention apply`.")]
     public static partial void Hidden(ILogger log, long samples, long bytes, DateTimeOffset deadline, string settings);
 
-    [LoggerMessage(141, LogLevel.Warning, "The retention grace period was ended on request: about {Samples} hidden samples are deleted.")]
+    [LoggerMessage(141, LogLevel.Warning, "The retention grace period was ended on request: about {Samples} samples are deleted.")]
     public static partial void EndedOnRequest(ILogger log, long samples);
 
-    [LoggerMessage(142, LogLevel.Warning, "The disk is full, which ends the retention grace period: hidden samples are deleted, except in tiered blocks.")]
+    [LoggerMessage(142, LogLevel.Warning, "The disk is full, which ends the retention grace period: the samples that it kept are deleted, except in tiered blocks.")]
     public static partial void EndedByFullDisk(ILogger log);
 
     [LoggerMessage(143, LogLevel.Error, "{Damage}. The former retention settings are unknown, so expired data is kept for a new grace period.")]

@@ -105,6 +105,32 @@ public sealed class SizeLimitTests
         AssertNewestAreWhole(harness, _steps);
     }
 
+    [TestCase(null)]
+    [TestCase(64 * MiB)]
+    public async Task LoweredLimit_DeletesOnlyAfterTheGracePeriod(long? former)
+    {
+        await using (EngineHarness before = await OpenAsync(former))
+        {
+            await FillBlocksAsync(before, blocks: 8, writesEach: 4);
+        }
+
+        for (int start = 0; start < 2; start++)
+        {
+            await using EngineHarness lowered = await OpenAsync(limit: 2 * MiB);
+            await DropExpiredAsync(lowered);
+            RetentionGraceStatus status = lowered.Engine.Compaction.Grace.Read();
+            AssertNewestAreWhole(lowered, _steps);
+            Assert.That((status.Bytes > MiB, status.Settings.Single(), status.Deadline), Is.EqualTo((true, "the size limit", _time.Start.AddDays(1))));
+            _time.Advance(TimeSpan.FromHours(12));
+        }
+
+        await using EngineHarness harness = await OpenAsync(limit: 2 * MiB);
+        await DropExpiredAsync(harness);
+        Assert.That(harness.Engine.Statistics.BlockBytes, Is.LessThanOrEqualTo(2 * MiB));
+
+        static Task DropExpiredAsync(EngineHarness node) => node.Engine.CompactAsync(CancellationToken.None);
+    }
+
     [Test]
     public async Task Digest_WithALimit_SkipsOnlyWhatItHasDeleted()
     {

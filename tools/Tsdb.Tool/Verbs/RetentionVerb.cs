@@ -41,7 +41,7 @@ internal static class RetentionVerb
     }
 
     private static string Summarize(JsonElement status) => status.GetProperty("deadline").GetString() is { } deadline
-        ? $"A shortened retention hides {AmountOf(status)}, which will be deleted from {deadline} on.\n"
+        ? $"A shortened retention or size limit affects {AmountOf(status)}, which will be deleted from {deadline} on.\n"
             + $"To keep them, restore {string.Join(", ", status.GetProperty("settings").EnumerateArray())}."
         : "No data is in a grace period.";
 
