@@ -129,7 +129,7 @@ internal sealed class SelectPlanner(StatementContext context)
 
     private IEnumerable<Measurement> Measurements(SelectStatement statement, string[] fields, TimeRange range)
     {
-        bool hasWildcard = statement.Fields.Any(field => Wildcards.AreIn(field.Value));
+        bool hasWildcard = statement.Fields.Any(field => field.Value is not Wildcard { Role: VariableRole.Tag } && Wildcards.AreIn(field.Value));
         foreach (MeasurementSource source in statement.Sources.OfType<MeasurementSource>())
         {
             foreach (Scope scope in _policies.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy))
@@ -160,7 +160,7 @@ internal sealed class SelectPlanner(StatementContext context)
         }
         else if (hasWildcard && _schema.UnrecordedFields(scope, name, [], range).FirstOrDefault() is { } metric)
         {
-            context.Notes.Warn($"the wildcard leaves out metrics such as {metric}, which may be unrecorded fields of {name}: select such fields by name");
+            context.Notes.Warn(ColumnWarnings.UnrecordedFields(metric, name));
         }
     }
 

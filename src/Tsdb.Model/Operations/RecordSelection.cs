@@ -63,7 +63,7 @@ internal sealed record RecordSelection
         }
     }
 
-    public string Select => $"SELECT {string.Join(", ", ListedColumns ?? (Changed is [] ? PlainColumns() : _properties.SelectMany(FormsOf)))} {Clauses}";
+    public string Select => $"SELECT {string.Join(", ", ListedColumns ?? (IsPlain ? PlainColumns() : _properties.SelectMany(FormsOf)))} {Clauses}";
 
     public string Delete => $"DELETE {Clauses}";
 
@@ -71,6 +71,11 @@ internal sealed record RecordSelection
 
     /// <summary>The columns that rows have in several forms.</summary>
     private string[] Changed { get; init; } = [];
+
+    /// <summary>True once a wildcard has proved ambiguous, because a metric is named like a field.</summary>
+    private bool NamesColumns { get; init; }
+
+    private bool IsPlain => Changed is [] && !NamesColumns;
 
     /// <summary>The columns of dictionaries, once <see cref="WithEachType"/> has listed them.</summary>
     private string[]? ListedColumns { get; init; }
@@ -86,13 +91,18 @@ internal sealed record RecordSelection
     public string ShowFields => $"SHOW FIELD KEYS FROM {LineSyntax.Quote(_measurement)}";
 
     /// <summary>Returns <see cref="Select"/> without text; null unless each tag has one form and is compared with one value.</summary>
-    public PlainSelection? AsPlain(bool isLatest) => Changed is [] && ListedColumns is null && _tags.TrueForAll(condition => condition.Operator == "=")
+    public PlainSelection? AsPlain(bool isLatest) => IsPlain && ListedColumns is null && _tags.TrueForAll(condition => condition.Operator == "=")
         ? new PlainSelection(_measurement, TagAliases(), [.. _tags.Select(ValueOf)], _minTimeNs, _maxTimeNs, isLatest)
         : null;
 
     /// <summary>Returns the selection that also reads the values which a warning reports as omitted; null if there is none.</summary>
     public RecordSelection? Covering(string? warning)
     {
+        if (ColumnWarnings.IsUnrecordedFields(warning) && _properties is not [] && IsPlain)
+        {
+            return this with { NamesColumns = true };
+        }
+
         RecordProperty? changed = Array.Find(_properties, property => !property.IsTime && (warning == ColumnWarnings.FieldAndTag(property.Column)
             || (IsEnum(property) && warning?.StartsWith(ColumnWarnings.ReadAs(property.Column), StringComparison.Ordinal) == true)));
         if (changed is null || Changed.Contains(changed.Column))
@@ -139,7 +149,8 @@ internal sealed record RecordSelection
     }
 
     /// <summary>Returns true if dictionaries lack values that <see cref="WithEachType"/> reads.</summary>
-    public bool NeedsEachType(string? warning) => _properties is [] && ListedColumns is null && ColumnWarnings.IsReadAs(warning);
+    public bool NeedsEachType(string? warning) =>
+        _properties is [] && ListedColumns is null && (ColumnWarnings.IsReadAs(warning) || ColumnWarnings.IsUnrecordedFields(warning));
 
     /// <summary>Returns the selection that has a column for each type of a field, such as 21.5 and "unavailable".</summary>
     /// <param name="fields">The result of <see cref="ShowFields"/>.</param>

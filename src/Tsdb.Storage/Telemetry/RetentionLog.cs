@@ -13,7 +13,7 @@ internal static partial class RetentionLog
     [LoggerMessage(141, LogLevel.Warning, "The retention grace period was ended on request: about {Samples} samples are deleted.")]
     public static partial void EndedOnRequest(ILogger log, long samples);
 
-    [LoggerMessage(142, LogLevel.Warning, "The disk is full, which ends the retention grace period: the samples that it kept are deleted, except in tiered blocks.")]
+    [LoggerMessage(142, LogLevel.Warning, "The disk is full, which ends the retention grace period: its samples are deleted, except in tiered blocks.")]
     public static partial void EndedByFullDisk(ILogger log);
 
     [LoggerMessage(143, LogLevel.Error, "{Damage}. The former retention settings are unknown, so expired data is kept for a new grace period.")]
