@@ -16,7 +16,7 @@ internal static class ChunkParts
             ? new FormattedFile(whole.File, format, whole.Parameters, new TextSample(chunk.Text.Span, isComplete: true))
                 .ReadAsync(text, (chunk.Text.Length / 2) + 1, cancellationToken)
             : new LineFile("", LineProtocolPrecision.Nanoseconds, TimeProvider.System)
-                .ReadAsync(text, Math.Max(1, chunk.Text.Span.Count((byte)'\n') / 2), cancellationToken);
+                .ReadAsync(text, Math.Max(1, CountLines(chunk.Text.Span) / 2), cancellationToken);
         TextChunk[] parts = await reading.ToArrayAsync(cancellationToken);
         if (Array.Exists(parts, part => part.Text.Length >= chunk.Text.Length))
         {
@@ -26,5 +26,17 @@ internal static class ChunkParts
 
         Array.ForEach(parts, part => part.Origin = whole?.After((int)part.Origin!.LinesBefore));
         return parts;
+    }
+
+    // A string may have line feeds of its own.
+    private static int CountLines(ReadOnlySpan<byte> text)
+    {
+        int count = 0;
+        for (; !text.IsEmpty && LineEnd.Find(text, isFinal: true) is > 0 and int length; count++)
+        {
+            text = text[length..];
+        }
+
+        return count;
     }
 }
