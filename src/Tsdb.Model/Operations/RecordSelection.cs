@@ -159,7 +159,8 @@ internal sealed record RecordSelection
         ListedColumns =
         [
             "*::tag",
-            .. from field in fields.Tables.SelectMany(table => table.Rows).GroupBy(row => $"{row[0]}", row => $"{row[1]}")
+            .. from field in fields.Tables.Where(table => table.Name == _measurement).SelectMany(table => table.Rows)
+                   .GroupBy(row => $"{row[0]}", row => $"{row[1]}")
                from form in CastsOf([.. field])
                select $"{LineSyntax.Quote(field.Key)}::{form} AS {LineSyntax.Quote(field.Key + RecordColumns.FormSeparator + form)}",
         ],
