@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints;

@@ -1,4 +1,3 @@
-using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.Server.Access.Registering;
 using Tsdb.Server.Configuration;
