@@ -45,7 +45,7 @@ public sealed class HttpTargetTests
     public async Task SendAsync_LinesRejected_ReportsErrors()
     {
         const string Body = """{"code":"invalid","message":"partial write: …","errors":[{"line":3,"text":"bad","reason":"a field must follow"}]}""";
-        var server = new FakeServer(_ => new HttpResponseMessage(HttpStatusCode.BadRequest) { Content = new StringContent(Body) });
+        var server = new FakeServer(_ => new(HttpStatusCode.BadRequest) { Content = new StringContent(Body, new MediaTypeHeaderValue("application/json")) });
         var stats = new SendStats();
         await using HttpTarget target = Connect(server, stats);
 
