@@ -26,7 +26,7 @@ internal sealed record ApiRequest(string Path)
 
     public bool IsWrite { get; init; }
 
-    /// <summary>True if the sender can divide it, so that status 413 is final, whoever sends it.</summary>
+    /// <summary>True if the caller splits it after status 413, which is then not retried.</summary>
     public bool CanShrink { get; init; }
 
     /// <summary>True if success is status 204.</summary>

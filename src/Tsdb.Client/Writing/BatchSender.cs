@@ -23,7 +23,6 @@ internal sealed class BatchSender(
         $"api/v1/import?precision=ns{(options.Database is null or SchemaNames.DefaultDatabase ? "" : $"&db={Uri.EscapeDataString(options.Database)}")}";
 
     private readonly bool _compresses = options.CompressWrites ?? !options.Endpoints.All(endpoint => endpoint.IsLoopback);
-    private volatile int _tooLargeBytes = int.MaxValue; // the size of a request that got 413
 
     /// <summary>Runs until it is canceled.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -113,15 +112,12 @@ internal sealed class BatchSender(
         CancellationToken stop)
     {
         PartialWriteException? rejected = null;
-        bool isTooLarge = count > 1 && request.Body.Length >= _tooLargeBytes;
+        bool isTooLarge = false;
         try
         {
-            if (!isTooLarge)
-            {
-                ApiResponse response = await SendAsync(request with { CanShrink = count > 1 }, stop).ConfigureAwait(false);
-                isTooLarge = count > 1 && response.Status == HttpStatusCode.RequestEntityTooLarge;
-                rejected = isTooLarge || response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
-            }
+            ApiResponse response = await SendAsync(request with { CanShrink = count > 1 }, stop).ConfigureAwait(false);
+            isTooLarge = count > 1 && response.Status == HttpStatusCode.RequestEntityTooLarge;
+            rejected = isTooLarge || response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
         }
         catch (Exception error) when (!stop.IsCancellationRequested)
         {
@@ -130,7 +126,6 @@ internal sealed class BatchSender(
 
         if (isTooLarge)
         {
-            _tooLargeBytes = Math.Min(_tooLargeBytes, request.Body.Length);
             foreach (Task<PartialWriteException?> half in writeHalves())
             {
                 rejected = PartialWriteException.Combine(rejected, await half.ConfigureAwait(false));
