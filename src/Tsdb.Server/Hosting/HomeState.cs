@@ -39,9 +39,9 @@ internal sealed class HomeState(DatabaseHost host, IClusterHost cluster, TenantT
     }
 
     /// <inheritdoc/>
-    public async Task SaveAsync(StateKind kind, CancellationToken cancellationToken)
+    public async Task SaveAsync(CancellationToken cancellationToken)
     {
-        await State.SaveAsync(kind, cancellationToken);
+        await State.ConfirmAsync(cancellationToken);
         ThrowIfElsewhere(); // a move takes only the records before its fence
     }
 
