@@ -362,7 +362,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         ulong lastWrite = Math.Max(recovery.LastWrite.Value, tombstones.Last.Value);
         Lineage.TryAddRun(published.Files.Files, directory, lastWrite, services.Time.GetUtcNow(), recordsWriters: !IsNode && losses.Count == 0);
         published.Samples.LossWarning = losses.SampleWarning;
-        published.Samples.LostRange = losses.FindLostRange(isRestored: IsNode && new RecoveredWal(recovery.Replayed, 0).LossBeforeEnd is null);
+        published.Samples.LostRange = losses.IsWalLost ? new TimeRange(long.MinValue, Timestamps.FromDateTimeOffset(services.Time.GetUtcNow())) : null;
         UnlistedBlocks.Remove(directory, published, _log);
         long series = shards.Sum(shard => (long)shard.Series.Count);
         TimeSpan elapsed = services.Time.GetElapsedTime(started);

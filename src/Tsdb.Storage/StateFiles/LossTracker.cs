@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
-using Tsdb.Model.Time;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
@@ -82,15 +81,11 @@ internal sealed class LossTracker : IDisposable
         : IsLost(InventoryFiles.Name) ? $"the inventory of state files was lost, so deletions and schema entries may be missing; {Remedy}"
         : null;
 
-    private bool IsWalLost => _found.Losses.Keys.Any(name => StateFileTable.Find(name) is null);
+    /// <summary>True if acknowledged writes may be missing from the WAL.</summary>
+    public bool IsWalLost => _found.Losses.Keys.Any(name => StateFileTable.Find(name) is null);
 
     private bool IsStateWalLost =>
         _found.Losses.Keys.Any(name => name.StartsWith(Inventory.NameOf(_directory.Path, _directory.WalOf(0)), StringComparison.Ordinal));
-
-    /// <summary>Returns the times that the writes of a lost WAL segment presumably had; null if none are missing.</summary>
-    /// <param name="isRestored">True if other nodes restore the loss, as they do the end of a node's WAL.</param>
-    public TimeRange? FindLostRange(bool isRestored) =>
-        IsWalLost && !isRestored ? new TimeRange(long.MinValue, Timestamps.FromDateTimeOffset(_time.GetUtcNow())) : null;
 
     /// <summary>Returns the warning for reads of one kind of state; null if they need none.</summary>
     public string? WarningOf(StateKind kind)

@@ -1,6 +1,8 @@
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Security;
+using Tsdb.Embedded;
+using Tsdb.Model.Errors;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -281,8 +283,17 @@ public sealed class StandbyDivergenceTests : StandbyFixture
 
         second = await StartAsync("second", First.Address);
 
-        await (isLastRecord ? AssertConvergedAsync(First, second, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11) : AssertLossIsReportedAsync(second, samples: 12));
+        await (isLastRecord ? UntilAsync(() => second.Standby.StaleReason is null) : AssertLossIsReportedAsync(second, samples: 12));
         Assert.That(Logged("Merged acknowledged writes"), Has.Length.EqualTo(isLastRecord ? 1 : 0));
+
+        // The standby may have lagged, so the primary cannot know that all its lost records have returned.
+        await Assert.ThatAsync(() => First.ReadAsync("cpu"), Throws.TypeOf<CorruptionException>());
+        if (isLastRecord)
+        {
+            await StopAsync(First);
+            await using TimeSeriesDatabase merged = await TimeSeriesDatabase.OpenAsync(Root["first"], new() { Query = new() { AllowPartialResults = true } });
+            Assert.That(await TestServer.ReadAsync(merged, "cpu"), Is.EquivalentTo(Enumerable.Range(0, 12)));
+        }
     }
 
     [Test]

@@ -82,11 +82,13 @@ internal sealed class TestServer : IAsyncDisposable
         Database.DeleteAsync([[new LabelMatcher(MatchType.Equal, "__name__", metric)]], new TimeRange(from * 1_000_000_000L, to * 1_000_000_000L));
 
     /// <summary>Returns the values of a metric.</summary>
-    public async Task<double[]> ReadAsync(string metric)
+    public Task<double[]> ReadAsync(string metric) => ReadAsync(Database, metric);
+
+    public static async Task<double[]> ReadAsync(TimeSeriesDatabase database, string metric)
     {
         var values = new List<double>();
         DateTimeOffset from = DateTimeOffset.UnixEpoch;
-        await foreach (Series series in Database.SelectAsync([new LabelMatcher(MatchType.Equal, "__name__", metric)], from, from.AddDays(1)))
+        await foreach (Series series in database.SelectAsync([new LabelMatcher(MatchType.Equal, "__name__", metric)], from, from.AddDays(1)))
         {
             values.AddRange(series.Samples.Select(sample => sample.Value));
         }
