@@ -128,7 +128,8 @@ internal sealed class LocalVoter(MemberContext member, StoredMaps maps, FounderF
         (_voter, _stopDuties) = (voter, new CancellationTokenSource());
         CancellationToken stop = _stopDuties.Token;
         _duties = Task.Run(
-            () => Task.WhenAll(new LeaderDuties(member, voter).RunAsync(stop), new NonVoterDialer(member, voter).RunAsync(stop)), CancellationToken.None);
+            () => Task.WhenAll(new LeaderDuties(member, voter).RunAsync(stop), new SilentMemberDialer(member, voter).RunAsync(stop)),
+            CancellationToken.None);
     }
 
     private async Task StopAsync()

@@ -5,11 +5,13 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.Cluster.Consensus;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 using Tsdb.Testing.Processes;
@@ -170,7 +172,7 @@ public sealed class ClusterMemberTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                await NonVoterDialer.DialAsync(stranger, founder.Node.Listener.Address.Authority, TimeProvider.System);
+                await SilentMemberDialer.DialAsync(stranger, founder.Node.Listener.Address.Authority, TimeProvider.System);
                 return founder.Member.Voter is null;
             },
             TimeSpan.FromSeconds(30),
@@ -199,6 +201,33 @@ public sealed class ClusterMemberTests
         await StopAsync("a");
         int port = await StopAsync("b");
         await Assert.ThatAsync(() => StartAsync("b", port, join: null), Throws.TypeOf<ClusterException>().With.Message.EqualTo(Removal.Reason));
+    }
+
+    [Test]
+    public async Task Founder_HasLostItsDiskBeforeTheLastJoinerVotes_FoundsNoSecondCluster()
+    {
+        TestMember founder = await StartAsync("a", FreePort(), join: null);
+        var hasVoter = new TaskCompletionSource();
+        using var stop = new CancellationTokenSource();
+        Task joining = TestMember.StartAsync(
+            _directory["b"], FreePort(), _log, founder.Node.Listener.Address, founder.Node.CreateToken(),
+            configure: options => options with { StartVoter = StartOutOfReachAsync }, cancellationToken: stop.Token);
+        await hasVoter.Task.WaitAsync(Eventually.MaxWait);
+        var address = new IPEndPoint(IPAddress.Loopback, await StopAsync("a"));
+
+        Task founding = FoundingGuard.CheckAsync(new InMemoryFileSystem(), "/data", address, new FakeTimeProvider());
+
+        await Task.WhenAny(founding, joining);
+        await stop.CancelAsync();
+        await joining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.That(founding.Exception?.InnerException, Is.TypeOf<ClusterException>(), Describe);
+
+        // The founder cannot reach this voter, which therefore never learns of its addition.
+        Task<IVoter> StartOutOfReachAsync(VoterOptions options, LatestMap latest, IFileSystem files, CancellationToken cancellationToken)
+        {
+            hasVoter.TrySetResult();
+            return RestartingVoter.StartAsync(options with { Listen = new IPEndPoint(IPAddress.Loopback, FreePort()) }, latest, files, cancellationToken);
+        }
     }
 
     [Test]

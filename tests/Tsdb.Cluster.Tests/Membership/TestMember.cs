@@ -43,7 +43,8 @@ internal sealed class TestMember : IAsyncDisposable
 
     public static async Task<TestMember> StartAsync(
         string directory, int port, ILoggerFactory logging, Uri? join = null, string? token = null, bool isWitness = false, int? minCopies = null,
-        string version = "1.2.3", IPAddress? listen = null, string? advertise = null)
+        string version = "1.2.3", IPAddress? listen = null, string? advertise = null, Func<MemberOptions, MemberOptions>? configure = null,
+        CancellationToken cancellationToken = default)
     {
         var options = new ClusterOptions
         {
@@ -54,18 +55,16 @@ internal sealed class TestMember : IAsyncDisposable
             Token = token,
             Version = version,
         };
-        ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging);
-        var member = new ClusterMember(
-            node,
-            new MemberOptions { DataDirectory = directory, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = version },
-            PhysicalFileSystem.Instance,
-            TimeProvider.System,
-            logging);
+        ClusterNode node = await ClusterNode.OpenAsync(options, PhysicalFileSystem.Instance, TimeProvider.System, logging, cancellationToken);
+        var memberOptions = new MemberOptions { DataDirectory = directory, Join = join, IsWitness = isWitness, MinCopies = minCopies, Version = version };
+        var member = new ClusterMember(node, configure?.Invoke(memberOptions) ?? memberOptions, PhysicalFileSystem.Instance, TimeProvider.System, logging);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(TimeSpan.FromSeconds(30));
         var withoutData = new TestMember(node, member, null);
         try
         {
-            await node.StartAsync();
-            if (!await member.PrepareAsync(new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token))
+            await node.StartAsync(cancellationToken);
+            if (!await member.PrepareAsync(timeout.Token))
             {
                 return withoutData;
             }
@@ -76,7 +75,8 @@ internal sealed class TestMember : IAsyncDisposable
             throw;
         }
 
-        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { MaintainOnClose = false }); // as the server does
+        // As in the server, closing does no maintenance.
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { MaintainOnClose = false }, cancellationToken: cancellationToken);
         member.Start(database);
         return new TestMember(node, member, database);
     }

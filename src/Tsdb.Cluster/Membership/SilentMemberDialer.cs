@@ -8,10 +8,10 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Dials the Raft ports of silent non-voters, as Raft does for voters, so that one that has lost its disk founds no second cluster.</summary>
+/// <summary>Dials the Raft ports of the silent members that Raft does not call, so that one that has lost its disk founds no second cluster.</summary>
 /// <param name="member">This member.</param>
 /// <param name="voter">Its voter. The leader dials, or every voter while there is none.</param>
-internal sealed class NonVoterDialer(MemberContext member, IVoter voter)
+internal sealed class SilentMemberDialer(MemberContext member, IVoter voter)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1); // half of the time for which FoundingGuard listens
 
@@ -43,7 +43,11 @@ internal sealed class NonVoterDialer(MemberContext member, IVoter voter)
     {
         if (voter.Leader is null || !voter.LeadershipToken.IsCancellationRequested)
         {
-            foreach (Member other in member.Map.Members.Where(other => other.IsNonVoter && member.Peers.StateOf(other.Url) is null))
+            // A voter that was stopped before it learned of its own addition is never a candidate, so Raft calls nobody for it.
+            ShardMap map = member.Map;
+            Member? self = member.SelfIn(map);
+            bool callsVoters = self is null || voter.IsVoter(self.Address);
+            foreach (Member other in map.Members.Where(other => other != self && (other.IsNonVoter || !callsVoters) && member.Peers.StateOf(other.Url) is null))
             {
                 _ = DialAsync(member.Node, other.Address, member.Time);
             }
