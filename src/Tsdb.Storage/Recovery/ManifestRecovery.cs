@@ -15,8 +15,9 @@ internal static class ManifestRecovery
     /// <param name="directory">The data directory, locked by the caller.</param>
     /// <param name="log">Logs a rebuild.</param>
     /// <param name="rebuild">The rebuild of the MANIFEST; null if it needed none.</param>
+    /// <param name="beforeRebuild">Called while the damage is still evident.</param>
     /// <exception cref="DataFolderException">The MANIFEST has a newer format version, or the directory contains foreign data.</exception>
-    public static Manifest Open(IFileSystem files, DataDirectory directory, ILogger log, out ManifestRebuild? rebuild)
+    public static Manifest Open(IFileSystem files, DataDirectory directory, ILogger log, out ManifestRebuild? rebuild, Action? beforeRebuild = null)
     {
         rebuild = null;
         string corruption;
@@ -40,6 +41,7 @@ internal static class ManifestRecovery
             return Manifest.Open(files, directory.Path);
         }
 
+        beforeRebuild?.Invoke();
         rebuild = new ManifestRebuild(files, directory);
         ManifestEdit content = rebuild.Run(bytes);
         Manifest.Create(files, directory.Path, content);

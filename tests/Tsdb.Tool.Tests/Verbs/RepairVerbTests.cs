@@ -1,6 +1,10 @@
 using System.Buffers.Binary;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
+using Tsdb.Storage;
+using Tsdb.Storage.Files;
+using Tsdb.Tool.Repairing;
 using Tsdb.Tool.Tests.Inspecting;
 using Tsdb.Tool.Verbs;
 
@@ -60,6 +64,22 @@ public sealed class RepairVerbTests
         RepairVerb.Run(_database.DataPath, _console.Console, CancellationToken.None);
 
         return File.Exists(id);
+    }
+
+    [Test]
+    public void Repair_ClusterNodeIsInterruptedAfterTheManifestIsRebuilt_StillResyncs()
+    {
+        string id = Path.Combine(_database.DataPath, "DIRECTORY_ID");
+        File.WriteAllText(id, "1");
+        File.Delete(Path.Combine(_database.DataPath, "MANIFEST"));
+        var services = new StorageServices(PhysicalFileSystem.Instance, TimeProvider.System, new Random(1), NullLoggerFactory.Instance);
+        var repairer = new DataDirectoryRepairer(new DataDirectory(_database.DataPath), services, Interrupt);
+
+        Assert.That(() => repairer.Repair(CancellationToken.None), Throws.TypeOf<OperationCanceledException>());
+        Assert.That(id, Does.Not.Exist);
+
+        static void Interrupt(string report) =>
+            new CancellationToken(report.Contains("has been rebuilt", StringComparison.Ordinal)).ThrowIfCancellationRequested();
     }
 
     [TestCase("chunks.dat")]

@@ -64,11 +64,12 @@ internal sealed class DataDirectoryRepairer(
         var quarantine = new QuarantinedBlocks(_files, directory, report);
         IReadOnlyList<(string Path, BlockMeta Meta)> restored = quarantine.Find(Unquarantined);
         StateFiles.RepairFiles();
-        using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild);
+
+        // A rebuilt MANIFEST does not list the blocks that were lost with it.
+        using Manifest manifest = ManifestRecovery.Open(_files, directory, NullLogger.Instance, out ManifestRebuild? rebuild, StateFiles.RequireResync);
         if (rebuild is not null)
         {
             report("The MANIFEST was corrupt and has been rebuilt from the blocks and the WAL.");
-            StateFiles.RequireResync(); // it does not list the blocks that were lost with it
         }
 
         quarantine.Restore(restored, manifest);
