@@ -3,7 +3,7 @@ using Tsdb.Query;
 namespace Tsdb.Embedded.Configuration;
 
 /// <summary>Maps settings to the options of a database, for the server and for applications.</summary>
-/// <remarks><see cref="StorageSettings.RetentionBytes"/> is not bound: it deletes data, and applications used to ignore the key.</remarks>
+/// <remarks><see cref="StorageSettings.RetentionBytes"/> is not bound: it deletes data, so a key that was meant for a server must not apply.</remarks>
 internal static class DatabaseBindings
 {
     /// <summary>Reads the settings that are configured. Each comes with an idempotent action that applies its value.</summary>

@@ -60,14 +60,16 @@ internal static partial class MappingChecks
     [GeneratedRegex("time_?stamp|^unix_?(time|sec|m)|^(ts|time|date|date_?time)$|_at$|(?-i:[a-z]At$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex NameOfTime();
 
-    [GeneratedRegex("(^t|^created|^updated|(^|_)(time|ts|dt|date|datetime|epoch|unix|utc|stamp|when))(_(?<unit>s|ms|us|ns)|_(sec|milli|micro|nano)[a-z]*)?$")]
+    [GeneratedRegex(
+        "(^t|^created|^millis|^(last_)?(updated?|modified|changed)|(^|_)(time|ts|dt|date|datetime|epoch|unix|utc|stamp|when))" +
+        "(_(?<unit>s|ms|us|ns)|_(sec|milli|micro|nano)[a-z]*)?$")]
     private static partial Regex NameOfInstant();
 
     // A length of time, or a time that describes something else than the record, such as last_seen_time.
     [GeneratedRegex(
         "(^|_)(response|request|up|down|elapsed|duration|latency|delay|wait|idle|busy|cpu|gpu|gc|io|user|kernel|processor|wall|run|running|exec|execution|" +
         "process|processing|query|load|render|build|compile|connect|read|write|pause|sleep|lap|cycle|frame|trip|life|total|sum|avg|average|mean|min|max|" +
-        "real|boot|last|next|expiry|expire|expiration)_")]
+        "real|boot|last(?!_(updated?|modified|changed)(_|$))|next|expiry|expire|expiration)_")]
     private static partial Regex WordOfOtherTime();
 
     // The unit in which a number is a time from 2000 to 2049; null if there is none.

@@ -82,6 +82,8 @@ public sealed class RecordWriterTests
         Rejects(new { dt = 1_767_225_600, Close = 7 }, ".dt looks like a time");
         Rejects(new { T = 1_767_225_600.5, Close = 7 }, ".T looks like a time");
         Rejects(new { EventTsUs = 1_767_225_600_000_000, Close = 7 }, ".EventTsUs looks like a time");
+        Rejects(new { LastUpdated = 1_767_225_600, Close = 7 }, ".LastUpdated looks like a time");
+        Rejects(new { Millis = 1_767_225_600_000, Close = 7 }, ".Millis looks like a time");
         Rejects(new { Epoch = (ulong?)1_767_225_600_000_000_000, Close = 7 }, ".Epoch looks like a time");
 
         Assert.That(Line(new Candle(1_767_225_600)), Does.StartWith("m open_time=1767225600i "));
