@@ -24,6 +24,17 @@ public sealed class RetentionFileTests
     }
 
     [Test]
+    public void ExampleOfASizeLimit_IsReadAndWrittenUnchanged()
+    {
+        string example = FormatDocument.Fenced("```json RETENTION of a size limit\n");
+
+        var file = RetentionFile.Decode(Text.UTF8.GetBytes(example), RetentionFile.Name);
+
+        Assert.That((file.Limits[new SizeScope()].MaxBytes, file.Former.Single().Limit.MaxBytes), Is.EqualTo((2L << 20, 2L << 30)));
+        Assert.That(Text.UTF8.GetString(file.Encode()), Is.EqualTo(example));
+    }
+
+    [Test]
     public void Decode_NewerVersion_IsRejected() => Assert.That(
         () => RetentionFile.Decode(ChecksummedJson.Encode(json => json.WriteNumber("version", 2)), RetentionFile.Name), Throws.TypeOf<DataFolderException>());
 }

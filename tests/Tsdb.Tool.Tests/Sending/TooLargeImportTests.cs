@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.RemoteWrite;
 using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 using Tsdb.Tool.Verbs;
@@ -21,7 +23,8 @@ public sealed class TooLargeImportTests
     public async Task StartAsync()
     {
         _directory = new TemporaryDirectory();
-        _server = await ServerProcess.StartAsync(_directory["data"], "--http-path-prefix", "/tsdb", "--write-max-line-protocol-bytes", "4KiB");
+        _server = await ServerProcess.StartAsync(
+            _directory["data"], "--http-path-prefix", "/tsdb", "--write-max-line-protocol-bytes", "4KiB", "--write-max-remote-write-bytes", "4KiB");
     }
 
     [OneTimeTearDown]
@@ -46,6 +49,18 @@ public sealed class TooLargeImportTests
 
         Assert.That(exitCode, Is.Zero);
         Assert.That(await _server.Client.GetStringAsync($"/tsdb/api/v1/query?query=sum_over_time({metric}[1d])&time=1713019600"), Does.Contain($"\"{Rows}\""));
+    }
+
+    [Test]
+    public async Task RemoteWrite_Status413_SendsFewerSeriesAtOnce()
+    {
+        await using var target = new HttpMessageTarget(ServerConnection.Open(Address, ServerConnection.DefaultTimeout), Address, new SendStats());
+        V1Message message = Enumerable.Range(0, Rows)
+            .Aggregate(new V1Message(), (series, i) => series.Series([(1_713_009_600_000, 1)], ("__name__", "g_v"), ("i", $"{i}")));
+
+        await target.WriteAsync(message.Request.ToByteArray(), CancellationToken.None);
+
+        Assert.That(await _server.Client.GetStringAsync("/tsdb/api/v1/query?query=sum(g_v)&time=1713009600"), Does.Contain($"\"{Rows}\""));
     }
 
     [Test]
