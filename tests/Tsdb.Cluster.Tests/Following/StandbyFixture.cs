@@ -57,4 +57,34 @@ public abstract class StandbyFixture
         _servers.Remove(server);
         await server.DisposeAsync();
     }
+
+    private protected async Task<TestServer> StartCaughtUpAsync()
+    {
+        await First.WriteAsync("cpu", 0, 10);
+        TestServer second = await StartSecondAsync();
+        await UntilAsync(() => second.Standby.StaleReason is null);
+        return second;
+    }
+
+    private protected async Task RestartFirstAsync(Action? whileStopped = null)
+    {
+        await StopAsync(First);
+        whileStopped?.Invoke();
+        First = await StartAsync("first");
+    }
+
+    private protected async Task<TestServer> ResyncAsync(TestServer server, string name, TestServer primary)
+    {
+        await server.Standby.WhenRestartNeeded.WaitAsync(Eventually.MaxWait);
+        await StopAsync(server);
+        return await StartAsync(name, primary.Address);
+    }
+
+    private protected async Task AssertConvergedAsync(TestServer primary, TestServer standby, params double[] expected)
+    {
+        await UntilAsync(() => standby.Standby.StaleReason is null);
+        Assert.That(await primary.ReadAsync("cpu"), Is.EquivalentTo(expected));
+        Assert.That(await standby.ReadAsync("cpu"), Is.EquivalentTo(expected));
+        Assert.That(Logged("Full resync: copying"), Has.Length.EqualTo(1));
+    }
 }
