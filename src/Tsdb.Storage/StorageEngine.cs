@@ -252,15 +252,15 @@ public sealed class StorageEngine : IAsyncDisposable
 
         if (replicas is not null)
         {
-            // A deletion that matches nothing has no record. It may match samples that another node has accepted as the new primary.
-            await ReplicateAsync(replicas, cancellationToken).ConfigureAwait(false);
+            await SyncAsync(cancellationToken).ConfigureAwait(false); // the WAL marker orders the deletion among the writes
+            await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Waits until replicas hold everything that this engine has applied, and have confirmed that it is still their primary.</summary>
     internal async Task ReplicateAsync(IWriteQuorum replicas, CancellationToken cancellationToken)
     {
-        Stored.Appender.AppendBarrier();
+        Log.AppendBarrier();
         await SyncAsync(cancellationToken).ConfigureAwait(false);
         await replicas.WaitAsync(cancellationToken).ConfigureAwait(false);
     }

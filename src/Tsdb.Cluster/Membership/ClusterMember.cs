@@ -182,6 +182,11 @@ public sealed partial class ClusterMember : IClusterRole
         Wake();
     }
 
+    /// <summary>Completes when the in-sync replicas have confirmed that this node is still their primary, and so has every acknowledged write.</summary>
+    /// <exception cref="UnavailableException">It is not.</exception>
+    public Task ConfirmPrimaryAsync(CancellationToken cancellationToken) => _replica.ReplicateAsync(
+        _replica.InSync ?? throw new UnavailableException("This node is no longer the primary.", RetrySoon) { IsFailover = true }, cancellationToken);
+
     /// <summary>Probes all members.</summary>
     public Task<ClusterStatus> ReadStatusAsync(CancellationToken cancellationToken) => _status.ReadAsync().WaitAsync(cancellationToken);
 

@@ -52,7 +52,7 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     }
 
     /// <inheritdoc/>
-    public Task SaveAsync(CancellationToken cancellationToken) => state.SaveAsync(cancellationToken);
+    public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => state.SaveAsync(kind, cancellationToken);
 
     /// <summary>Makes the records authoritative now. Must precede every change of a group.</summary>
     /// <exception cref="UnavailableException">This node is not the home primary, or cannot read all samples.</exception>
@@ -163,7 +163,7 @@ internal sealed partial class GroupUpgrade(IHomeState state, GroupUpgradeHost ho
     private async Task<string?> FindLaggingNodeAsync(GroupStage stage, CancellationToken cancellationToken)
     {
         await MarkAsync(stage, cancellationToken).ConfigureAwait(false);
-        await state.SaveAsync(cancellationToken).ConfigureAwait(false);
+        await state.SaveAsync(Marker.Kind, cancellationToken).ConfigureAwait(false);
         _savedAt.TryAdd(stage, host.Time.GetUtcNow());
         return await host.FindLaggingStandbyAsync(_savedAt[stage]).ConfigureAwait(false);
     }

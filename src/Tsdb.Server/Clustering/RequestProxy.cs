@@ -38,6 +38,16 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
     private static bool IsFailover(Exception error) =>
         error is UnavailableException unavailable && (unavailable.IsFailover || unavailable.NeedsRestart || unavailable.InnerException is IOException);
 
+    // The replicas of a replaced primary acknowledge none of its writes. But a deletion that finds nothing writes nothing, and would succeed there although
+    // the successor has the data. A router confirms its deletions itself.
+    private static bool MayChangeNothing(HttpContext context)
+    {
+        (RoutePolicy policy, string method) = (RoutePolicy.Of(context), context.Request.Method);
+        bool isStatement = policy.Forwarding == RouteForwarding.ToDataNode;
+        bool isWrite = policy.Permission == AccessRights.Write && HttpMethods.IsPost(method);
+        return isStatement || !(isWrite || HttpMethods.IsGet(method));
+    }
+
     // Null if the request must be served by the one primary.
     private ShardRouter? RouterOf(HttpContext context) =>
         runtime.Router is { } router && RoutePolicy.Of(context).Forwarding != RouteForwarding.ToHomePrimary ? router : null;
@@ -98,6 +108,11 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         StrongBox<long>? samples = tenant?.DeferSampleCount();
         try
         {
+            if (RouterOf(context) is null && MayChangeNothing(context))
+            {
+                await runtime.Member.ConfirmPrimaryAsync(context.RequestAborted);
+            }
+
             await local(context);
         }
         catch (Exception error) when (IsFailover(error) || (error is OperationCanceledException && IsReplaced(primary: null)))

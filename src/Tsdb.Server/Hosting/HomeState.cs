@@ -39,9 +39,9 @@ internal sealed class HomeState(DatabaseHost host, IClusterHost cluster, TenantT
     }
 
     /// <inheritdoc/>
-    public async Task SaveAsync(CancellationToken cancellationToken)
+    public async Task SaveAsync(StateKind kind, CancellationToken cancellationToken)
     {
-        await State.ConfirmAsync(cancellationToken);
+        await State.SaveAsync(kind, cancellationToken);
         ThrowIfElsewhere(); // a move takes only the records before its fence
     }
 

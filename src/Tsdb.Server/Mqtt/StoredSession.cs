@@ -47,7 +47,7 @@ internal sealed class StoredSession(MqttOptions options, IHomeState state)
                 await state.WriteAsync(TenantId.DefaultName, StateKind.MqttSession, [record], cancellationToken);
             }
 
-            await state.SaveAsync(cancellationToken);
+            await state.SaveAsync(StateKind.MqttSession, cancellationToken);
             Value = changed ?? Value;
         }
         catch (UnavailableException error)

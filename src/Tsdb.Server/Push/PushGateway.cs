@@ -194,7 +194,7 @@ internal sealed partial class PushGateway(
 
         // Also without a change: the group may be absent because of an earlier attempt of this deletion, which is not durable yet.
         await Task.WhenAll(
-            state.SaveAsync(cancellationToken),
+            state.SaveAsync(StateKind.PushedGroup, cancellationToken),
             written is var (target, samples) ? target.WaitAsync(samples, durability, cancellationToken).AsTask() : Task.CompletedTask);
     }
 

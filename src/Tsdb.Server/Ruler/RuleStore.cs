@@ -33,7 +33,7 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
                 .. after.Except(before).Select(group => RuleRecords.Encode(tenant.Id, group)),
             ];
             await state.WriteAsync(tenant.Name, StateKind.RuleGroup, records, cancellationToken);
-            await state.SaveAsync(cancellationToken);
+            await state.SaveAsync(StateKind.RuleGroup, cancellationToken);
             await ReadAsync(cancellationToken);
         },
         cancellationToken);

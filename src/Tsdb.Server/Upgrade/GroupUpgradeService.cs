@@ -39,7 +39,7 @@ internal sealed class GroupUpgradeService(
         Chosen.WriteAsync(tenant, kind, records, cancellationToken);
 
     /// <inheritdoc/>
-    public Task SaveAsync(CancellationToken cancellationToken) => Chosen.SaveAsync(cancellationToken);
+    public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => Chosen.SaveAsync(kind, cancellationToken);
 
     /// <inheritdoc cref="GroupUpgrade.ConvertAsync"/>
     public Task ConvertAsync(CancellationToken cancellationToken) => IfUpgrading(() => ((GroupUpgrade)Chosen).ConvertAsync(cancellationToken));

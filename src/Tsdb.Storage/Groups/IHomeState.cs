@@ -15,6 +15,6 @@ internal interface IHomeState
     /// <inheritdoc cref="StateLog.Write"/>
     Task WriteAsync(string tenant, StateKind kind, StateRecord[] records, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="StateLog.ConfirmAsync"/>
-    Task SaveAsync(CancellationToken cancellationToken);
+    /// <inheritdoc cref="StateLog.SaveAsync"/>
+    Task SaveAsync(StateKind kind, CancellationToken cancellationToken);
 }

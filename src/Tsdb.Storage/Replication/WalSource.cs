@@ -51,6 +51,9 @@ internal sealed class WalSource(
     /// <summary>Starts recording a replica's position in this WAL.</summary>
     public PositionMarkers MarkPositions(ulong firstId) => new(shards, firstId);
 
+    /// <summary>Advances the WAL without a write, so that the next acknowledgment proves that this node is still the primary.</summary>
+    public void AppendBarrier() => shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
+
     /// <summary>Adds a record to each WAL. A reader leaves a flushed segment only for a record in the next.</summary>
     public void AppendBarriers() => Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(default, MarkPayload.Plain)));
 

@@ -10,9 +10,6 @@ internal interface IStateWal
     /// <exception cref="Model.Errors.UnavailableException">The WAL is not writable; or the batch is this node's own, and it accepts no writes.</exception>
     long AppendState(byte[] batch, StateOrigin origin);
 
-    /// <summary>Advances the WAL without a change. Replicas acknowledge the returned position only while this node is their primary.</summary>
-    long AppendBarrier();
-
     /// <summary>Completes when a position is on this node's disk and, if asked, on those of its in-sync replicas.</summary>
     Task WaitForStateAsync(long position, bool onReplicas, CancellationToken cancellationToken);
 }

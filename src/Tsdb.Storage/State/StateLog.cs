@@ -80,7 +80,7 @@ internal sealed class StateLog
         try
         {
             Write(records);
-            await ConfirmAsync(cancellationToken).ConfigureAwait(false);
+            await _wal!.WaitForStateAsync(Volatile.Read(ref _position), onReplicas: true, cancellationToken).ConfigureAwait(false);
         }
         catch (UnavailableException failure) when (_wal!.Term is null && _overflow!.IsDiskFull(failure))
         {
@@ -90,12 +90,6 @@ internal sealed class StateLog
             }
         }
     }
-
-    /// <summary>Completes when all earlier changes are durable, and the in-sync replicas have confirmed that this node is still their primary.</summary>
-    /// <remarks>A request that changes nothing here, and so is not logged, may change something on a new primary.</remarks>
-    /// <exception cref="UnavailableException">The disk or the replicas failed.</exception>
-    public Task ConfirmAsync(CancellationToken cancellationToken) =>
-        _wal!.WaitForStateAsync(_wal.Term is null ? Volatile.Read(ref _position) : _wal.AppendBarrier(), onReplicas: true, cancellationToken);
 
     /// <summary>Returns the removals of the matching records of all kinds.</summary>
     public StateRecord[] Removals(Func<StateRecord, bool> isRemoved) => [.. List().Where(isRemoved).Select(record => record.AsRemoval())];

@@ -181,7 +181,7 @@ public sealed class GroupUpgradeTests
             foreach (StateRecord record in PushedRecords.Encode(rule.Tenant, new GroupId(tenant, LabelSet.Of(("job", name))), series).Append(rule))
             {
                 await Upgrade.WriteAsync(tenant, record.Kind, [exists ? record : record.AsRemoval()], default);
-                await Upgrade.SaveAsync(default);
+                await Upgrade.SaveAsync(record.Kind, default);
             }
         }
 
@@ -195,7 +195,7 @@ public sealed class GroupUpgradeTests
             return (RecordsLeft -= records.Length) < 0 ? throw new IOException("Interrupted.") : Task.CompletedTask;
         }
 
-        public Task SaveAsync(CancellationToken cancellationToken) => State.ConfirmAsync(cancellationToken);
+        public Task SaveAsync(StateKind kind, CancellationToken cancellationToken) => State.SaveAsync(kind, cancellationToken).AsTask();
 
         public ValueTask DisposeAsync() => engine.DisposeAsync();
     }

@@ -214,13 +214,6 @@ internal sealed class EngineAppender(
     }
 
     /// <inheritdoc/>
-    public long AppendBarrier()
-    {
-        shards[0].Exclusively(() => shards[0].Mark(default, MarkPayload.Plain));
-        return shards[0].LogPosition;
-    }
-
-    /// <inheritdoc/>
     public Task WaitForStateAsync(long position, bool onReplicas, CancellationToken cancellationToken)
     {
         Task written = position > 0 ? shards[0].WaitAsync(position, Durability.Always, cancellationToken).AsTask() : Task.CompletedTask;
