@@ -44,6 +44,15 @@ public sealed class UnquarantineTests
     }
 
     [Test]
+    public void Repair_OnAClusterMember_IsRefused()
+    {
+        Disk.CreateDirectory("/data/cluster");
+        Disk.CreateFile("/data/cluster/member").Dispose();
+
+        Assert.That(() => Repair(Disk, _id), Throws.TypeOf<DataFolderException>().With.Message.Contains("other nodes would not get the blocks"));
+    }
+
+    [Test]
     public async Task Repair_AfterLaterWritesAndCompactions_KeepsTheLaterValues()
     {
         await using (TimeSeriesDatabase database = await _harness.OpenDatabaseAsync())

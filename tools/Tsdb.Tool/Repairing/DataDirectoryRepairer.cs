@@ -51,7 +51,7 @@ internal sealed class DataDirectoryRepairer(
 
     /// <summary>Repairs all corrupt blocks.</summary>
     /// <returns>The number of repaired blocks.</returns>
-    /// <exception cref="DataFolderException">It is not a data directory, is in use, or lacks a volume or a block to restore.</exception>
+    /// <exception cref="DataFolderException">It is not a data directory, is in use, lacks a volume, or cannot get a block back.</exception>
     public int Repair(CancellationToken cancellationToken)
     {
         if (Manifest.ReadBytes(_files, directory.Path) is null && !ManifestRebuild.HasData(_files, directory))
@@ -61,6 +61,14 @@ internal sealed class DataDirectoryRepairer(
 
         using LockedDirectory directoryLock = DirectoryLock.TryAcquire(_files, directory, allowsUnlocked, NullLogger.Instance)
             ?? throw new DataFolderException(directory.Path, $"The data directory {directory.Path} is in use by another process: stop it first.");
+        if (Unquarantined.Count > 0 && ReplicaDirectory.IsReplica(_files, directory.Path))
+        {
+            throw new DataFolderException(
+                directory.Path,
+                $"{directory.Path} belongs to a cluster member or a standby, whose other nodes would not get the blocks. Nothing was changed. "
+                + "Restore them in a copy of the directory without cluster/, export their samples from it, and import those with --to.");
+        }
+
         var quarantine = new QuarantinedBlocks(_files, directory, report);
         IReadOnlyList<(string Path, BlockMeta Meta)> restored = quarantine.Find(Unquarantined);
         StateFiles.RepairFiles();

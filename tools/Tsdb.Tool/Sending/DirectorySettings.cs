@@ -1,10 +1,9 @@
-using System.Text.Json;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Model.Errors;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;
-using Tsdb.Storage.StateFiles.Formats;
+using Tsdb.Tool.Repairing;
 
 namespace Tsdb.Tool.Sending;
 
@@ -15,7 +14,7 @@ internal static class DirectorySettings
     /// <exception cref="DataFolderException">The directory is a copy that other nodes must share.</exception>
     public static StorageOptions Apply(StorageOptions options, string directory)
     {
-        if (IsReplica(directory))
+        if (ReplicaDirectory.IsReplica(PhysicalFileSystem.Instance, directory))
         {
             throw new DataFolderException(
                 directory, $"{directory} belongs to a cluster member or a standby, whose other nodes would not get the changes. Import with --to instead.");
@@ -31,15 +30,5 @@ internal static class DirectorySettings
         {
             return options.EnforcingPolicies(false); // the engine reports the file
         }
-    }
-
-    private static bool IsReplica(string directory)
-    {
-        string role = StateFileTable.Role.PathIn(directory);
-        return !File.Exists(StateFileTable.Left.PathIn(directory))
-            && (File.Exists(StateFileTable.Member.PathIn(directory))
-                || (File.Exists(role) && ClusterFormats.DecodeRole(File.ReadAllBytes(role), role, Follows)));
-
-        static bool Follows(JsonElement root) => root.TryGetProperty("follows", out JsonElement primary) && primary.ValueKind == JsonValueKind.String;
     }
 }
