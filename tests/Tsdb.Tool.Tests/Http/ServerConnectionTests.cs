@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 
@@ -43,6 +44,18 @@ public sealed class ServerConnectionTests
         await Assert.ThatAsync(
             () => ServerConnection.SendAsync(Server, HttpMethod.Post, "path?p=secret", CancellationToken.None),
             Throws.TypeOf<HttpRequestException>().With.Message.Matches(pattern));
+        await serving;
+    }
+
+    [Test]
+    public async Task ReadColumns_RedirectToASignIn_Fails()
+    {
+        Task serving = ServeAsync("302 Found\r\nLocation: /login\r\n\r\n");
+        using HttpClient client = ServerConnection.Open(Server, ServerConnection.DefaultTimeout);
+        var table = new RemoteTable(client, new WriteAddress(Server), TableRequest.Read(_ => null, "m", 0), _ => { });
+
+        await Assert.ThatAsync(
+            () => table.ReadColumnsAsync(CancellationToken.None), Throws.TypeOf<HttpRequestException>().With.Message.Contains("redirect to /login"));
         await serving;
     }
 

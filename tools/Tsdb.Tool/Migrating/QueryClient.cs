@@ -51,6 +51,7 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
             var reader = new MessagePackReader(ReadAsync);
             error = response.Content.Headers.ContentType?.MediaType == MessagePack ? await new ResultReader(reader, onRow, log.Warn).ReadAsync()
                 : response.IsSuccessStatusCode ? "the response is not MessagePack, as that of InfluxDB 1.4 to 2.x is"
+                : ServerError.IsPage(response) ? (await ServerError.ReadAsync(response, cancellationToken)).Reason
                 : await ReadStartAsync();
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or TimeoutException)

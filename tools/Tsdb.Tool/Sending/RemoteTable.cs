@@ -35,6 +35,11 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
     public async Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(HttpMethod.Get, MappingPath, body: null, expected: null, cancellationToken);
+        if ((int)response.StatusCode is (>= 300 and < 400) or >= 500)
+        {
+            await ServerError.ThrowIfFailedAsync(response, cancellationToken); // a sign-in or an outage says nothing about the table
+        }
+
         _unstored ??= response is { StatusCode: HttpStatusCode.OK, Headers.ETag: not null } ? null : new UnstoredTable();
         string? mapping = _unstored is null ? await MappingOfAsync(response, cancellationToken) : _unstored.MappingJson;
         try
