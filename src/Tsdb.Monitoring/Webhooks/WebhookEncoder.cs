@@ -32,8 +32,14 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
     };
 
     /// <summary>Returns the message with as many of its first alerts as fit in one request, and at least one.</summary>
+    /// <remarks>A template for a text gets all alerts, since it may count them. Its text is cut instead.</remarks>
     public WebhookMessage Fit(WebhookMessage message)
     {
+        if (config.Format is WebhookConfig.Ntfy or WebhookConfig.Slack && Expand(message, onFailed: null) is not null)
+        {
+            return message;
+        }
+
         while (message.Alerts.Length > 1 && UTF8.GetByteCount(TextOf(message, onFailed: null)) is int bytes && bytes > MaxBytes)
         {
             int count = (int)((long)message.Alerts.Length * MaxBytes / bytes);
@@ -84,19 +90,23 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
 
     private string TextOf(WebhookMessage message, Action<string>? onFailed)
     {
-        string? text = null;
         message = message with { Alerts = Array.ConvertAll(message.Alerts, message.Shorten) };
+        string text = Expand(message, onFailed) ?? (config.Format == WebhookConfig.Json ? WebhookJson.Of(message) : WebhookText.BodyOf(message));
+        return config.Format == WebhookConfig.Slack ? EscapeSlack(text) : text;
+    }
+
+    // Null without a template, or if it fails: the alerts must still go out.
+    private string? Expand(WebhookMessage message, Action<string>? onFailed)
+    {
         try
         {
-            text = _template?.Expand(message);
+            return _template?.Expand(message);
         }
         catch (FormatException error)
         {
-            onFailed?.Invoke(error.Message); // the alerts must still go out
+            onFailed?.Invoke(error.Message);
+            return null;
         }
-
-        text ??= config.Format == WebhookConfig.Json ? WebhookJson.Of(message) : WebhookText.BodyOf(message);
-        return config.Format == WebhookConfig.Slack ? EscapeSlack(text) : text;
     }
 
     private HttpRequestMessage ForNtfy(WebhookMessage message, string text)

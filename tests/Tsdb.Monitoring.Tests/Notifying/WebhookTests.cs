@@ -102,6 +102,15 @@ public sealed class WebhookTests : IDisposable
     }
 
     [Test]
+    public async Task Template_ListsMoreThanFits_StillHasTheWholeGroup([Values("ntfy", "slack")] string format)
+    {
+        await using Notifier notifier = Start($"format={format},", "{{ len .Alerts.Firing }} firing{{ range .Alerts }} {{ .Labels }}{{ end }}");
+        await DeliverAsync(notifier, [.. Enumerable.Range(0, 80).Select(i => Alert($"{i}{new string('x', 80)}"))]);
+
+        Assert.That(_receiver.Bodies.Single(), Does.Contain("80 firing"));
+    }
+
+    [Test]
     public async Task Template_OneOfTwoResolves_HasTheWholeGroup([Values("ntfy", "slack")] string format)
     {
         await using Notifier notifier = Start($"format={format},", "{{ .Status }} {{ len .Alerts.Firing }} of {{ len .Alerts }}");
