@@ -26,9 +26,6 @@ internal sealed record ApiRequest(string Path)
 
     public bool IsWrite { get; init; }
 
-    /// <summary>True if the caller splits it after status 413, which is then not retried.</summary>
-    public bool CanShrink { get; init; }
-
     /// <summary>True if success is status 204.</summary>
     public bool HasNoResult { get; init; }
 

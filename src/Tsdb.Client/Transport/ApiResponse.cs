@@ -19,7 +19,7 @@ internal sealed record ApiResponse(Uri Endpoint, HttpStatusCode Status, byte[] B
         204 => request.HasNoResult,
         200 => !request.HasNoResult && (request.IsInflux ? message.Content.Headers.ContentType?.MediaType == request.Accept : FindText("status") == "success"),
         < 400 => false,
-        413 when request.CanShrink => true,
+        413 when request.IsWrite => true, // also from a proxy: one record that is too large would hold back all later ones
         _ when request.IsInflux => message.Headers.Contains("X-Influxdb-Error"),
         _ => FindText("status") == "error" && FindText("errorType") is not (null or "not_found"),
     };

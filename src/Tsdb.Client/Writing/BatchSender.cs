@@ -115,7 +115,7 @@ internal sealed class BatchSender(
         bool isTooLarge = false;
         try
         {
-            ApiResponse response = await SendAsync(request with { CanShrink = count > 1 }, stop).ConfigureAwait(false);
+            ApiResponse response = await SendAsync(request, stop).ConfigureAwait(false);
             isTooLarge = count > 1 && response.Status == HttpStatusCode.RequestEntityTooLarge;
             rejected = isTooLarge || response.Status == HttpStatusCode.NoContent ? null : rejectionOf(response);
         }

@@ -14,7 +14,6 @@ public sealed class ClientProxyTests
     [TestCase(404, "text/plain", "")]
     [TestCase(401, "application/json", """{"error":"invalid_token"}""")]
     [TestCase(400, "application/json", """{"status":400,"errors":{}}""")]
-    [TestCase(413, "text/html", "<h1>Too large</h1>")]
     [TestCase(302, "text/html", "")]
     [TestCase(200, "text/html", "<!doctype html><title>Sign in</title>")]
     [TestCase(200, "application/json", "{}")]
@@ -56,6 +55,21 @@ public sealed class ClientProxyTests
 
         Assert.That((await client.QueryAsync("sum(sum_over_time(odd_0[1d]) + sum_over_time(odd_1[1d]))", Time)).Series.Single().Value, Is.EqualTo(1000));
         Assert.That(await client.QueryRecordsAsync<Remark>("SELECT * FROM remark ORDER BY time DESC").ToArrayAsync(), Is.EqualTo(remarks));
+    }
+
+    [Test]
+    public async Task Write_OneRecordIsTooLargeForAProxy_IsRejectedInsteadOfRetried()
+    {
+        await using var proxy = new Stub(response =>
+        {
+            (response.StatusCode, response.ContentType) = (413, "text/html");
+            response.Close("<h1>Too large</h1>"u8.ToArray(), willBlock: true);
+        });
+        await using var client = new TsdbClient(proxy.Address);
+
+        client.WriteRecord(new Remark(Time, "long"));
+
+        await Assert.ThatAsync(async () => await client.SyncAsync(), Throws.TypeOf<PartialWriteException>().With.Message.Contains("413"));
     }
 
     [Test]
