@@ -88,7 +88,10 @@ internal sealed class ValueMapping
             Dictionary<string, object?> => "a selector without ['value'] or ['time']",
             _ => $"the {cell.GetType().Name} {ResultText.Cell(cell)}",
         };
-        return new($"The column \"{column}\" has {found}, which does not fit the {Type.Name} {_subject}{(cell is null ? ": make it nullable" : "")}.");
+        string remedy = cell is null
+            ? ": make it nullable. If the row is not one of your records, rename the metric that is named like the measurement, or like MEASUREMENT_FIELD"
+            : "";
+        return new($"The column \"{column}\" has {found}, which does not fit the {Type.Name} {_subject}{remedy}.");
     }
 
     private TResult Write<TResult>(object value, Func<object, TResult> encode)
