@@ -19,6 +19,7 @@ public sealed class PausedPrimaryTests
         await DeleteAllAsync(cluster.Servers[paused]); // compiles these routes, so that they later run before the node learns of its successor
 
         await cluster.SignalAsync("STOP", paused);
+        Assert.That(await other.WriteAsync("failover value=1"), Is.EqualTo(204)); // the paused node gets the first attempt of this write
         Assert.That(await other.WriteAsync("a value=1 1000000000\nb value=1 1000000000\nc value=1 1000000000\nd value=1 1000000000"), Is.EqualTo(204));
         Task deleting = DeleteAllAsync(cluster.Servers[paused]);
         await cluster.SignalAsync("CONT", paused);
