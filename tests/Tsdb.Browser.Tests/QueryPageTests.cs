@@ -29,7 +29,7 @@ public sealed class QueryPageTests : WebPageTest
     {
         ExpectConsoleErrors("403");
         await OpenAsync("?query=SELECT max(mag), mean(mag) FROM earthquake WHERE $timeFilter GROUP BY time(3h)&db=tsdb&range=4d&end=2018-02-07T03:00:00Z");
-        await Expect(Status).ToContainTextAsync("33 rows");
+        await Expect(Status).ToContainTextAsync("32 rows");
         await Expect(Rows).ToHaveCountAsync(2);
         await Expect(Field("Database")).ToHaveValueAsync("tsdb");
         await Expect(Page.Locator(".token-word").First).ToHaveTextAsync("SELECT");

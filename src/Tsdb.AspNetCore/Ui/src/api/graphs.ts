@@ -33,7 +33,7 @@ async function withSkippedSamples(response: QueryResponse, selector: string, gri
   if (!crowded.series.length) return response;
 
   // The samples of the first step precede the range.
-  const later = { ...grid, start: grid.start + grid.step };
+  const later = { ...grid, times: grid.times?.filter((time, i, all) => time >= grid.start + grid.step || i === all.length - 1) };
   const [lows, highs, means] = (
     await Promise.all([
       queryRange(`min_over_time(${selector}[${step}])`, later, limit, signal),

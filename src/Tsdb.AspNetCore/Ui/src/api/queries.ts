@@ -1,5 +1,5 @@
-import { toLabels } from "../promql/labels";
-import type { Grid } from "../series/grid";
+import { labelsText, toLabels } from "../promql/labels";
+import { type Grid, stepCount, timeAt } from "../series/grid";
 import type { Histogram, QueryResponse, Series } from "../series/response";
 import { formatDuration, minute, second } from "../text/duration";
 import { parseValue } from "../text/numbers";
@@ -36,15 +36,46 @@ export const defaultLookback = 5 * minute;
 /** With a step of 5 min or more, the lookback extends to the previous step, so that no sample falls between two steps. */
 export const lookbackOf = (step: number) => (step >= defaultLookback ? formatDuration(step) : undefined);
 
-const parametersOf = ({ start, end, step }: Grid) => ({
-  start: start / second,
-  end: end / second,
-  step: formatDuration(step),
-  lookback_delta: lookbackOf(step),
+const parametersOf = (grid: Grid) => ({
+  start: timeAt(grid, 0) / second,
+  end: timeAt(grid, stepCount(grid) - 1) / second,
+  step: formatDuration(grid.step),
+  lookback_delta: lookbackOf(grid.step),
 });
 
-export const queryRange = (query: string, grid: Grid, extra: Parameters & { limit: number }, signal: AbortSignal) =>
-  sendQuery("query_range", { query, ...parametersOf(grid), ...extra }, signal);
+/** The server evaluates whole steps, so a shorter last step is a request of its own. A query that refers to the ends of its range cannot be split. */
+export async function queryRange(query: string, grid: Grid, extra: Parameters & { limit: number }, signal: AbortSignal): Promise<QueryResponse> {
+  const over = (steps: Grid) => sendQuery("query_range", { query, ...parametersOf(steps), ...extra }, signal);
+  const { times = [], step } = grid;
+  const hasShortStep = times[times.length - 1] - times[times.length - 2] < step;
+  if (!hasShortStep || /\b(start|end|range)\s*\(\s*\)/.test(query)) return over(grid);
+  return joined(...(await Promise.all([over({ ...grid, times: times.slice(0, -1) }), over({ ...grid, times: times.slice(-1) })])));
+}
+
+function joined(earlier: QueryResponse, later: QueryResponse): QueryResponse {
+  const series = new Map(earlier.series.map((one) => [labelsText(one.labels), one]));
+  const concat = (first: Float64Array, rest: Float64Array) => {
+    const all = new Float64Array(first.length + rest.length);
+    all.set(first);
+    all.set(rest, first.length);
+    return all;
+  };
+  for (const one of later.series) {
+    const key = labelsText(one.labels);
+    const before = series.get(key);
+    if (before) {
+      const histograms = [...before.histograms, ...one.histograms];
+      series.set(key, { ...before, times: concat(before.times, one.times), values: concat(before.values, one.values), histograms });
+    } else if (!earlier.isTruncated) series.set(key, one);
+  }
+  return {
+    series: [...series.values()],
+    isTruncated: earlier.isTruncated || later.isTruncated,
+    samplesRead: earlier.samplesRead + later.samplesRead,
+    warnings: [...new Set([...earlier.warnings, ...later.warnings])],
+    infos: [...new Set([...earlier.infos, ...later.infos])],
+  };
+}
 
 export const queryInstant = (query: string, time: number, extra: Parameters & { limit: number }, signal?: AbortSignal) =>
   sendQuery("query", { query, time: time / second, ...extra }, signal);

@@ -148,7 +148,7 @@ export class Plot {
       bbox: { left, top, width, height },
     } = this.plot;
     if (width < 1 || height < 1) return;
-    const { grid, heatmap, exemplars } = this.state.scene;
+    const { heatmap, exemplars } = this.state.scene;
     const { start, end } = this.state.interval;
     const surface = this.surface(context);
     const { ratio } = surface;
@@ -167,7 +167,6 @@ export class Plot {
     if (exemplars)
       paintExemplars(
         surface,
-        grid,
         exemplars.filter(({ time }) => time >= start && time <= end),
       );
     context.restore();

@@ -1,4 +1,5 @@
-import { type Interval, indexAt, stepCount } from "../series/grid";
+import { type Grid, type Interval, indexAt, stepCount, timeAt } from "../series/grid";
+import { clamp } from "../text/numbers";
 import type { Scene, Trace } from "./scene";
 import { heightOf, type ValueAxis } from "./valueAxis";
 
@@ -9,7 +10,8 @@ export class Surface {
   readonly last: number;
   readonly stepPx: number;
   readonly ratio = devicePixelRatio;
-  private readonly originPx: number;
+  private readonly grid: Grid;
+  private readonly start: number;
   private readonly scratch: Float64Array;
   private readonly style = getComputedStyle(document.documentElement);
 
@@ -23,12 +25,19 @@ export class Surface {
     this.first = Math.max(0, indexAt(grid, start) - 1);
     this.last = Math.min(stepCount(grid) - 1, indexAt(grid, end) + 1);
     this.stepPx = (grid.step / (end - start)) * width;
-    this.originPx = ((grid.start - start) / (end - start)) * width;
+    this.grid = grid;
+    this.start = start;
     this.scratch = new Float64Array(this.last - this.first + 1);
   }
 
+  /** @param index May have a fraction. */
   x(index: number) {
-    return this.originPx + index * this.stepPx;
+    const nearest = clamp(Math.round(index), 0, stepCount(this.grid) - 1);
+    return this.xAt(timeAt(this.grid, nearest)) + (index - nearest) * this.stepPx;
+  }
+
+  xAt(time: number) {
+    return ((time - this.start) / this.grid.step) * this.stepPx;
   }
 
   y(axis: ValueAxis, value: number) {

@@ -6,12 +6,13 @@ import type { Scene } from "./scene";
 /** The cursor position after a key press; undefined for other keys. */
 export function moveCursor(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
   const at = from ?? { time: firstTimeWithValues(scene), height: 1 };
-  const stride = scene.grid.step * (shiftKey ? 10 : 1);
+  const stride = shiftKey ? 10 : 1;
+  const moveBy = (steps: number) => moveInTime(scene, at, timeAt(scene.grid, clamp(indexAt(scene.grid, at.time) + steps, 0, stepCount(scene.grid) - 1)));
   switch (key) {
     case "ArrowLeft":
-      return moveInTime(scene, at, at.time - stride);
+      return moveBy(-stride);
     case "ArrowRight":
-      return moveInTime(scene, at, at.time + stride);
+      return moveBy(stride);
     case "Home":
       return moveInTime(scene, at, scene.grid.start);
     case "End":

@@ -1,9 +1,8 @@
-import type { Grid } from "../series/grid";
 import type { Surface } from "./Surface";
 import type { PlacedExemplar } from "./scene";
 
 /** Paints a diamond for each exemplar, outlined so that it stands out from lines and heatmap cells. */
-export function paintExemplars(surface: Surface, grid: Grid, exemplars: PlacedExemplar[]) {
+export function paintExemplars(surface: Surface, exemplars: PlacedExemplar[]) {
   const { context, ratio } = surface;
   const radius = 5 * ratio;
   context.fillStyle = surface.color("--ink");
@@ -11,7 +10,7 @@ export function paintExemplars(surface: Surface, grid: Grid, exemplars: PlacedEx
   context.lineWidth = ratio;
   context.setLineDash([]);
   for (const { time, height } of exemplars) {
-    const [x, y] = [surface.x((time - grid.start) / grid.step), (1 - height) * surface.height];
+    const [x, y] = [surface.xAt(time), (1 - height) * surface.height];
     context.beginPath();
     context.moveTo(x, y - radius);
     context.lineTo(x + radius, y);

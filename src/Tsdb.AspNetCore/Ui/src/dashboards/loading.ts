@@ -121,12 +121,10 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const { queries, sql, variables, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
   const time = end ?? Date.now();
 
-  // A step in the future shows the newest sample of a gauge, but would make a rate dip.
+  // The window of a shorter last step would count samples twice.
   const hasRate = queries.some((query) => /\b(rate|increase|delta)\s*\(/.test(query));
-  const requested = step ? gridFor({ range, end: end ?? (hasRate ? time - (time % step) : undefined) }, step) : { start: time, end: time, step: 1 };
-
-  // A graph starts with a whole interval. A figure covers exactly the range.
-  const filter = { start: use === "figures" ? time - range : requested.start, end: time, step: interval };
+  const requested = step ? gridFor({ range, end: time }, step, !hasRate && !countsSteps) : { start: time, end: time, step: 1 };
+  const filter = { start: time - range, end: time, step: interval };
   const withAges = !step && includes !== "reporting";
   const sendStatement = async (query: string) => {
     const db = database || (await findDatabase([query], signal));

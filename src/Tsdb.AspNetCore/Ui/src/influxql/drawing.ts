@@ -34,8 +34,30 @@ export function gridOf(responses: TargetResponse[], requested: Grid, keepsRange:
   const spacing = timelines.reduce((least, timeline) => Math.min(least, spacingOf(timeline) ?? Infinity), Infinity);
   const finest = end > start ? stepFor(end - start) : requested.step;
   const step = spacing === Infinity ? finest : Math.max(finest, spacing);
-  const aligned = first + Math.floor((start - first) / step) * step;
-  return { start: aligned, end: aligned + Math.max(1, Math.ceil((end - aligned) / step)) * step, step };
+  const reached = (all: number[]) => all.filter((time) => time > start - 1.5 * step && time <= end); // a group may begin before the range
+  const anchors = reached((step === spacing && sharedTimes(timelines, step)) || [first]);
+  const steps = stepsThrough(anchors.length ? anchors : [start], { start, end, step });
+  return { start: Math.min(start, steps[0]), end: end > start ? end : start + step, step, times: steps };
+}
+
+/** The times of the rows, if all series have theirs at the same times, about a step apart. Local days and months differ in length. */
+function sharedTimes(timelines: Float64Array[], step: number): number[] | undefined {
+  const distinct = new Set<number>();
+  for (const timeline of timelines) for (const time of timeline) distinct.add(time);
+  const times = [...distinct].sort((a, b) => a - b);
+  return times.some((time, i) => time - times[i - 1] < step / 2) ? undefined : times;
+}
+
+/** Adds steps before, between and after some times, so that missing rows leave a gap. */
+function stepsThrough(anchors: number[], { start, end, step }: Grid): number[] {
+  const steps: number[] = [];
+  for (let count = Math.floor((anchors[0] - start) / step); count > 0; count--) steps.push(anchors[0] - count * step);
+  for (const [i, anchor] of anchors.entries()) {
+    steps.push(anchor);
+    const limit = i + 1 < anchors.length ? anchors[i + 1] - step / 2 : end;
+    for (let time = anchor + step; time < limit; time += step) steps.push(time);
+  }
+  return steps;
 }
 
 /** Returns a response with one value per step for each numeric column. */

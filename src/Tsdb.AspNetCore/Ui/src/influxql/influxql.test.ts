@@ -29,7 +29,7 @@ test.each(["select", "select * from", "select * from / 2", "show or drop", "dele
 
 test("macros are expanded outside quotes", () =>
   expect(expandMacros(`SELECT "$interval" FROM m WHERE a = 'it\\'s $timeFilter' AND $timeFilter GROUP BY time($__interval)`, requested)).toBe(
-    `SELECT "$interval" FROM m WHERE a = 'it\\'s $timeFilter' AND time >= 0ms AND time <= 1000ms GROUP BY time(10ms)`,
+    `SELECT "$interval" FROM m WHERE a = 'it\\'s $timeFilter' AND time >= 0ms AND time < 1000ms GROUP BY time(10ms)`,
   ));
 
 test("partial series are joined, and strings are kept", () => {
@@ -47,12 +47,22 @@ test("a failed statement throws its error", () => expect(() => new TableCollecto
 
 test("the grid follows the spacing of the rows, and their extent unless the range is kept", () => {
   const rows = responseOf("", '"values":[[550,1,null],[350,2,null],[250,3,null],[150,4,null]]');
-  expect(gridOf([rows], requested, false, () => 10)).toEqual({ start: 150, end: 550, step: 100 });
-  expect(gridOf([rows], requested, true, () => 10)).toEqual({ start: -50, end: 1050, step: 100 });
+  expect(gridOf([rows], requested, false, () => 10)).toEqual({ start: 150, end: 550, step: 100, times: [150, 250, 350, 450, 550] });
+  expect(gridOf([rows], requested, true, () => 10)).toEqual({ ...requested, step: 100, times: Array.from({ length: 10 }, (_, i) => 50 + 100 * i) });
   expect(gridOf([rows, { ...responseOf(""), tables: undefined }], requested, false, () => 10)).toBe(requested);
 });
 
 const rowsOf = (rows: [time: number, value: number][]) => responseOf("", `"values":${JSON.stringify(rows.map((row) => [...row, "text"]))}`);
+
+test.each([
+  ["days across a clock change", ["2026-10-23T22:00Z", "2026-10-24T22:00Z", "2026-10-25T23:00Z", "2026-10-26T23:00Z"]],
+  ["months", ["2026-01", "2026-02", "2026-03", "2026-04", "2026-05", "2026-06", "2026-07", "2026-08", "2026-09", "2026-10", "2026-11"]],
+])("%s are drawn at their own times", (_, dates) => {
+  const times = dates.map(Date.parse);
+  const rows = rowsOf(times.map((time, i) => [time, i]));
+  const grid = gridOf([rows], { start: times[0] + 5, end: times[times.length - 1] + 5, step: 10 }, true, () => 10);
+  expect([grid.times, [...resampled(rows, grid).series[0].values]]).toEqual([times, [...times.keys()]]);
+});
 
 test.each([2, 3, 10, 11])("numeric columns on %d steps keep their extremes, and the legend has the figures of the rows", (steps) => {
   const grid = { start: 0, end: (steps - 1) * 10, step: 10 };

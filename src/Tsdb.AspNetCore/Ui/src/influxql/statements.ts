@@ -24,7 +24,7 @@ export const usesTimeFilter = (query: string) => tokensOf(query).some(({ text })
 export function expandMacros(query: string, { start, end, step }: Grid): string {
   const values = new Map(
     Object.entries({
-      timeFilter: `time >= ${start}ms AND time <= ${end}ms`,
+      timeFilter: `time >= ${start}ms AND time < ${end}ms`,
       interval: `${step}ms`,
       __interval: `${step}ms`,
       __interval_ms: step,

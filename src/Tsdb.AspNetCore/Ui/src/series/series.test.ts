@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { toLabels } from "../promql/labels";
 import { belongsTo, thinned } from "./exemplars";
 import { toCsv, toJson } from "./export";
-import { gridFor, stepFor } from "./grid";
+import { gridFor, indexAt, stepFor } from "./grid";
 import { distributionsOf, heatmapOf } from "./heatmap";
 import { linesOf, seriesName } from "./lines";
 import type { Series, TargetResponse } from "./response";
@@ -21,7 +21,18 @@ const lines = (from: number, to: number) => Array.from({ length: to - from }, (_
 test("the step limits a graph to between 120 and 1,000 points, depending on its width", () =>
   expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
 
-test("a grid before 1970 covers its period", () => expect(gridFor({ range: 20, end: -15 }, 10)).toEqual({ start: -40, end: -10, step: 10 }));
+test("a grid covers exactly its period, also before 1970", () =>
+  expect(gridFor({ range: 20, end: -15 }, 10)).toEqual({ start: -35, end: -15, step: 10, times: [-30, -20, -15] }));
+
+test("no step is in the future, unless the whole range is", () =>
+  expect([undefined, 50, 70].map((end) => gridFor({ range: 20, end }, 10, true, 43).times)).toEqual([
+    [30, 40, 43],
+    [30, 40, 43],
+    [50, 60, 70],
+  ]));
+
+test("the nearest step is found among unequal ones", () =>
+  expect([0, 34, 36, 41, 42, 99].map((time) => indexAt(gridFor({ range: 20, end: 43 }, 10), time))).toEqual([0, 0, 1, 1, 2, 2]));
 
 test("the most prominent lines get styles, in line order", () => expect(assignStyles(lines(0, 30), [])).toEqual(lines(6, 30).map(({ id }) => id)));
 

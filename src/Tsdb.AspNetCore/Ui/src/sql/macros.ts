@@ -15,7 +15,7 @@ function timeGroup(column: string, unit: string, hasAliases: boolean): string | 
   return first < 0 ? undefined : dateParts.slice(first).map(partOf).join(", ");
 }
 
-const inRange: Macro = ({ from, to }, column) => `(${column} >= ${from()} AND ${column} <= ${to()})`;
+const inRange: Macro = ({ from, to }, column) => `(${column} >= ${from()} AND ${column} < ${to()})`;
 const dateBin: Macro = ({ step }, column) => `date_bin(${step()}, ${column})`;
 
 /** The macros of Grafana's InfluxDB data source, each under an example of its use. */
@@ -23,7 +23,7 @@ const macros: Record<string, Macro> = {
   "$__timeFilter(time)": inRange,
   "$__timeRange(time)": inRange,
   "$__timeRangeFrom(time)": ({ from }, column) => `(${column} >= ${from()})`,
-  "$__timeRangeTo(time)": ({ to }, column) => `(${column} <= ${to()})`,
+  "$__timeRangeTo(time)": ({ to }, column) => `(${column} < ${to()})`,
   $__timeFrom: ({ from }) => from(),
   $__timeTo: ({ to }) => to(),
   $__interval: ({ step }) => step(),

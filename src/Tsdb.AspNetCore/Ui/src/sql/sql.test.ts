@@ -25,7 +25,7 @@ test.each([
   ["INTERVAL '$step', interval '$n days'", "CAST($p2 AS interval) , CAST($p1 AS interval)", ["5 days", "300000 milliseconds"]],
   ["INTERVAL '$auto'", "CAST($p1 AS interval)", ["60000 milliseconds"]],
   ["'\\' || '$1' -- $one", "'\\' || '$1' -- $one", []],
-  ["$__timeFilter(t.time)", "(t.time >= CAST($p1 AS timestamp) AND t.time <= CAST($p2 AS timestamp))", ["1970-01-01T00:00:00Z", "1970-01-01T00:01:00Z"]],
+  ["$__timeFilter(t.time)", "(t.time >= CAST($p1 AS timestamp) AND t.time < CAST($p2 AS timestamp))", ["1970-01-01T00:00:00Z", "1970-01-01T00:01:00Z"]],
   ["$__timeTo()", "CAST($p1 AS timestamp)", ["1970-01-01T00:01:00Z"]],
   ["$__dateBin(tz(time, $one))", "date_bin(CAST($p2 AS interval), tz(time, $p1))", [odd, "10000 milliseconds"]],
   ["$__timeGroupAlias(time, month)", `date_part('month', time) AS "time_month", date_part('year', time) AS "time_year"`, []],

@@ -30,15 +30,19 @@ test("a time is formatted with the UTC offset in effect on its date", () => {
   expect(formatTime(Date.parse("1958-03-01T00:00:00.250Z"), true)).toBe("1958-03-01 00:00:00.250 UTC");
 });
 
-test.each(["last 2d", "2026-11-24 10:30 to 10:55", "1958-01-01 to 2020-01-01", "2026-11-24 to 00:00:01.500"])("round-trips the period %s", (text) => {
-  const period = parsePeriod(text, false);
-  expect(period && formatPeriod(period, false)).toBe(text);
-});
+test.each(["last 2d", "2026-11-24 10:30 to 10:55", "1958-01-01 to 2020-01-01", "2026-11-24 to 00:00:01.500", "2026-10-25 02:40 UTC+2 to 02:20 UTC+1"])(
+  "round-trips the period %s",
+  (text) => {
+    const period = parsePeriod(text, false);
+    expect(period && formatPeriod(period, false)).toBe(text);
+  },
+);
 
 const now = Date.parse("2026-03-31T12:34:56.789+02:00");
 
 test.each(
   Object.entries({
+    "3600": hour,
     "now-1h": hour,
     "now - 90m to now": 90 * minute,
     "Last 2 hours": 2 * hour,
@@ -50,6 +54,11 @@ test.each(
 
 test.each(
   Object.entries({
+    "2026": "2026-01-01 to 2027-01-01",
+    "2026-12": "2026-12-01 to 2027-01-01",
+    "2026-10-25": "2026-10-25 to 2026-10-26", // 25 hours long
+    "2027-01-04 to 2027-01-04": "2027-01-04 to 2027-01-05",
+    "2027-01-04 23:00 to 01:00": "2027-01-04 23:00 to 2027-01-05 01:00",
     today: "2026-03-31 to 12:34:57",
     yesterday: "2026-03-30 to 2026-03-31",
     "now-1d/d": "2026-03-30 to 2026-03-31 12:34:57",
@@ -63,7 +72,7 @@ test.each(
   expect(period && formatPeriod(period, false)).toBe(expected);
 });
 
-test.each(["now", "now+1h", "now-1x", "now-1d/x", "now-999999999M/d", "last", "last 2 constructors", "2026-11-24"])("rejects the period '%s'", (text) =>
+test.each(["now", "now+1h", "now-1x", "now-1d/x", "now-999999999M/d", "last", "last 2 constructors", "2026-02-31"])("rejects the period '%s'", (text) =>
   expect(parsePeriod(text, false, now)).toBeUndefined(),
 );
 

@@ -1,4 +1,4 @@
-import { formatDuration, minute, parseDuration, second } from "./duration";
+import { day as dayLength, formatDuration, minute, parseDuration, second } from "./duration";
 
 /** A duration and its end time; without an end it ends now. */
 export interface Period {
@@ -82,19 +82,33 @@ function calendarTime(fields: string[], utc: boolean): number {
   return Date.parse(`${date}T${hours.padStart(2, "0")}:${minutes}${seconds}${offset}`);
 }
 
-/** Parses `1h`, `last 2 hours`, `now-1h`, `yesterday`, `now-2d/d to now-1d/d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
+/** Parses a year, a month or a day, such as `2026`, `2026-11` or `2026-11-23`. The period ends where the next one starts, which it excludes. */
+export function parseCalendarPeriod(text: string, utc: boolean): { range: number; end: number } | undefined {
+  const [date, month, day] = /^\d{4}(-\d\d)?(-\d\d)?$/.exec(text.trim()) ?? [];
+  const start = date === undefined ? undefined : parseTime(date, utc);
+  if (date === undefined || start === undefined) return undefined;
+  const unit = day ? "d" : month ? "M" : "y";
+  const end = parseTime(wallClock(roundedTo(unit, new Date(date), 1), true), utc);
+  return end === undefined ? undefined : { range: end - start, end };
+}
+
+/** Parses `1h`, `last 2 hours`, `now-1h`, `yesterday`, `2026-11-24`, `now-2d/d to now-1d/d`, `2026-11-24 10:30 to 10:55` or `1958 to 2020`. */
 export function parsePeriod(text: string, utc: boolean, now = Date.now()): Period | undefined {
   const [from, given, more] = text.trim().split(/\s+to\s+/i);
+  const isSeconds = given === undefined && /^(?!19|20)\d+$/.test(from); // 3600 is an hour, and 2026 a year
+  const whole = (given ?? from) === from && more === undefined && !isSeconds && parseCalendarPeriod(from, utc);
+  if (whole) return whole;
   if (given === undefined) {
     const range = parseDuration(from.replace(/^(last|past)\s*(?=\d)/i, "").replace(/^(last|past)\s+/i, "1 "));
     if (range) return { range, end: undefined };
     if (Number.isNaN(relativeTime(from, utc, false, now))) return undefined;
   }
   const to = given ?? (/^yesterday$/i.test(from) ? from : "now");
-  const onDayOf = (time: number, side: string) => (/^\d\d?:/.test(side) ? `${wallClock(time, utc).slice(0, 10)} ${side}` : side);
+  const onDayOf = (time: number, side: string, daysLater = 0) =>
+    /^\d\d?:/.test(side) ? `${isoTime(Date.parse(wallClock(time, utc).slice(0, 10)) + daysLater * dayLength).slice(0, 10)} ${side}` : side;
   const start = parseTime(onDayOf(now, from), utc, false, now);
   if (start === undefined || more !== undefined) return undefined;
-  const end = parseTime(onDayOf(start, to), utc, true, now);
+  const end = [0, 1].map((daysLater) => parseTime(onDayOf(start, to, daysLater), utc, true, now)).find((time) => time !== undefined && time >= start);
   if (end === undefined || end <= start) return undefined;
   if (end !== now) return { range: end - start, end };
 
@@ -107,6 +121,12 @@ export function parsePeriod(text: string, utc: boolean, now = Date.now()): Perio
 /** Returns the shortest text that round-trips through `parsePeriod`. */
 export function formatPeriod({ range, end }: Period, utc: boolean): string {
   if (end === undefined) return `last ${formatDuration(range)}`;
-  const [from, to] = [end - range, end].map((time) => wallClock(time, utc).replace(/(( 00:00)?:00)?\.000$/, ""));
+
+  // When the clocks go back, an hour occurs twice.
+  const times = [end - range, end];
+  const needsOffsets = times.some((time) => parseTime(wallClock(time, utc), utc) !== time);
+  const [from, to] = times.map((time) =>
+    needsOffsets ? formatTime(time, utc).replace(":00 ", " ") : wallClock(time, utc).replace(/(( 00:00)?:00)?\.000$/, ""),
+  );
   return `${from} to ${to.startsWith(`${from.slice(0, 10)} `) ? to.slice(11) : to}`;
 }

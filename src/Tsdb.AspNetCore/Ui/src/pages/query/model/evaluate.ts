@@ -1,5 +1,5 @@
 import { queryGraph } from "../../../api/graphs";
-import { queryInflux } from "../../../api/influx";
+import { defaultDatabase, listDatabases, queryInflux } from "../../../api/influx";
 import { withLatest } from "../../../api/latest";
 import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
 import { expandQuery } from "../../../api/sampling";
@@ -10,11 +10,11 @@ import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
 import type { QueryTarget, TargetResponse } from "../../../series/response";
-import { isWide, sidebarCollapsed } from "../../../state/preferences";
 import type { View } from "../../../state/view";
 import type { Period } from "../../../text/time";
 
 export const maxRows = 5000;
+const typicalWidthPx = 1100;
 
 export interface Request extends Period, Pick<View, "sql" | "variables"> {
   targets: QueryTarget[];
@@ -29,6 +29,8 @@ export interface Request extends Period, Pick<View, "sql" | "variables"> {
 }
 
 export interface Result extends Request, LineSet {
+  /** What the queries were given. `grid` is what is drawn, which follows the rows of a statement. */
+  requested: Grid;
   responses: TargetResponse[];
   distributions: Distribution[];
   plans: PlanNode[];
@@ -47,13 +49,14 @@ export class QueryFailure extends Error {
 export const targetsOf = ({ queries, off }: View): QueryTarget[] =>
   queries.map((query, position) => ({ query, position })).filter(({ query, position }) => query.trim() && !off.includes(String(position)));
 
-/** The chart's width is estimated from the window's, because the query is sent before the chart exists. */
-export const stepOf = ({ range, step }: Pick<View, "range" | "step">) =>
-  step ?? stepFor(range, innerWidth - (isWide.peek() && !sidebarCollapsed.value ? 360 : 100));
+/** The step is the same in every window, since `$__interval` and the figures of an expression depend on it. */
+export const stepOf = ({ range, step }: Pick<View, "range" | "step">) => step ?? stepFor(range, typicalWidthPx);
 
 export async function evaluate(request: Request, signal: AbortSignal): Promise<Result> {
-  const { targets, db, sql, variables, isConfirmed, display, grid, range, instant } = request;
+  const { targets, sql, variables, isConfirmed, display, grid, range, instant } = request;
   const startedAt = performance.now();
+  const needsDatabase = sql || targets.some(({ query }) => isInfluxQL(query));
+  const db = request.db || (needsDatabase ? defaultDatabase(await listDatabases(signal)) : "");
   const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
     Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
   const expanded = (query: string) => expandQuery(query, grid, signal, range);
@@ -77,5 +80,5 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
   const lacksTime = responses.some((response) => response.tables?.some(isTimeless));
   const drawn = display === "chart" && !areSingleRows && !lacksTime ? responses.map((response) => resampled(response, drawnGrid)) : [];
-  return { ...request, grid: drawnGrid, responses, plans, elapsedMs, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
+  return { ...request, db, requested: grid, grid: drawnGrid, responses, plans, elapsedMs, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
 }

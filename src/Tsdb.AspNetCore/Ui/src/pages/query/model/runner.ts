@@ -2,7 +2,7 @@ import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { ApiError } from "../../../api/client";
 import { nextPaint } from "../../../api/pacing";
 import { cursor } from "../../../chart/cursor";
-import { gridFor } from "../../../series/grid";
+import { gridFor, lastTimeOf } from "../../../series/grid";
 import type { QueryTarget } from "../../../series/response";
 import { assignStyles, styleCount } from "../../../series/styles";
 import { replaceView, view } from "../../../state/url";
@@ -60,6 +60,7 @@ export async function run(failures = 0, confirmed?: QueryTarget) {
   if (!targets.length) result.value = failure.value = undefined;
   if (!targets.length || page !== "query") return;
 
+  const grid = gridFor(view.value, stepOf(view.value));
   const request = {
     targets,
     tenant,
@@ -70,8 +71,8 @@ export async function run(failures = 0, confirmed?: QueryTarget) {
     display,
     range,
     end,
-    grid: gridFor(view.value, stepOf(view.value)),
-    instant: display === "table" && !steps ? (end ?? Date.now()) : undefined,
+    grid,
+    instant: display === "table" && !steps ? lastTimeOf(grid) : undefined,
   };
   inFlight = new AbortController();
   const { signal } = inFlight;

@@ -30,13 +30,13 @@ const chartOf = ({ targets, db, sql, range, end, grid }: Result) => ({
 });
 
 export function Toolbar() {
-  const { display, end } = view.value;
+  const { display, end, db } = view.value;
   const hasAxis = display === "chart" && !distribution.value;
   const responses = result.value?.responses ?? [];
   const showsRows = display === "table" || !result.value?.lines.length;
   const hasTables = view.value.sql || (showsRows && responses.every((response) => response.tables));
   const writers = () => (hasTables ? import("../../../sql/export") : import("../../../series/export"));
-  const link = () => urlOf({ end: end ?? result.value?.instant ?? result.value?.grid.end ?? Date.now(), live: undefined });
+  const link = () => urlOf({ end: end ?? result.value?.requested.end ?? Date.now(), db: db || (result.value?.db ?? ""), live: undefined });
   return (
     <div class="toolbar row tight wrapping">
       <nav class="tabs" aria-label="Views">
