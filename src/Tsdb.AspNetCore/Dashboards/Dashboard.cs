@@ -5,7 +5,7 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/using/dashboards.md#format.</summary>
 [Description("A dashboard.")]
 internal sealed record Dashboard(
-    [property: Description("1 to 3. The server stores the lowest that has all members in use.")] int FormatVersion,
+    [property: Description("1 to 4. The server stores the lowest that has all members in use.")] int FormatVersion,
     string Title,
     [property: Description("In reading order. They fill rows of 24 columns.")] IReadOnlyList<Panel> Panels,
     string? Description = null,
@@ -15,7 +15,7 @@ internal sealed record Dashboard(
     [property: Description("The database of InfluxQL and SQL queries. Default: one that has their measurements.")] string? Database = null,
     [property: Description("The end of the default time range, such as 2026-11-24T10:55:00Z. Default: now.")] string? End = null)
 {
-    public const int CurrentFormat = 3;
+    public const int CurrentFormat = 4;
     public const string SqlLanguage = "sql";
 }
 
@@ -51,7 +51,8 @@ internal sealed record Panel(
     bool? Descending = null,
     [property: Description("Warnings that the panel shows, such as what an import could not convert.")] IReadOnlyList<string>? Notes = null,
     [property: Description("About how many steps the time range has, 1 to 5,000. Default: one per pixel.")] int? Steps = null,
-    [property: Description("sql if the queries are SQL. Default: PromQL or InfluxQL, as each text tells.")] string? Language = null)
+    [property: Description("sql if the queries are SQL. Default: PromQL or InfluxQL, as each text tells.")] string? Language = null,
+    [property: Description("For a time series: true to draw bars in place of lines.")] bool? Bars = null)
 {
     public const string TimeSeries = "timeseries";
     public const string Stat = "stat";

@@ -7,6 +7,11 @@ internal static class DashboardFormat
 
     private static int OldestVersion(Dashboard dashboard)
     {
+        if (dashboard.Panels.Any(HasBars))
+        {
+            return 4;
+        }
+
         if (NeedsVersion3(dashboard))
         {
             return 3;
@@ -14,6 +19,8 @@ internal static class DashboardFormat
 
         return IsVersion1(dashboard) ? 1 : 2;
     }
+
+    private static bool HasBars(Panel panel) => panel.Bars is not null || (panel.Overrides ?? []).Any(options => options.Bars is not null);
 
     private static bool NeedsVersion3(Dashboard dashboard) =>
         dashboard.End is not null

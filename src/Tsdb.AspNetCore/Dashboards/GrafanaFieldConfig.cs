@@ -143,6 +143,9 @@ internal sealed partial class GrafanaFieldConfig(Panel panel, JsonElement source
             Axis = !isDefault && property("custom.axisPlacement").Text() is "left" or "right" ? property("custom.axisPlacement").Text() : null,
             Log = property("custom.scaleDistribution").Member("type").Text() is { } scale ? scale == "log" : null,
             Negative = property("custom.transform").Text() == "negative-Y" ? true : null,
+            Bars = property("custom.drawStyle").Text() is { } style && (style == "bars" || custom.Member("drawStyle").Text() == "bars")
+                ? style == "bars"
+                : null,
         };
     }
 

@@ -20,7 +20,7 @@ internal static class GrafanaOldOptions
         }
 
         bool isStacked = source.Member("stack").IsTrue();
-        return panel.WithDefaults(AxisOf(0) with { Stack = isStacked, Thresholds = lines }) with
+        return panel.WithDefaults(AxisOf(0) with { Stack = isStacked, Thresholds = lines, Bars = source.Member("bars").Flag() }) with
         {
             Normalize = isStacked && source.Member("percentage").IsTrue() ? true : null,
             Overrides =

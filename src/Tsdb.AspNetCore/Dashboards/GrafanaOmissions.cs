@@ -14,8 +14,7 @@ internal sealed class GrafanaOmissions
         ("Figures in legends", panel => panel.Member("options", "legend", "calcs").Items().Length > 0 || panel.Member("legend", "values").IsTrue()),
         ("Axis labels", panel => Default(panel, "custom").Member("axisLabel").Text() is not null
             || panel.Member("yaxes").Items().Any(axis => axis.Member("label").Text() is not null)),
-        ("Bars and points, which become lines,", panel => Default(panel, "custom").Member("drawStyle").Text() is "bars" or "points"
-            || panel.Member("bars").IsTrue() || panel.Member("points").IsTrue()),
+        ("Points, which become lines,", panel => Default(panel, "custom").Member("drawStyle").Text() == "points" || panel.Member("points").IsTrue()),
         ("Zeros for missing values", panel => panel.Member("nullPointMode").Text() == "null as zero"),
         ("Time regions", panel => panel.Member("timeRegions").Items().Length > 0),
         ("Exemplars", panel => panel.Member("targets").Items().Any(target => target.Member("exemplar").IsTrue())),

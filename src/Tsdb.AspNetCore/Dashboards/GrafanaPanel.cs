@@ -78,6 +78,7 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
             notes.AddRange(queries.SelectMany(query => GrafanaSql.NotesOn(query.Query)));
         }
 
+        notes.AddRange(GrafanaMacros.NotesOn(panel));
         panel = WithStep(panel, source, notes);
         Omissions.Add(source, title);
         panel = new GrafanaOptions(source, [.. converted.Select(one => one.Target)], notes).AddTo(panel);

@@ -3,7 +3,9 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>Converts the IDs of Grafana's units.</summary>
 internal static class GrafanaUnits
 {
-    /// <summary>Sets the unit and scale, unless <paramref name="id"/> is null.</summary>
+    private const string DecimalBytes = DashboardRules.SuffixUnit + "B";
+
+    /// <summary>Sets the unit, the scale and the texts of a Boolean, unless <paramref name="id"/> is null.</summary>
     public static Override WithUnit(this Override options, string? id, List<string> notes)
     {
         if (id is null)
@@ -17,8 +19,20 @@ internal static class GrafanaUnits
             notes.Add($"the unit {id} is shown as a plain number");
         }
 
-        return options with { Unit = converted?.Unit ?? "number", Scale = converted?.Scale };
+        return options with { Unit = converted?.Unit ?? "number", Scale = converted?.Scale, Mappings = MappingsOf(id) ?? options.Mappings };
     }
+
+    private static ValueMapping[]? MappingsOf(string id) => id switch
+    {
+        "bool" => Boolean("True", "False"),
+        "bool_yes_no" => Boolean("Yes", "No"),
+        "bool_on_off" => Boolean("On", "Off"),
+        _ => null,
+    };
+
+    // The first match applies, so the ranges have every number but 0.
+    private static ValueMapping[] Boolean(string set, string unset) =>
+        [new("0", Text: unset), new("false", Text: unset), new("true", Text: set), new(From: 0, Text: set), new(To: 0, Text: set)];
 
     private static (string Unit, double? Scale)? Of(string id) => id switch
     {
@@ -26,12 +40,14 @@ internal static class GrafanaUnits
         "cps" or "ops" or "reqps" or "rps" or "wps" or "iops" or "pps" or "eps" or "mps" or "recps" or "rowsps" => ("per-second", null),
         "percentunit" => ("ratio", null),
         "percent" or "humidity" => ("percent", null),
-        "bytes" or "decbytes" => ("bytes", null),
+        "bytes" => ("bytes", null),
+        "decbytes" => (DecimalBytes, null),
         "kbytes" or "mbytes" or "gbytes" or "tbytes" or "pbytes" => ("bytes", Power(1024, id[0])),
-        "deckbytes" or "decmbytes" or "decgbytes" or "dectbytes" or "decpbytes" => ("bytes", Power(1000, id[3])),
+        "deckbytes" or "decmbytes" or "decgbytes" or "dectbytes" or "decpbytes" => (DecimalBytes, Power(1000, id[3])),
         "bits" or "decbits" => ("bits", null),
-        "Bps" or "binBps" => ("bytes-per-second", null),
-        "KBs" or "MBs" or "GBs" or "TBs" => ("bytes-per-second", Power(1000, id[0])),
+        "binBps" => ("bytes-per-second", null),
+        "Bps" => (DecimalBytes + "/s", null),
+        "KBs" or "MBs" or "GBs" or "TBs" => (DecimalBytes + "/s", Power(1000, id[0])),
         "KiBs" or "MiBs" or "GiBs" or "TiBs" => ("bytes-per-second", Power(1024, id[0])),
         "bps" or "binbps" => ("bits-per-second", null),
         "Kbits" or "Mbits" or "Gbits" or "Tbits" => ("bits-per-second", Power(1000, id[0])),

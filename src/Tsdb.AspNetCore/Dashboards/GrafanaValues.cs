@@ -19,6 +19,7 @@ internal static class GrafanaValues
         NoValue = defaults.NoValue,
         Stack = defaults.Stack == true ? true : null,
         Log = defaults.Log == true ? true : null,
+        Bars = defaults.Bars == true ? true : null,
         Overrides = [new(Rename: defaults.Rename, Hidden: defaults.Hidden == true ? true : null, Negative: defaults.Negative)],
     };
 
@@ -42,7 +43,7 @@ internal static class GrafanaValues
         return steps.Length > 1 ? steps : [];
     }
 
-    /// <summary>Sets the mappings, and the text of a missing value if one of them has it.</summary>
+    /// <summary>Puts the mappings before those of the unit, and sets the text of a missing value if one of them has it.</summary>
     public static Override WithMappings(this Override options, IEnumerable<JsonElement> sources, List<string> notes)
     {
         var mappings = new List<ValueMapping>();
@@ -76,7 +77,7 @@ internal static class GrafanaValues
         mappings.RemoveAll(mapping => mapping is { Value: null, From: null, To: null } or { Text: null, Color: null } || mapping.From > mapping.To);
         return options with
         {
-            Mappings = [.. mappings.Where(mapping => mapping.Value != "null")],
+            Mappings = [.. mappings.Where(mapping => mapping.Value != "null"), .. options.Mappings ?? []],
             NoValue = mappings.Find(mapping => mapping.Value == "null")?.Text ?? options.NoValue,
         };
     }

@@ -21,7 +21,23 @@ internal static partial class GrafanaVariables
                select new Variable(name, Default: [input.Member("value").Text() ?? ""], Hidden: true),
         ];
         var sql = new GrafanaSql(dashboard);
-        return [.. inputs, .. dashboard.Member("templating", "list").Items().Select(source => VariableOf(source, sql, skipped)).OfType<Variable>()];
+        JsonElement[] sources = dashboard.Member("templating", "list").Items();
+        Variable[] variables = [.. inputs, .. sources.Select(source => VariableOf(source, sql, skipped)).OfType<Variable>()];
+        string[] labeled =
+        [
+            .. from source in sources
+               let name = source.Member("name").Text()
+               let label = source.Member("label").Text()
+               where label is not null && !label.Equals(name, StringComparison.OrdinalIgnoreCase)
+               where variables.Any(variable => variable.Name == name && variable.Hidden != true)
+               select $"{name} for \"{label}\"",
+        ];
+        if (labeled.Length > 0)
+        {
+            skipped.Add($"Variables show their names in place of their labels: {string.Join(", ", labeled)}.");
+        }
+
+        return variables;
     }
 
     private static Variable? VariableOf(JsonElement source, GrafanaSql sql, List<string> skipped)
@@ -64,7 +80,7 @@ internal static partial class GrafanaVariables
         return type switch
         {
             "query" => OfQuery(variable, query, source.Member("regex").Text(), skipped),
-            "custom" => variable with { Values = ValuesOf(query) },
+            "custom" => OfList(variable, query, skipped),
             "interval" when source.Member("auto").IsTrue() => variable with
             {
                 Values = ["$__rate_interval", .. ValuesOf(query)],
@@ -74,6 +90,23 @@ internal static partial class GrafanaVariables
             "constant" => variable with { Default = [query] },
             _ => variable with { Default = variable.Default ?? [query] },
         };
+    }
+
+    private static Variable OfList(Variable variable, string list, List<string> skipped)
+    {
+        string[] values = ValuesOf(list);
+        if (list.Contains(" : ", StringComparison.Ordinal))
+        {
+            skipped.Add($"Variable \"{variable.Name}\" shows its values in place of their labels.");
+        }
+
+        // Grafana escapes the values only if several can be selected.
+        if (variable.Multiple != true && values.Length > 1 && values.Any(value => PatternSyntax().IsMatch(value)))
+        {
+            skipped.Add($"Variable \"{variable.Name}\": its values are text. Write ${{{variable.Name}:raw}} to use them as regular expressions.");
+        }
+
+        return variable with { Values = values };
     }
 
     private static Variable OfQuery(Variable variable, string query, string? filter, List<string> skipped)
@@ -103,6 +136,9 @@ internal static partial class GrafanaVariables
 
     [GeneratedRegex(@"^\s*label_values\s*\((?:(?<match>.*),)?\s*(?<label>[\w.]+)\s*\)\s*$", RegexOptions.Singleline | RegexOptions.NonBacktracking)]
     private static partial Regex LabelValues();
+
+    [GeneratedRegex(@"[.\])][*+?]|[|^]|\\[dw]|\[.+-.+\]", RegexOptions.NonBacktracking)]
+    private static partial Regex PatternSyntax();
 
     [GeneratedRegex(@"(?<!\\),")]
     private static partial Regex UnescapedComma();

@@ -21,7 +21,8 @@ internal sealed record Override(
     [property: Description("The name of a separate stack.")] string? Group = null,
     [property: Description("left or right.")] string? Axis = null,
     bool? Log = null,
-    [property: Description("True to mirror the series at the time axis.")] bool? Negative = null);
+    [property: Description("True to mirror the series at the time axis.")] bool? Negative = null,
+    bool? Bars = null);
 
 /// <summary>The color of the values from a limit up to the next.</summary>
 internal sealed record Threshold(string Color, [property: Description("Omitted for the lowest values.")] double? From = null);

@@ -12,7 +12,7 @@ public sealed class DashboardDocumentTests
     private const string Stat = Own + "'panels': [{'type': 'stat', " + Queries + ", ";
 
     [Test]
-    public void GoldenFile_IsReadAndWritten([Values(1, 2, 3)] int version)
+    public void GoldenFile_IsReadAndWritten([Values(1, 2, 3, 4)] int version)
     {
         string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Dashboards", $"dashboard-{version}.json")).TrimEnd();
 
@@ -28,8 +28,10 @@ public sealed class DashboardDocumentTests
     [TestCase("'type': 'stat', 'interval': '1m'", 2)]
     [TestCase("'type': 'stat', 'reduce': 'last'", 3)]
     [TestCase("'type': 'stat', 'steps': 100", 3)]
+    [TestCase("'type': 'timeseries', 'bars': true", 4)]
+    [TestCase("'type': 'timeseries', 'overrides': [{'bars': true}]", 4)]
     public void Parse_AnyVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
-        Enumerable.Range(1, 3).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
+        Enumerable.Range(1, 4).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
         Has.All.StartWith($"{{\"formatVersion\":{stored},"));
 
     [Test]
@@ -99,6 +101,7 @@ public sealed class DashboardDocumentTests
         """,
         "Variable 'f' was skipped: its name or its type adhoc is not supported.",
         "Variable 'top' became a text field: only label_values and InfluxQL are supported, not query_result(up).",
+        "Variable 'q' shows its values in place of their labels.",
         "Panel 'S': skipped query B, which is hidden.",
         "Panel 'T': skipped the transformation groupBy.",
         "Panel 'Logs' was skipped: it has no PromQL or InfluxQL query.",

@@ -37,7 +37,7 @@ export function multipleFor(value: number, unit: Unit): Multiple {
 
 export function formatValue(value: number, unit = plain, digits = 6, [size, suffix] = multipleFor(value, unit)): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "–" : exactValue(value);
-  const symbol = unit.symbol ? `${suffix && /^(Hz|V|A|W|Wh|J)$/.test(unit.symbol) ? "" : " "}${unit.symbol}` : "";
+  const symbol = unit.symbol ? `${suffix && /^(Hz|V|A|W|Wh|J|B|B\/s)$/.test(unit.symbol) ? "" : " "}${unit.symbol}` : "";
   return value === 0 ? "0" : `${Number((value / size).toPrecision(digits))}${suffix}${symbol}${unit.perSecond ? "/s" : ""}`;
 }
 
