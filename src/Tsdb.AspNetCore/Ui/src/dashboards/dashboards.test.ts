@@ -21,6 +21,7 @@ test.each([
   ['up{h=~"$host"}', 'up{h=~"(a\\\\.b|c)"}'],
   [`up{h !~ "${braced("host:pipe")}:9100"}`, 'up{h !~ "(a.b|c):9100"}'],
   ['up{h="[[odd]]"}', `up{h="x\\"}'\\\\$&"}`],
+  ['up{h="$host", i != "$every.x", j="$window"}', 'up{h=~"(?:(a\\\\.b|c))", i !~"(?:.+)\\\\.x", j="5m"}'],
   ["x # it's $window\n{h='$odd'}", `x # it's 5m\n{h='x\\"}\\'\\\\$&'}`],
   ["up{h='$odd'}", `up{h='x\\"}\\'\\\\$&'}`],
   ['rate(io{d=~"$disks",e=~"$every"}[$window]) != 0', 'rate(io{d=~"sd[a-z]",e=~".+"}[5m]) != 0'],
@@ -43,6 +44,26 @@ test("options are requested only for a variable whose selection needs them", asy
   });
   expect(requested).toEqual(['firstup{a="x"}', "union"]);
   expect(interpolateQuery('{b=~"$pattern",c="$first",d=~"$union"}', bound)).toBe('{b=~".*",c="1.0",d=~"(1\\\\.0|2)"}');
+});
+
+test("fixed values are text, but a constant may be a pattern", async () => {
+  const variables: Variable[] = [
+    { name: "one", values: ["web (eu)", "c++"] },
+    { name: "all", values: ["a.b", "[x]"], multiple: true },
+    { name: "constant", values: ["sd[a-z]"] },
+  ];
+  const bound = await bind(variables, [], async ({ values = [] }) => ({ options: values, isTruncated: false }));
+  expect(interpolateQuery("{a=~`$one`,b=~`$all`,c=~`$constant`}", bound)).toBe("{a=~`web \\(eu\\)`,b=~`(a\\.b|\\[x\\])`,c=~`sd[a-z]`}");
+});
+
+test("a dependent variable drops a default that is not offered", async () => {
+  const variables: Variable[] = [
+    { name: "site", label: "site", default: ["gone"] },
+    { name: "one", label: "host", match: 'up{site="$site"}', default: ["gone"] },
+    { name: "some", label: "host", match: 'up{site="$site"}', default: ["gone", "b"], multiple: true },
+  ];
+  const bound = await bind(variables, [], async () => ({ options: ["a", "b"], isTruncated: false }));
+  expect(interpolateText("$site $one $some", bound)).toBe("gone a b");
 });
 
 const line = (position: number, labels: Record<string, string>) => ({ position, labels: new Map(Object.entries(labels)) }) as unknown as Line;

@@ -2,13 +2,14 @@ import type { Variable } from "../api/dashboards";
 import { isInfluxQL } from "../influxql/statements";
 import { escaped, isSignificant, literal, regexOf, tokensOf } from "../influxql/text";
 import { quote } from "../promql/labels";
+import { unquote } from "../promql/selectors";
 import { allValues, type Selections, usedBy } from "../sql/selections";
 
 /** What a variable stands for: some values, or a regular expression for all of them. */
 export interface Binding {
   values: string[];
   pattern?: string;
-  /** False for fixed values and free text, which may be regular expressions themselves. */
+  /** False for free text and a constant, which may be regular expressions themselves. */
   isLiteral: boolean;
   isMultiple?: boolean;
   isAll?: boolean;
@@ -17,9 +18,17 @@ export interface Binding {
 export type Bindings = ReadonlyMap<string, Binding>;
 
 const reference = /\$(\w+)|\$\{(\w+)(?::(\w+))?\}|\[\[(\w+)(?::\w+)?\]\]/g;
-const strings = /([=!]~\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)|#.*|[^"'`=!#]+/g;
+const strings = /(?:([=!]~|!?=)\s*)?("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)|#.*|[^"'`=!#]+/g;
 
 const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+const hasSeveral = ({ values, pattern }: Binding) => Boolean(pattern) || values.length > 1;
+
+const namesIn = (text: string) => Array.from(text.matchAll(reference), ([, bare, braced, , bracketed]) => bare ?? braced ?? bracketed);
+const bindingsIn = (text: string, bindings: Bindings) => namesIn(text).flatMap((name) => bindings.get(name) ?? []);
+
+/** The names of the variables that the options of a variable depend on. */
+export const dependenciesOf = ({ match, query, regex }: Variable) => namesIn([match, query, regex].join(" "));
 
 function substitute(text: string, bindings: Bindings, format: (binding: Binding, modifier?: string) => string): string {
   return text.replace(reference, (whole, bare, braced, modifier, bracketed) => {
@@ -38,10 +47,12 @@ export const interpolateQuery = (query: string, bindings: Bindings) => (isInflux
 /** Replaces variables in a regular expression. */
 export const interpolatePattern = (pattern: string, bindings: Bindings) => substitute(pattern, bindings, patternOf);
 
-/** Replaces variables in PromQL. Within a string, values are escaped so that they cannot end it; after `=~` and `!~` they form a regular expression. */
+/** Replaces variables in PromQL. Within a string, values are escaped so that they cannot end it; in a matcher, several form a regular expression. */
 function interpolatePromQL(query: string, bindings: Bindings): string {
-  return query.replace(strings, (part, regexOperator?: string, string?: string) => {
+  return query.replace(strings, (part, operator?: string, string?: string) => {
     if (!string) return substitute(part, bindings, ({ values }) => values.join(","));
+    if ((operator === "=" || operator === "!=") && bindingsIn(string, bindings).some(hasSeveral))
+      return `${operator[0]}~${quote(patternOfText(unquote(string), bindings))}`;
     const inString = (text: string) =>
       string[0] === "`"
         ? text
@@ -49,14 +60,22 @@ function interpolatePromQL(query: string, bindings: Bindings): string {
             .slice(1, -1)
             .replaceAll("'", string[0] === "'" ? "\\'" : "'");
     const format = (binding: Binding, modifier?: string) =>
-      inString(regexOperator ? patternOf(binding, modifier) : (binding.pattern ?? binding.values.join("|")));
+      inString(operator?.endsWith("~") ? patternOf(binding, modifier) : (binding.pattern ?? binding.values.join("|")));
     return substitute(part, bindings, format);
+  });
+}
+
+/** Returns the pattern that matches a text with any of the values of its variables. */
+function patternOfText(text: string, bindings: Bindings): string {
+  return text.replace(new RegExp(`${reference.source}|.`, "gs"), (part) => {
+    const [binding] = bindingsIn(part, bindings);
+    return binding ? `(?:${patternOf(binding, "regex")})` : escapeRegex(part);
   });
 }
 
 const isVerbatim = (modifier?: string) => modifier === "raw" || modifier === "pipe";
 
-/** As in Grafana, the values of a variable that allows several are escaped even if they are fixed. */
+/** As in Grafana, the values of a variable that allows several are escaped even if they are free text. */
 function influxPatternOf(binding: Binding, modifier?: string): string {
   const { values, pattern, isLiteral, isMultiple } = binding;
   if (pattern || isVerbatim(modifier) || !(isLiteral || isMultiple))
@@ -82,7 +101,7 @@ function interpolateInfluxQL(query: string, bindings: Bindings): string {
   // A tag cannot equal several values, so = '$name' becomes a match.
   for (const [i, { kind, text }] of tokens.entries()) {
     const binding = kind === "string" && bindings.get(/^'\$\{?(\w+)\}?'$/.exec(text)?.[1] ?? "");
-    if (!binding || !(binding.pattern || binding.values.length > 1)) continue;
+    if (!binding || !hasSeveral(binding)) continue;
     const operator = tokens.slice(0, i).findLastIndex(isSignificant);
     if (!["=", "!=", "<>"].includes(texts[operator])) continue;
     texts[operator] = texts[operator] === "=" ? "=~" : "!~";
@@ -121,18 +140,28 @@ export async function bind(
 ): Promise<Bindings> {
   const bindings = new Map<string, Binding>();
   for (const variable of variables) {
-    const selection = selectionOf(variable, inUrl);
+    let request: ReturnType<typeof optionsOf> | undefined;
+    const offered = () => (request ??= optionsOf(variable, bindings));
+    let selection = selectionOf(variable, inUrl);
+
+    // A default was chosen for one selection of the variables that it depends on, and may not exist for another.
+    const isDefault = variable.default?.length && selection[0] !== allValues && !inUrl.some(([name]) => name === variable.name);
+    if (isDefault && dependenciesOf(variable).some((name) => bindings.has(name))) {
+      const { options, isTruncated } = await offered();
+      if (options.length && !isTruncated) selection = selectionOf({ ...variable, default: selection.filter((value) => options.includes(value)) }, []);
+    }
     const isAll = variable.multiple && selection[0] === allValues;
-    const isLiteral = Boolean(variable.label || variable.query);
+    const isQueried = Boolean(variable.label || variable.query);
+    const isLiteral = isQueried || (variable.values?.length ?? 0) > (variable.multiple ? 0 : 1);
     const binding: Binding = { values: isAll ? [] : selection, pattern: isAll ? variable.all : undefined, isLiteral, isMultiple: variable.multiple, isAll };
     if (!binding.values.length && (!binding.pattern || repeated.includes(variable.name))) {
-      const { options, isTruncated } = await optionsOf(variable, bindings);
+      const { options, isTruncated } = await offered();
       binding.values = isAll ? options : options.slice(0, 1);
       if (isAll && (isTruncated || !options.length)) binding.pattern ??= ".*";
     }
 
     // A fixed value may refer to an earlier variable.
-    bindings.set(variable.name, isLiteral ? binding : { ...binding, values: binding.values.map((value) => interpolateText(value, bindings)) });
+    bindings.set(variable.name, isQueried ? binding : { ...binding, values: binding.values.map((value) => interpolateText(value, bindings)) });
   }
   return bindings;
 }

@@ -28,7 +28,7 @@ export function prepare(query: string, grid: Grid, selections: Selections): Stat
 
   // Backwards, so that a macro finds its operands complete.
   for (let index = statement.tokens.length - 1; index >= 0; index--) {
-    if (!expandMacro(statement, index, grid)) bindVariables(statement, index, (reference) => choiceOf(statement, index, reference, grid, selections));
+    if (!expandMacro(statement, index, grid)) bindVariables(statement, index, (reference) => choiceOf(statement, index, reference, grid, selections), grid);
   }
   return statement;
 }
@@ -54,16 +54,13 @@ function choiceOf(statement: Statement, index: number, reference: string, grid: 
     statement.usesRange = true;
     if (format === "date" || format === "date:iso") return { values: [isoTime(Number(builtIn))] };
   }
-
-  // The automatic value of an interval variable names a built-in one.
-  const resolved = (value: string) => (value.startsWith("$") && builtInValue(value.slice(1), grid)) || value;
-  const values = builtIn ? [builtIn] : selections.filter(([key]) => key === name).map(([, value]) => resolved(value));
+  const values = builtIn ? [builtIn] : selections.filter(([key]) => key === name).map(([, value]) => value);
   if (!values.length) return undefined;
   if (format && !formats.includes(format)) throw statement.errorAt(index, `the format ${format} is not available in SQL`);
   return values[0] === allValues ? { values: [], pattern: values[1] ?? ".*" } : { values, format };
 }
 
-function bindVariables(statement: Statement, index: number, lookup: Lookup) {
+function bindVariables(statement: Statement, index: number, lookup: Lookup, grid: Grid) {
   const token = statement.tokens[index];
   const isBare = token.kind === "word";
   const found: string[] = token.text.match(references) ?? [];
@@ -79,12 +76,16 @@ function bindVariables(statement: Statement, index: number, lookup: Lookup) {
   const whole = content === found[0] ? lookup(content) : undefined;
   if (whole && bindSet(statement, index, whole)) return;
 
+  const isMatched = /~|^i?like$/.test(before) || equalities.includes(before);
   const value = content.replace(references, (reference) => {
     const choice = lookup(reference);
     if (!choice) return reference;
     if (before.includes("~") || choice.format === "regex" || choice.format === "pipe") return patternOf(choice);
     if (choice.values.length !== 1) throw statement.errorAt(index, `${reference} has several values: write IN (${reference})`);
-    return choice.values[0];
+
+    // The automatic value of an interval variable names a built-in one. A tag may have the same text.
+    const [only] = choice.values;
+    return (!isMatched && only.startsWith("$") && builtInValue(only.slice(1), grid)) || only;
   });
   if (["interval", "timestamp", "date"].includes(before)) {
     const duration = before === "interval" && /^(\d+(ms|[smhdw]))+$/.test(value) && parseDuration(value);
@@ -93,7 +94,7 @@ function bindVariables(statement: Statement, index: number, lookup: Lookup) {
   }
 
   // A tag may look like a number, so what is matched remains a string, which the server converts for a numeric column.
-  const isText = !isBare || quotingFormats.includes(whole?.format ?? "") || /~|^i?like$/.test(before) || equalities.includes(before);
+  const isText = !isBare || quotingFormats.includes(whole?.format ?? "") || isMatched;
   const isNumber = !isText && /^-?\d{1,15}(\.\d+)?$/.test(value);
   statement.replace(index, index, spaced(statement, index, statement.bind(isNumber ? Number(value) : value)));
 }

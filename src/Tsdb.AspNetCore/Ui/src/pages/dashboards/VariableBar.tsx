@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { Variable } from "../../api/dashboards";
 import type { Scope } from "../../dashboards/loading";
 import { loadOptions, maxOptions } from "../../dashboards/options";
-import { selectionOf } from "../../dashboards/variables";
+import { dependenciesOf, selectionOf } from "../../dashboards/variables";
 import { allValues } from "../../sql/selections";
 import { toggled } from "../../state/preferences";
 import { navigate, view } from "../../state/url";
@@ -24,8 +24,7 @@ interface Props {
 /** Also resets the variables whose options depend on this one, because their selection may no longer exist. */
 function select(variables: Variable[], { name }: Variable, values: string[]) {
   const reset = new Set([name]);
-  const usedBy = ({ match, query, regex }: Variable) => [match, query, regex].join(" ").match(/(?<=\$\{?|\[\[)\w+/g) ?? [];
-  for (const other of variables) if (usedBy(other).some((used) => reset.has(used))) reset.add(other.name);
+  for (const other of variables) if (dependenciesOf(other).some((used) => reset.has(used))) reset.add(other.name);
   const kept = view.value.variables.filter(([other]) => !reset.has(other));
   navigate({ variables: [...kept, ...values.map((value): [string, string] => [name, value])] });
 }
@@ -74,7 +73,11 @@ export function VariableBar({ variables, scope, database }: { variables: Variabl
 function Options({ variable, scope, onSelect }: Props & { onSelect: (values: string[]) => void }) {
   const { data, error } = useRequest((signal) => loadOptions(variable, scope.bindings, scope, signal), []);
   const [search, setSearch] = useState("");
-  const selection = selectionOf(variable, view.value.variables);
+  const binding = scope.bindings.get(variable.name);
+
+  // The URL is ahead of the binding, but only the binding tells which of the default values are offered.
+  const isInUrl = view.value.variables.some(([name]) => name === variable.name);
+  const selection = isInUrl ? selectionOf(variable, view.value.variables) : binding?.isAll ? [] : (binding?.values ?? []);
   const chosen = selection.filter((value) => value !== allValues);
   const options = [...new Set([...(data?.options ?? []), ...chosen])].filter((option) => matchesSearch(option, search));
   const toggle = (option: string) => onSelect(chosen.length === 1 && chosen[0] === option ? [allValues] : toggled(chosen, option));
@@ -94,7 +97,7 @@ function Options({ variable, scope, onSelect }: Props & { onSelect: (values: str
             <bdi>{option}</bdi>
           </label>
         ) : (
-          <Button key={option} class="item" aria-pressed={scope.bindings.get(variable.name)?.values[0] === option} onClick={() => onSelect([option])}>
+          <Button key={option} class="item" aria-pressed={binding?.values[0] === option} onClick={() => onSelect([option])}>
             <bdi>{option}</bdi>
           </Button>
         ),
