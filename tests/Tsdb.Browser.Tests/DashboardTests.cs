@@ -95,8 +95,9 @@ public sealed class DashboardTests : WebPageTest
         await Button("Save").ClickAsync();
         await Expect(Notice).ToContainTextAsync("was changed after you loaded it");
         await Button("Discard").ClickAsync();
+        await Button("Discard changes").ClickAsync();
+        await Expect(Page.Locator(".dashboard-head h2")).ToContainTextAsync("By another user");
 
-        await Page.ReloadAsync();
         await Button("Dashboard actions").ClickAsync();
         await Button("Delete").ClickAsync();
         await Button("Delete dashboard").ClickAsync();

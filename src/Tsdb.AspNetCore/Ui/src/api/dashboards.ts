@@ -30,6 +30,7 @@ export interface ValueOptions {
   noValue?: string;
   stack?: boolean;
   log?: boolean;
+  bars?: boolean;
 }
 
 export interface SeriesOptions extends ValueOptions {
@@ -92,7 +93,7 @@ export interface Variable {
 /** docs/using/dashboards.md explains each member. */
 export interface Dashboard {
   /** The server sets it to the lowest version that has all members in use. */
-  formatVersion: 1 | 2 | 3;
+  formatVersion: 1 | 2 | 3 | 4;
   title: string;
   description?: string;
   range?: string;

@@ -118,8 +118,9 @@ export class Plot {
   /** A preview is shown only until its response arrives, so with many lines it reuses the previous background image and draws hairlines. */
   private paintTraces(surface: Surface) {
     const { scene, interval } = this.state;
-    const grayTraces = scene.traces.filter((trace) => trace.style === gray);
-    const coloredTraces = scene.traces.filter((trace) => trace.style !== gray);
+    const isBackground = ({ style, hasBars }: Trace) => style === gray && !hasBars;
+    const grayTraces = scene.traces.filter(isBackground);
+    const coloredTraces = scene.traces.filter((trace) => !isBackground(trace));
     const isPreview = this.background !== undefined && (interval.start !== scene.grid.start || interval.end !== scene.grid.end);
     if (grayTraces.length && !isPreview) this.background = new BackgroundLines(surface, grayTraces);
     this.background?.paint(surface);

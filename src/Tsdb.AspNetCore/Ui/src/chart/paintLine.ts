@@ -1,13 +1,14 @@
 import { colorCount, colorOf, dashOf } from "../series/styles";
+import { clamp } from "../text/numbers";
 import type { Surface } from "./Surface";
 import type { Trace } from "./scene";
 
-/** Uses hairlines, which paint 10 times faster, for previews and for lines so noisy that they would cover the plot. */
+/** Uses hairlines, which paint 10 times faster, for previews and for lines so noisy that they would cover the plot. Bars are behind lines. */
 export function paintLines(surface: Surface, traces: Trace[], isPreview: boolean) {
   const travelPx = traces.reduce((sum, trace) => sum + travelOf(surface.ys(trace), surface.height), 0);
   const isDense = travelPx * surface.ratio > (surface.width * surface.height) / 4;
-  for (const trace of traces.toReversed()) {
-    if (isPreview || isDense) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
+  for (const trace of traces.toReversed().sort((a, b) => Number(!a.hasBars) - Number(!b.hasBars))) {
+    if ((isPreview || isDense) && !trace.hasBars) paintLine(surface, { ...trace, style: trace.style % colorCount }, 1 / surface.ratio);
     else paintLine(surface, trace, 1.75);
   }
 }
@@ -41,6 +42,7 @@ export function paintLine(surface: Surface, trace: Trace, widthPx: number, color
   context.lineWidth = widthPx * ratio;
   context.lineJoin = "bevel";
   context.setLineDash(dashOf(style).map((length) => length * ratio));
+  if (trace.slot) return paintBars(surface, trace, trace.slot);
   paintOverflows(surface, trace);
   for (let from = surface.first; from <= surface.last; from++) {
     if (!Number.isFinite(surface.y(axis, tops[from]))) continue;
@@ -56,6 +58,18 @@ export function paintLine(surface: Surface, trace: Trace, widthPx: number, color
       context.fill();
     }
     from = to;
+  }
+}
+
+/** The bars of a step are centered on its time, and leave a fifth of it free. */
+function paintBars(surface: Surface, { axis, tops, bases }: Trace, [from, to]: [number, number]) {
+  const { context, ratio, height } = surface;
+  const widthPx = 0.8 * surface.stepPx;
+  const yOf = (value: number) => clamp(surface.y(axis, value), 0, height);
+  for (let i = surface.first; i <= surface.last; i++) {
+    const [top, base] = [yOf(tops[i]), yOf(bases?.[i] ?? 0)];
+    const bottom = Number.isNaN(base) ? height : base; // a logarithmic axis has no 0
+    context.fillRect(surface.x(i) + (from - 0.5) * widthPx, top, Math.max(ratio, (to - from) * widthPx), bottom - top || (bases ? 0 : -ratio));
   }
 }
 

@@ -19,6 +19,7 @@ export interface StyledLine {
   stack?: string | false;
   isNegative?: boolean;
   isRight?: boolean;
+  hasBars?: boolean;
   /** Options of its axis, which precede those of the chart. */
   limits?: Partial<AxisOptions>;
   /** Horizontal lines on its axis. */
@@ -31,6 +32,8 @@ export interface Trace extends StyledLine {
   tops: Float64Array;
   bases?: Float64Array;
   axis: ValueAxis;
+  /** Defined for bars: the part of each step that they fill, as fractions. */
+  slot?: [from: number, to: number];
 }
 
 type Plotted = Omit<Trace, "axis">;
@@ -80,7 +83,27 @@ export function lineScene(lines: StyledLine[], grid: Grid, options: LineOptions)
       return onAxis(members, first.line.unit, grid, { ...options, min: limit("min"), max: limit("max"), log: first.limits?.log ?? options.log });
     });
   const [axis = onAxis([], plain, grid, options).axis, ...rightAxes] = groups.map((group) => group.axis);
-  return { grid, axis, rightAxes, traces: groups.flatMap((group) => group.traces) };
+  return {
+    grid,
+    axis,
+    rightAxes,
+    traces: withSlots(
+      groups.flatMap((group) => group.traces),
+      options,
+    ),
+  };
+}
+
+/** Bars stand side by side, except those of one stack. */
+function withSlots(traces: Trace[], options: LineOptions): Trace[] {
+  const shareSlot = (a: Trace, b: Trace) => a === b || (a.bases && a.axis === b.axis && stackOf(a, options) === stackOf(b, options));
+  const firsts: Trace[] = [];
+  for (const trace of traces) if (trace.hasBars && !firsts.some((first) => shareSlot(first, trace))) firsts.push(trace);
+  return traces.map((trace) => {
+    if (!trace.hasBars) return trace;
+    const index = firsts.findIndex((first) => shareSlot(first, trace));
+    return { ...trace, slot: [index / firsts.length, (index + 1) / firsts.length] };
+  });
 }
 
 /** Adds the exemplars within the grid. One is placed at its value if an axis measures observations of its kind, and at the bottom otherwise. */
@@ -109,7 +132,7 @@ function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOption
       maxValue = Math.max(maxValue, value);
     }
   }
-  const axis = valueAxis(minValue, maxValue, unit, { ...options, zero: options.zero || traces.some(({ bases }) => bases) });
+  const axis = valueAxis(minValue, maxValue, unit, { ...options, zero: options.zero || traces.some(({ bases, hasBars }) => bases || hasBars) });
   return { axis, traces: traces.map((trace): Trace => ({ ...trace, axis })) };
 }
 

@@ -1,3 +1,4 @@
+import { ApiError } from "../api/client";
 import type { Panel } from "../api/dashboards";
 import { queryGraph } from "../api/graphs";
 import { orPlain, queryConnected } from "../api/histories";
@@ -14,12 +15,14 @@ import { selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, stepFor } from "../series/grid";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
-import type { Series, TargetResponse } from "../series/response";
+import type { QueryResponse, Series, TargetResponse } from "../series/response";
+import { summarize } from "../series/thinning";
 import type { Selections } from "../sql/selections";
 import { hour, minute, parseDuration, second } from "../text/duration";
 import type { Period } from "../text/time";
 import { aliasOf } from "./aliases";
 import { createLimiter } from "./createLimiter";
+import { type FigureQuery, figureQueries, repeatsSamples, withFigures } from "./figures";
 import { type Bindings, interpolateQuery, interpolateText, selectionsFor } from "./variables";
 
 /** Assumed until it is measured, and the least that is used. */
@@ -44,6 +47,8 @@ export interface Scope extends Period {
 
 export interface PanelRequest extends Period {
   queries: string[];
+  /** For each query, those that are sent in its place to compute the panel's value from the samples. Empty if its own results are reduced. */
+  figures: FigureQuery[][];
   sql: boolean;
   /** For SQL. The other languages have the values in their text. */
   variables: Selections;
@@ -58,6 +63,7 @@ export interface PanelRequest extends Period {
   use: "lines" | "sums" | "cells" | "figures";
   /** True if the steps are added up or counted, so that a slow series must not fill them. */
   countsSteps: boolean;
+  hasBars: boolean;
   /** Which series have a last value. */
   includes: LatestRequest["includes"];
 }
@@ -70,6 +76,9 @@ export interface PanelData {
   /** The value of `$__interval`. */
   interval: number;
 }
+
+/** True if the server cannot be reached, or a proxy says so. */
+export const isOutage = (error: Error) => error instanceof ApiError && (error.status === 0 || error.status === 503);
 
 function usageOf(panel: Panel): PanelRequest["use"] {
   if (panel.type === "heatmap") return "cells";
@@ -100,9 +109,16 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
 
   // An expression has values only at the steps, so its extremes are searched at more of them.
   const searchStep = reduce === "min" || reduce === "max" || reduce === "range" ? Math.max(minStep, minSearchStep, stepFor(range / 10, Infinity)) : step;
+
+  // A table without a reduction lists rows. A statement with a step of its own means that step, as a sum of hourly means does.
+  const figuresOf = (query: string) => {
+    const keepsSteps = (sql || isInfluxQL(query)) && (steps || panel.interval);
+    return use !== "figures" || keepsSteps || (panel.type === "table" && !reduce) ? [] : figureQueries(query, reduce ?? "last", sql, range);
+  };
   const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
   return {
     queries: expanded,
+    figures: expanded.map(figuresOf),
     sql,
     variables: sql ? selectionsFor(expanded, bindings) : [],
     aliases,
@@ -113,6 +129,7 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
     interval: step,
     use,
     countsSteps: use === "cells" || (use === "figures" && reduce === "sum"),
+    hasBars: [panel, ...(panel.overrides ?? [])].some(({ bars }) => bars),
     includes: includedBy(panel),
   };
 }
@@ -123,7 +140,7 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
 
   // The window of a shorter last step would count samples twice.
   const hasRate = queries.some((query) => /\b(rate|increase|delta)\s*\(/.test(query));
-  const requested = step ? gridFor({ range, end: time }, step, !hasRate && !countsSteps) : { start: time, end: time, step: 1 };
+  const requested = step ? gridFor({ range, end: time }, step, !hasRate && !countsSteps && !request.hasBars) : { start: time, end: time, step: 1 };
   const filter = { start: time - range, end: time, step: interval };
   const withAges = !step && includes !== "reporting";
   const sendStatement = async (query: string) => {
@@ -133,13 +150,21 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
     if (!withAges) return response;
     return orPlain(withRowAges(response, query, db, filter, signal), response, "The age of the values is unknown", signal);
   };
-  const send = async (query: string) => {
+
+  // The window of PromQL includes its end but not its start, and a fixed time range does the opposite.
+  const sendFigure = ({ query }: FigureQuery) =>
+    sql || isInfluxQL(query) ? sendStatement(query) : queryInstant(query, end === undefined ? time : end - 1, { limit: maxLines }, signal);
+  const send = async (query: string, figures: FigureQuery[]) => {
+    if (figures.length) return withFigures(query, figures, await Promise.all(figures.map(sendFigure)));
     if (sql || isInfluxQL(query)) return sendStatement(query);
     if (!step) return withLatest(await queryInstant(query, time, { limit: maxLines }, signal), { query, time, range, includes }, signal);
+    if (countsSteps && use === "figures") return querySum(query, { start: time - range, end: time, step }, signal);
     if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
     return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);
   };
-  const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
+  const responses = await Promise.all(
+    queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query, request.figures[position]))) })),
+  );
   if (use !== "figures" && responses.some(({ tables }) => tables?.some(isTimeless)))
     throw new Error("A graph needs a column of times. Select one, or make this panel a table, a stat or a gauge.");
 
@@ -149,12 +174,21 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const grid = step ? gridOf(responses, requested, keepsRange, (extent) => (keepsRange ? step : stepFor(extent, innerWidth / 2))) : requested;
   const fitted = (response: TargetResponse): TargetResponse => {
     if (!response.tables || (use === "cells" && !distributionsOf([response]).length)) return response;
+    const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
+    if (request.figures[response.position].length) return { ...response, series: response.series.map(named) };
     const drawn = step ? resampled(response, grid) : newest(response);
     const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
-    const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
     return { ...drawn, series: [...drawn.series, ...texts].map(named) };
   };
   return { grid, responses: responses.map(fitted), end, interval };
+}
+
+/** Adds up an expression such as `increase(x[$__interval])`. Each step covers the time before it, so the last is at the end, and none at the start. */
+async function querySum(query: string, { start, end, step }: Grid, signal: AbortSignal): Promise<QueryResponse> {
+  if (repeatsSamples(query)) throw new Error("This sum would count a sample at each step. Use a plain selector, or sum_over_time(…[$__interval]).");
+  const count = Math.max(1, Math.floor((end - start) / step));
+  const response = await queryRange(query, { start: end - (count - 1) * step, end, step }, { limit: maxLines }, signal);
+  return { ...response, series: response.series.map((one) => ({ ...one, summary: summarize(one.values) })) };
 }
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */

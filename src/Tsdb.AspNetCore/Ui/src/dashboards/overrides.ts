@@ -31,7 +31,7 @@ export const isCalled = (field: Field, name: string | undefined) => [field.name,
 
 /** Returns a function that applies the overrides of a panel to its options, in order. */
 export function fieldResolver(panel: Panel, bindings: Bindings): (subject: Subject) => Field {
-  const { unit, scale, min, max, color, thresholds, mappings, noValue, stack, overrides = [] } = panel;
+  const { unit, scale, min, max, color, thresholds, mappings, noValue, stack, bars, overrides = [] } = panel;
   const text = (template: string | undefined) => template && interpolateText(template, bindings);
   const rules = overrides.map(({ name, pattern, query, rename, ...options }: Override) => ({
     name: text(name),
@@ -41,7 +41,7 @@ export function fieldResolver(panel: Panel, bindings: Bindings): (subject: Subje
     options: { ...(options.unit && { scale: undefined }), ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) },
   }));
   return ({ name: originalName, position, labels = new Map() }) => {
-    const field: Field = { name: originalName, originalName, unit, scale, min, max, color, thresholds, mappings, noValue, stack };
+    const field: Field = { name: originalName, originalName, unit, scale, min, max, color, thresholds, mappings, noValue, stack, bars };
     for (const { name, regex, query, rename, options } of rules) {
       if ((name && !isCalled(field, name)) || regex?.test(field.name) === false || (query && (position === undefined || query !== queryLetter(position))))
         continue;

@@ -8,6 +8,9 @@ const scrapeInterval = 15 * second;
 
 const axesPx = 100;
 
+/** Stands in for the width of a panel that draws no time axis: its values must not depend on the window. */
+const figuresPx = 400;
+
 const shortSteps = [
   ...[1, 10, 20, 50, 100, 200, 500],
   ...[second, minute].flatMap((unit) => [1, 2, 5, 10, 15, 20, 30].map((count) => count * unit)),
@@ -25,7 +28,8 @@ const rounded = (exact: number) =>
   longSteps.find(({ from }) => exact >= from)?.step ?? shortSteps.findLast((step, i) => exact >= (step + shortSteps[i - 1]) / 2) ?? 1;
 
 /** Returns the step before the panel's `interval` applies: about one per pixel. Queries written for Grafana, such as a sum by `$__interval`, rely on that. */
-export function panelStep({ steps, interval, language, queries = [] }: Panel, range: number, widthPx: number): number {
+export function panelStep({ type, steps, interval, language, queries = [] }: Panel, range: number, panelPx: number): number {
+  const widthPx = type === "timeseries" || type === "heatmap" ? panelPx : figuresPx;
   const step = rounded(range / (steps ?? widthPx));
   if (interval || language || queries.some(({ query }) => isInfluxQL(query))) return step;
 

@@ -19,6 +19,7 @@ export function traceOf(raw: Line, field: Field, panel: Panel, utc: boolean): Om
     stack: Boolean(field.stack) && (field.group ?? ""),
     isNegative: field.negative,
     isRight,
+    hasBars: field.bars,
     limits: { min: limit(field.min), max: limit(field.max), log: field.log },
 
     // The panel's thresholds are values of the left axis.

@@ -12,20 +12,23 @@ interface Props {
   saved: SavedDashboard;
   /** As shown, with any unsaved changes. */
   dashboard: Dashboard;
-  onDeleted: () => void;
+  /** Called when the unsaved changes are no longer needed: they are in a copy, or the dashboard is deleted. */
+  onDraftObsolete: () => void;
 }
 
-export function Actions({ saved, dashboard, onDeleted }: Props) {
+export function Actions({ saved, dashboard, onDraftObsolete }: Props) {
   const [dialog, setDialog] = useState<"copy" | "delete">();
   const close = () => setDialog(undefined);
   const download = () => saveFile(`${saved.id.replace(/^.*?:/, "")}.json`, new Blob([JSON.stringify(dashboard, null, 2), "\n"]));
   const saveCopy = async ({ title }: Record<string, string>) => {
-    navigate({ tab: (await createDashboard({ ...dashboard, title })).id });
+    const { id } = await createDashboard({ ...dashboard, title });
+    onDraftObsolete();
+    navigate({ tab: id });
     close();
   };
   const remove = async () => {
     await deleteDashboard(saved);
-    onDeleted();
+    onDraftObsolete();
     navigate(listView);
   };
   return (

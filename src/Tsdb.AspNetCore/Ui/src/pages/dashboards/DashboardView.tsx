@@ -1,5 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Dashboard, SavedDashboard } from "../../api/dashboards";
+import { type Dashboard, readDashboard, type SavedDashboard } from "../../api/dashboards";
+import { withKeys } from "../../dashboards/layout";
+import { isOutage } from "../../dashboards/loading";
 import { view } from "../../state/url";
 import { Button, Link } from "../../widgets/Button";
 import { ErrorNotice } from "../../widgets/Notice";
@@ -7,7 +9,7 @@ import { LiveMenu, TimeControls } from "../query/controls/TimeControls";
 import { Actions } from "./Actions";
 import { EditBar } from "./editing/EditBar";
 import { Skipped } from "./editing/ImportDialog";
-import { useDraft } from "./editing/useDraft";
+import { edited, useDraft } from "./editing/useDraft";
 import { canEdit, listView } from "./navigation";
 import { PanelGrid } from "./panels/PanelGrid";
 import { useScope } from "./useScope";
@@ -17,8 +19,41 @@ export function DashboardView({ saved, onSaved }: { saved: SavedDashboard; onSav
   const [draft, setDraft] = useDraft(saved);
   const [round, setRound] = useState(0);
   const dashboard = draft?.dashboard ?? saved.dashboard;
-  const { scope, database, error } = useScope(dashboard, round);
-  const change = draft && ((changes: Partial<Dashboard>) => setDraft({ ...draft, dashboard: { ...dashboard, ...changes } }));
+  const { scope, database, isLoading, error } = useScope(dashboard, round);
+  const change = draft && ((changes: Partial<Dashboard>) => setDraft(edited(draft, changes)));
+  const [readError, setReadError] = useState<Error>();
+
+  // The edits of the last save can be undone, unless another user has saved since.
+  const [undoable, setUndoable] = useState<{ version?: string; earlier: Dashboard[] }>();
+  const reload = async () => {
+    setReadError(undefined);
+    const stored = await readDashboard(saved.id);
+    if (stored.version === saved.version) return saved;
+    const latest = { ...stored, dashboard: withKeys(stored.dashboard) };
+    onSaved(latest);
+    return latest;
+  };
+  const refresh = () => {
+    setRound(round + 1);
+
+    // The panels report an outage, and its end.
+    if (!draft && saved.version) reload().catch((thrown) => isOutage(thrown) || setReadError(thrown));
+  };
+  const [isOpening, setOpening] = useState(false);
+  const edit = async () => {
+    setOpening(true);
+    await reload().then(
+      (base) => setDraft({ base, dashboard: base.dashboard, earlier: undoable && undoable.version === base.version ? undoable.earlier : [] }),
+      setReadError,
+    );
+    setOpening(false);
+  };
+  const finish = (result?: SavedDashboard) => {
+    setDraft(undefined);
+    if (!result) return reload().catch(setReadError);
+    setUndoable({ version: result.version, earlier: draft?.earlier ?? [] });
+    onSaved(result);
+  };
   const isEditable = canEdit() && saved.version !== undefined;
   useEffect(() => {
     document.title = `${dashboard.title} · TsdbServer`;
@@ -32,35 +67,33 @@ export function DashboardView({ saved, onSaved }: { saved: SavedDashboard; onSav
         <TimeControls />
         <div class="row tight">
           <LiveMenu interval={view.value.live} />
-          <Button class="quiet" icon="refresh" title="Refresh" onClick={() => setRound(round + 1)} />
+          <Button class="quiet" icon="refresh" title="Refresh" onClick={refresh} />
           {isEditable && !draft && (
-            <Button class="quiet" icon="edit" onClick={() => setDraft(saved)}>
+            <Button class="quiet" icon="edit" disabled={isOpening} onClick={edit}>
               Edit
             </Button>
           )}
-          <Actions saved={saved} dashboard={dashboard} onDeleted={() => setDraft(undefined)} />
+          <Actions saved={saved} dashboard={dashboard} onDraftObsolete={() => setDraft(undefined)} />
         </div>
       </div>
-      {draft && change && (
-        <EditBar
-          draft={draft}
-          scope={scope}
-          onChange={change}
-          onDone={(result) => {
-            if (result) onSaved(result);
-            setDraft(undefined);
-          }}
-        />
-      )}
+      {draft && <EditBar draft={draft} scope={scope} setDraft={setDraft} onDone={finish} />}
       <VariableBar variables={dashboard.variables ?? []} scope={scope} database={database} />
-      <ErrorNotice error={error} />
+      <ErrorNotice error={error ?? readError} />
       {saved.skipped.length > 0 && (
         <details>
           <summary class="muted">Converted from Grafana's format, with differences</summary>
           <Skipped items={saved.skipped} />
         </details>
       )}
-      {scope && <PanelGrid panels={dashboard.panels} scope={scope} onChange={change && ((panels) => change({ panels }))} />}
+      {scope && (
+        <PanelGrid
+          panels={dashboard.panels}
+          scope={scope}
+          isOutdated={isLoading || Boolean(error)}
+          isLocked={draft?.isSaving}
+          onChange={change && ((panels) => change({ panels }))}
+        />
+      )}
       {!dashboard.panels.length && (
         <div class="card empty">
           <h3>No panels</h3>

@@ -10,7 +10,7 @@ import { second } from "../../text/duration";
 import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 
 /** Returns the same scope until its content changes. Panels do not wait for the sample interval: they reload if it is longer than assumed. */
-export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; database?: string; error?: Error } {
+export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; database?: string; isLoading: boolean; error?: Error } {
   const { variables = [], panels } = dashboard;
   const { range, end, variables: inUrl, db } = view.value;
   const live = end === undefined && view.value.live ? Math.max(second, view.value.live) : undefined;
@@ -22,14 +22,16 @@ export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; 
   const database = named ?? (found.data || undefined);
 
   const repeated = panels.map(({ repeat }) => repeat).filter(Boolean);
-  const { data, error = found.error } = useRequest(
+  const selection = JSON.stringify([variables, inUrl, repeated, database]);
+  const { data: bound, error = found.error } = useRequest(
     async (signal) =>
       database === undefined
         ? undefined
-        : bind(variables, inUrl, (variable, before) => loadOptions(variable, before, { range, end, database }, signal), repeated),
-    [JSON.stringify([variables, inUrl, repeated]), database, range, end, live, round],
+        : { selection, all: await bind(variables, inUrl, (variable, before) => loadOptions(variable, before, { range, end, database }, signal), repeated) },
+    [selection, range, end, live, round],
     { every: live },
   );
+  const data = bound?.all;
   const bindings = useMemo(() => (variables.length ? data : new Map()), [JSON.stringify(variables.length ? data && [...data] : [])]);
   const selectors = useMemo(() => (bindings ? sampledSelectors(panels, bindings) : []), [panels, bindings]);
   const { data: sampleInterval = minSampleInterval } = useRequest(
@@ -41,5 +43,5 @@ export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; 
     () => (bindings && database !== undefined ? { bindings, database, range, end, live, sampleInterval, round } : undefined),
     [bindings, database, range, end, live, sampleInterval, round],
   );
-  return { scope, database: statements.length ? database : undefined, error };
+  return { scope, database: statements.length ? database : undefined, isLoading: variables.length > 0 && bound?.selection !== selection, error };
 }

@@ -1,5 +1,6 @@
 // The lazily loaded part of the dashboards page.
 import "../../styles/dashboards.css";
+import "../../styles/dashboardEditing.css";
 import "../../styles/gauges.css";
 
 export { DashboardList } from "./DashboardList";

@@ -11,7 +11,7 @@ import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { PanelCard } from "../panels/PanelCard";
 import { FieldPicker } from "./FieldPicker";
-import { Checkbox, NumberInput, QueryInput, Select, TextInput } from "./inputs";
+import { Checkbox, LanguageSelect, NumberInput, QueryInput, Select, TextInput } from "./inputs";
 import { LimitInputs, Overrides, type Setter, UnitInputs, ValueLists } from "./lists";
 import { SourceFields } from "./SourceFields";
 
@@ -27,6 +27,7 @@ const types = Object.entries({
   text: "Text of the description",
   section: "Section heading",
 });
+const drawings = Object.entries({ "": "Lines", bars: "Bars" }) as ["bars", string][];
 const reductions = Object.entries({
   "": "Last",
   last: "Last, also of ended series",
@@ -55,10 +56,12 @@ function cleaned(panel: Panel): Panel {
 }
 
 export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) {
-  const [panel, setPanel] = useState<Panel>({ ...initial, queries: initial.queries ?? [{ query: "" }] });
+  const [opened] = useState<Panel>({ ...initial, queries: initial.queries ?? [{ query: "" }] });
+  const [panel, setPanel] = useState(opened);
   const [preview, setPreview] = useState(() => cleaned(panel));
   const set = (changes: Partial<Panel>) => setPanel((before) => ({ ...before, ...changes }));
   const isSection = panel.type === "section";
+  const hasQueries = !isSection && panel.type !== "text";
   useEffect(() => {
     const timer = setTimeout(() => setPreview(cleaned(panel)), previewDelayMs);
     return () => clearTimeout(timer);
@@ -75,48 +78,72 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
 
   const apply = () => {
     const result = cleaned(panel);
-    if (!isSection && panel.type !== "text" && !result.queries?.length) throw new Error("Enter a query.");
+    if (hasQueries && !result.queries?.length) throw new Error("Enter a query.");
     onApply({ ...checkedOptions(result), overrides: result.overrides?.map(checkedOptions) });
     onClose();
   };
+  const description = <TextInput label="Description" value={panel.description} onChange={(description) => set({ description })} />;
+  const source = <SourceFields key={`source ${picks.count}`} panel={panel} scope={scope} set={set} />;
   return (
-    <Dialog title="Panel" onClose={onClose}>
+    <Dialog title="Panel" hasChanges={panel !== opened} onClose={onClose}>
       <Form action="Apply" onSubmit={apply}>
-        {isNew && !isSection && panel.type !== "text" && <FieldPicker database={scope.database} isSql={panel.language === "sql"} onPick={pick} />}
-        <div key={`title ${picks.count}`} class="fields">
-          <TextInput label="Title" value={panel.title} onChange={(title = "") => set({ title })} />
-          <Select label="Type" value={panel.type} options={types as [PanelType, string][]} onChange={(type) => set({ type })} />
-          {!isSection && <TextInput label="Description" value={panel.description} onChange={(description) => set({ description })} />}
-        </div>
-        <SourceFields key={`source ${picks.count}`} panel={panel} scope={scope} set={set} />
-        {isSection && <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />}
-        {!isSection && panel.type !== "text" && (
-          <>
-            <Queries key={picks.count} panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
-            <Options panel={panel} set={set} />
-            {panel.type !== "heatmap" && (
-              <details>
-                <summary>Thresholds, mappings and overrides</summary>
-                <ValueLists options={panel} set={set} />
-                <Overrides panel={panel} set={set} />
-              </details>
-            )}
-            {initial.notes && (
-              <Checkbox
-                label="Keep the warnings of the import"
-                value={Boolean(panel.notes)}
-                onChange={(keep) => set({ notes: keep ? initial.notes : undefined })}
-              />
-            )}
-            <div class="cell preview">
-              <PanelCard panel={preview} scope={scope} tools={<span class="muted">Preview</span>} />
+        <div class={hasQueries ? "panel-editor with-preview" : "panel-editor"} onInvalidCapture={unfold}>
+          <div class="stack">
+            <div key={`title ${picks.count}`} class="fields">
+              <TextInput label="Title" value={panel.title} onChange={(title = "") => set({ title })} />
+              <Select label="Type" value={panel.type} options={types as [PanelType, string][]} onChange={(type) => set({ type })} />
+              {hasQueries && <LanguageSelect unset="PromQL or InfluxQL" value={panel.language} onChange={(language) => set({ language })} />}
             </div>
-          </>
-        )}
+            {panel.type === "text" && description}
+            {!hasQueries && source}
+            {isSection && <Checkbox label="Collapsed at first" value={panel.collapsed} onChange={(collapsed) => set({ collapsed })} />}
+            {hasQueries && isNew && <FieldPicker database={scope.database} isSql={panel.language === "sql"} onPick={pick} />}
+            {hasQueries && (
+              <Queries key={picks.count} panel={panel} database={panel.database ?? scope.database} set={set} onRun={() => setPreview(cleaned(panel))} />
+            )}
+          </div>
+          {hasQueries && (
+            <>
+              <div class="stack panel-preview">
+                <div class="cell preview">
+                  <PanelCard panel={preview} scope={scope} tools={<span class="muted">Preview</span>} />
+                </div>
+                <MainOptions panel={panel} set={set} />
+              </div>
+              <div class="stack">
+                <details>
+                  <summary>More options</summary>
+                  <div class="stack">
+                    {description}
+                    {source}
+                    <Options panel={panel} set={set} />
+                  </div>
+                </details>
+                {panel.type !== "heatmap" && (
+                  <details>
+                    <summary>Thresholds, mappings and overrides</summary>
+                    <ValueLists options={panel} set={set} />
+                    <Overrides panel={panel} set={set} />
+                  </details>
+                )}
+                {initial.notes && (
+                  <Checkbox
+                    label="Keep the warnings of the import"
+                    value={Boolean(panel.notes)}
+                    onChange={(keep) => set({ notes: keep ? initial.notes : undefined })}
+                  />
+                )}
+              </div>
+            </>
+          )}
+        </div>
       </Form>
     </Dialog>
   );
 }
+
+/** The browser cannot point at an invalid input that is folded away. */
+const unfold = ({ target }: Event) => (target as Element).closest("details")?.setAttribute("open", "");
 
 function Queries({ panel, database, set: setPanel, onRun }: { panel: Panel; database: string; set: Setter<Panel>; onRun: () => void }) {
   const { queries = [] } = panel;
@@ -169,19 +196,28 @@ function Queries({ panel, database, set: setPanel, onRun }: { panel: Panel; data
 
 const listOf = (text: string | undefined) => text?.split(",").flatMap((item) => item.trim() || []);
 
+function MainOptions({ panel, set }: { panel: Panel; set: Setter<Panel> }) {
+  const { type } = panel;
+  return (
+    <div class="fields narrow">
+      {type === "timeseries" && (
+        <Select label="Draw as" value={panel.bars ? "bars" : undefined} options={drawings} onChange={(bars) => set({ bars: bars && true })} />
+      )}
+      {type !== "timeseries" && type !== "heatmap" && (
+        <Select label="Value" value={panel.reduce} options={reductions as [Reduction, string][]} onChange={(reduce) => set({ reduce })} />
+      )}
+      <UnitInputs options={panel} unset="From the metric name" set={set} />
+    </div>
+  );
+}
+
 function Options({ panel, set }: { panel: Panel; set: Setter<Panel> }) {
   const { type } = panel;
   return (
     <div class="fields narrow">
-      <UnitInputs options={panel} unset="From the metric name" set={set} />
       <NumberInput label="Width" min={1} max={columns} value={widthOf(panel)} onChange={(width) => set({ width })} />
       <NumberInput label="Height" min={minHeight} max={maxHeight} value={heightOf(panel)} onChange={(height) => set({ height })} />
-      {type !== "timeseries" && type !== "heatmap" && (
-        <>
-          <Select label="Value" value={panel.reduce} options={reductions as [Reduction, string][]} onChange={(reduce) => set({ reduce })} />
-          <TextInput label="If missing" value={panel.noValue} onChange={(noValue) => set({ noValue })} />
-        </>
-      )}
+      {type !== "timeseries" && type !== "heatmap" && <TextInput label="If missing" value={panel.noValue} onChange={(noValue) => set({ noValue })} />}
       {(type === "timeseries" || type === "gauge" || type === "bargauge") && <LimitInputs options={panel} set={set} />}
       {type === "stat" && <Checkbox label="Name only" value={panel.nameOnly} onChange={(nameOnly) => set({ nameOnly })} />}
       {type === "timeseries" && (

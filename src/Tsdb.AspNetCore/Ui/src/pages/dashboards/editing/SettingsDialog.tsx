@@ -50,7 +50,7 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
     setRemovals(removals + 1);
   };
   return (
-    <Dialog title="Dashboard settings" onClose={onClose}>
+    <Dialog title="Dashboard settings" hasChanges={settings !== dashboard || periodText !== formatPeriod(periodOf(dashboard), utc)} onClose={onClose}>
       <Form action="Apply" onSubmit={apply}>
         <div class="fields">
           <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />

@@ -1,7 +1,7 @@
 import type { Panel } from "../../../api/dashboards";
 import type { Scope } from "../../../dashboards/loading";
 import { panelStatements } from "../../../dashboards/statementsOf";
-import { LanguageSelect, NumberInput, Select, TextInput } from "./inputs";
+import { NumberInput, Select, TextInput } from "./inputs";
 
 /** The options of a panel that determine its requests. */
 export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope; set: (changes: Partial<Panel>) => void }) {
@@ -10,7 +10,6 @@ export function SourceFields({ panel, scope, set }: { panel: Panel; scope: Scope
   const hasDatabase = panel.database || panelStatements(panel).length > 0;
   return (
     <div class="fields">
-      {hasQueries && <LanguageSelect unset="PromQL or InfluxQL" value={panel.language} onChange={(language) => set({ language })} />}
       {names.length > 0 && (
         <Select label="Repeat for each" value={panel.repeat} options={[["", "No repeat"], ...names]} onChange={(repeat) => set({ repeat })} />
       )}

@@ -95,6 +95,7 @@ export const ValueLists = ({ options, set }: { options: ValueOptions; set: Sette
 );
 
 const stackings = Object.entries({ "": "As the panel", true: "Stacked", false: "Not stacked" });
+const drawings = Object.entries({ "": "As the panel", false: "Lines", true: "Bars" });
 const axes = Object.entries({ "": "By unit", left: "Left", right: "Right" }) as ["left", string][];
 
 export function Overrides({ panel, set }: { panel: Panel; set: Setter<Panel> }) {
@@ -118,6 +119,12 @@ export function Overrides({ panel, set }: { panel: Panel; set: Setter<Panel> }) 
                 value={override.stack?.toString()}
                 options={stackings}
                 onChange={(stack) => set({ stack: stack ? stack === "true" : undefined })}
+              />
+              <Select
+                label="Draw as"
+                value={override.bars?.toString()}
+                options={drawings}
+                onChange={(bars) => set({ bars: bars ? bars === "true" : undefined })}
               />
               <Checkbox label="Negative" value={override.negative} onChange={(negative) => set({ negative })} />
             </>

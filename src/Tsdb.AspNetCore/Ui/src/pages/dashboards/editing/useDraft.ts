@@ -1,18 +1,38 @@
 import { signal } from "@preact/signals";
-import type { SavedDashboard } from "../../../api/dashboards";
+import type { Dashboard, SavedDashboard } from "../../../api/dashboards";
 import { tenant } from "../../../state/url";
 
-/** Unsaved edits, each with the version that it started from. They outlive a visit to another page. */
-const drafts = signal<Record<string, SavedDashboard | undefined>>({});
+/** A dashboard that is being edited. */
+export interface Draft {
+  /** The version that it started from. */
+  base: SavedDashboard;
+  dashboard: Dashboard;
+  /** The dashboard before each edit, oldest first. */
+  earlier: Dashboard[];
+  isSaving?: boolean;
+}
+
+/** They outlive a visit to another page. */
+const drafts = signal<Record<string, Draft | undefined>>({});
+
+export const hasChanges = (draft: Draft | undefined) => draft !== undefined && draft.dashboard !== draft.base.dashboard;
+
+export const edited = (draft: Draft, changes: Partial<Dashboard>): Draft => ({
+  ...draft,
+  dashboard: { ...draft.dashboard, ...changes },
+  earlier: [...draft.earlier, draft.dashboard],
+});
+
+export const undone = (draft: Draft): Draft => ({ ...draft, dashboard: draft.earlier.at(-1) ?? draft.dashboard, earlier: draft.earlier.slice(0, -1) });
 
 addEventListener("beforeunload", (event) => {
-  if (Object.values(drafts.value).some(Boolean)) event.preventDefault();
+  if (Object.values(drafts.value).some(hasChanges)) event.preventDefault();
 });
 
 /** The draft is defined while the dashboard is being edited. */
-export function useDraft({ id }: SavedDashboard): [SavedDashboard | undefined, (draft: SavedDashboard | undefined) => void] {
+export function useDraft({ id }: SavedDashboard): [Draft | undefined, (draft: Draft | undefined) => void] {
   const key = `${tenant.value}/${id}`;
-  const set = (draft: SavedDashboard | undefined) => {
+  const set = (draft: Draft | undefined) => {
     drafts.value = { ...drafts.value, [key]: draft };
   };
   return [drafts.value[key], set];

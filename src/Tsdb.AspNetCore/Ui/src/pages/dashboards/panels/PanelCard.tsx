@@ -2,15 +2,17 @@ import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Panel } from "../../../api/dashboards";
 import { columns, heightOf, widthOf } from "../../../dashboards/layout";
-import { loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
+import { isOutage, loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
 import { invalidPatterns } from "../../../dashboards/overrides";
 import { panelStep } from "../../../dashboards/steps";
 import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
 import { hasRows } from "../../../influxql/rows";
 import { maxLines } from "../../../series/lines";
 import { isWide } from "../../../state/preferences";
-import { navigate } from "../../../state/url";
+import { navigate, utc } from "../../../state/url";
 import { maxQueries, newQueryView } from "../../../state/view";
+import { second } from "../../../text/duration";
+import { formatTime } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
 import { useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
@@ -42,7 +44,13 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const { bindings, live, round } = scope;
   const step = panelStep(panel, scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns : innerWidth);
   const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step]);
-  const { data: last, error } = useRequest((signal) => loadPanel(request, signal), [JSON.stringify(request), live, round], { every: live });
+  const key = JSON.stringify(request);
+  const load = async (signal: AbortSignal) => ({ ...(await loadPanel(request, signal)), key, round, loadedAt: Date.now() });
+  const { data: last, error } = useRequest(load, [key, live, round], { every: live });
+  const isLoading = !error && (last?.key !== key || last.round !== round);
+
+  // The last values are still of use during an outage, but only under the title that they belong to.
+  const isStale = last?.key === key && error && isOutage(error);
 
   // After a change of the panel's type, the values of one instant cannot be graphed while the range loads.
   const data = request.step && last?.grid.start === last?.grid.end ? undefined : last;
@@ -72,7 +80,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
     });
   };
   return (
-    <div class="card panel" aria-busy={!data && !error}>
+    <div class="card panel" aria-busy={isLoading}>
       <div class={widthOf(panel) < 4 ? "row tight panel-head narrow" : "row tight panel-head"}>
         {title ? (
           <h3 title={title}>
@@ -82,6 +90,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         {panel.description && panel.type !== "text" && <Note icon="info" title={`About ${title}`} texts={[interpolateText(panel.description, bindings)]} />}
         {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
         <span class="grow" />
+        {isLoading && data && <span class="muted panel-loading">Loading…</span>}
         {!tools && hasQueries && hasRoomForAlert && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
         {tools ?? (hasQueries && <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />)}
       </div>
@@ -90,8 +99,13 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
           <bdi>{notes.join(" ")}</bdi>
         </p>
       )}
-      <div class="panel-body">
-        {error ? (
+      {isStale && (
+        <p class="panel-notes" title={`Loaded at ${formatTime(last.loadedAt - (last.loadedAt % second), utc.value)}`}>
+          Stale: server unreachable
+        </p>
+      )}
+      <div class={isLoading || isStale ? "panel-body outdated" : "panel-body"}>
+        {error && !isStale ? (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: a long message scrolls
           <p class="panel-message failed" tabIndex={0}>
             <bdi>Error: {error.message}</bdi>

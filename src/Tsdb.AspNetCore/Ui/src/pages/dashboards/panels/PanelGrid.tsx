@@ -15,11 +15,15 @@ import { PanelCard } from "./PanelCard";
 interface Props {
   panels: Panel[];
   scope: Scope;
+  /** True while the scope is not that of the selected variables. */
+  isOutdated: boolean;
+  /** True during a save, which would not include further edits. */
+  isLocked?: boolean;
   /** Defined while the dashboard is being edited. */
   onChange?: (panels: Panel[]) => void;
 }
 
-export function PanelGrid({ panels, scope, onChange }: Props) {
+export function PanelGrid({ panels, scope, isOutdated, isLocked, onChange }: Props) {
   const [switched, setSwitched] = useState<unknown[]>([]);
   const [edited, setEdited] = useState<number>();
   const isCollapsed = ({ panel, key }: Copy) => Boolean(panel.collapsed) !== switched.includes(key);
@@ -77,7 +81,9 @@ export function PanelGrid({ panels, scope, onChange }: Props) {
           Panels are repeated for only the first {maxCopies} values of {name}. Select fewer.
         </Notice>
       ))}
-      <div class="panels">{visiblePanels(copies, isCollapsed).map(cell)}</div>
+      <div class={isOutdated ? "panels outdated" : "panels"} inert={isLocked}>
+        {visiblePanels(copies, isCollapsed).map(cell)}
+      </div>
       {onChange && edited !== undefined && (
         <PanelDialog panel={panels[edited]} scope={scope} onApply={(panel) => onChange(panels.with(edited, panel))} onClose={() => setEdited(undefined)} />
       )}

@@ -11,13 +11,16 @@ export const Name = ({ name }: { name: string }) => (
 export function StatPanel(props: BodyProps) {
   const readings = useReadings(props);
   const hasSeveral = readings.length > 1;
+  const shownOf = ({ name, text }: (typeof readings)[number]) => (props.panel.nameOnly ? name : text);
+  const length = Math.max(1, ...readings.map((reading) => shownOf(reading).length));
   return (
-    <div class={hasSeveral ? "stats several" : "stats"} tabIndex={hasSeveral ? 0 : undefined}>
-      {readings.map(({ id, name, isNamed, text, latest, style }) => {
-        const shown = props.panel.nameOnly ? name : text;
+    <div class={hasSeveral ? "stats several" : "stats"} style={{ "--length": length }} tabIndex={hasSeveral ? 0 : undefined}>
+      {readings.map((reading) => {
+        const { id, name, isNamed, latest, style } = reading;
+        const shown = shownOf(reading);
         return (
           <div key={id}>
-            <strong style={{ ...style, "--length": shown.length }} title={shown}>
+            <strong style={style} title={shown}>
               {shown}
             </strong>
             {isNamed && !props.panel.nameOnly && <Name name={name} />}
