@@ -11,6 +11,7 @@ namespace Tsdb.Ingest.Writing;
 internal static class InterruptedWrite
 {
     private static readonly ConditionalWeakTable<Exception, Note> Notes = [];
+    private static readonly ConditionalWeakTable<Exception, string> Losses = [];
 
     /// <summary>Returns an exception to throw in place of <paramref name="error"/>, or rethrows it if its type belongs to the caller or the runtime.</summary>
     /// <param name="error">The error. If it ended a part of this write, the values of that part are added.</param>
@@ -41,8 +42,16 @@ internal static class InterruptedWrite
         return described;
     }
 
-    /// <summary>Returns a message about an error, ending with what was written before it, if anything.</summary>
-    public static string Complete(string message, Exception error) => Notes.TryGetValue(error, out Note? note) ? note.After(message) : message;
+    /// <summary>Notes that an error ended a write which had begun to delete the rows that it replaces.</summary>
+    public static void NoteDeletion(Exception error) =>
+        Losses.AddOrUpdate(error, "The deletion of the rows to replace had begun, so rows are missing until you repeat the request.");
+
+    /// <summary>Returns a message about an error, ending with what was written and deleted before it, if anything.</summary>
+    public static string Complete(string message, Exception error)
+    {
+        message = Notes.TryGetValue(error, out Note? note) ? note.After(message) : message;
+        return Losses.TryGetValue(error, out string? loss) ? $"{message.TrimEnd('.')}. {loss}" : message;
+    }
 
     private sealed record Note(string Reason, long Values, bool IsExact)
     {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.IO.Pipelines;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
@@ -33,6 +34,7 @@ internal sealed class TableEndpoints(
     private const string PreviewMeasurement = "preview";
     private const string DryRun = "dry_run";
     private const string Replace = "replace";
+    private const string ReplaceAtMost = "replace_at_most";
     private const string IfEmpty = "if_empty";
 
     private static readonly DocumentedBody Body = new(
@@ -55,6 +57,7 @@ internal sealed class TableEndpoints(
         new(SourceOptions.RowsParameter, "The path of the JSON member with the rows, where several could have them."),
         new(DryRun, "true checks the whole body and returns the report, but changes nothing."),
         new(Replace, "true first deletes the stored rows with these tags in this time range, and those of earlier imports of this file. Needs admin."),
+        new(ReplaceAtMost, "With replace, returns 409 and changes nothing if there are more such rows, as when some have arrived since a dry run."),
         new(IfEmpty, "true returns 409 and writes nothing if there are such rows."),
         .. ImportEndpoints.NotationParameters,
         .. WriteParameters.Documented,
@@ -158,30 +161,59 @@ internal sealed class TableEndpoints(
         }
     }
 
+    private static long? ReadMaxReplacedRows(RequestParameters parameters) => parameters.Find(ReplaceAtMost) switch
+    {
+        null => null,
+        string text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long rows) => rows,
+        string text => throw RequestException.InvalidParameter(ReplaceAtMost, $"expected a number of rows, got \"{text}\""),
+    };
+
+    private static string DescribeConflict(TablePlan plan, TableMode mode) => (plan.Stored, mode.Replaces) switch
+    {
+        (null, _) => $"The stored rows cannot be compared ({(mode.Replaces ? ReplaceAtMost : IfEmpty)})",
+        (_, true) => $"The table has {plan.Stored.Rows} rows in their place, more than {mode.MaxReplacedRows} ({ReplaceAtMost})",
+        _ => $"The table has rows in their place ({IfEmpty})",
+    };
+
     private Task ReceiveAsync(HttpContext context, bool isPreview)
     {
         var parameters = RequestParameters.Of(context);
-        var mode = new TableMode(isPreview || parameters.Flag(DryRun), parameters.Flag(Replace), parameters.Flag(IfEmpty));
+        var mode = new TableMode(isPreview || parameters.Flag(DryRun), parameters.Flag(Replace), parameters.Flag(IfEmpty), ReadMaxReplacedRows(parameters));
         if (mode is not { Replaces: true, IsDryRun: false })
         {
             return ImportAsync(context, mode, isPreview);
         }
 
-        return audit.ServeAsync(context, _ =>
-        {
-            guard.Check(context, AccessRights.Admin, $"The parameter {Replace} deletes rows, and so requires");
-            return ImportAsync(context, mode, isPreview);
-        });
+        return audit.ServeAsync(context, _ => ReplaceAsync(context, mode));
     }
 
-    private async Task ImportAsync(HttpContext context, TableMode mode, bool isPreview)
+    private async Task ReplaceAsync(HttpContext context, TableMode mode)
+    {
+        guard.Check(context, AccessRights.Admin, $"The parameter {Replace} deletes rows, and so requires");
+        bool hasDeleted = false;
+        try
+        {
+            await ImportAsync(context, mode, isPreview: false, onDelete: () => hasDeleted = true);
+        }
+        catch (Exception error) when (hasDeleted)
+        {
+            InterruptedWrite.NoteDeletion(error);
+            throw;
+        }
+    }
+
+    private async Task ImportAsync(HttpContext context, TableMode mode, bool isPreview, Action? onDelete = null)
     {
         OpenDatabase open = host.For(context).Open;
         TableRequest request = await ReadAsync(context, open, isPreview);
         var table = new ImportedTable(open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement)
         {
             MayRead = access.RightsOf(context).HasFlag(AccessRights.Read),
-            OnDelete = (range, condition) => AuditLog.AddDeletion(context, range, condition),
+            OnDelete = (range, condition) =>
+            {
+                AuditLog.AddDeletion(context, range, condition);
+                onDelete?.Invoke();
+            },
         };
         using Spool body = await ReadBodyAsync(context, request, CreateScratch);
         using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };
@@ -192,8 +224,7 @@ internal sealed class TableEndpoints(
         if (plan is { Rows: not null, IsReady: false } && !mode.IsDryRun)
         {
             context.Response.StatusCode = StatusCodes.Status409Conflict;
-            string reason = plan.Stored is null ? "The stored rows cannot be compared" : "The table has rows in their place";
-            report = report with { Status = "error", ErrorType = "conflict", Error = $"{reason} ({IfEmpty}). Nothing was written." };
+            report = report with { Status = "error", ErrorType = "conflict", Error = $"{DescribeConflict(plan, mode)}. Nothing was written." };
         }
         else if (!isPreview && report.DescribeFailure(plan.Suggestions) is { } failure)
         {

@@ -54,6 +54,9 @@ internal sealed record TableReport(
 {
     private const int ExampleRows = 10;
 
+    [Description("Those of the rows that are stored as one row with an earlier one of the same tags and time; absent if none, or unknown.")]
+    public long? MergedRows { get; init; }
+
     [Description("What the table held in the place of the rows; absent if that was not compared.")]
     public TableReportOverlap? Stored { get; init; }
 
@@ -80,6 +83,7 @@ internal sealed record TableReport(
             plan.Mapping?.ToParameters() ?? [],
             plan.Mapping is null ? [] : [.. ColumnsOf(plan.Mapping)])
         {
+            MergedRows = written?.RefusedLines is null or 0 && outcome?.Placer.MergedRows is > 0 and long merged ? merged : null,
             Stored = plan.Stored is { } stored && InMilliseconds(stored.Range) is var (firstMs, lastMs)
                 ? new TableReportOverlap(stored.Rows, firstMs, lastMs, stored.ChangedValues, stored.IsExact)
                 : null,

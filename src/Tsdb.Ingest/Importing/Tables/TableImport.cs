@@ -138,11 +138,12 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 $"was changed. Line {rows.Outcome.Errors[0].Line}: {rows.Outcome.Errors[0].Reason}.");
         }
 
-        bool mayHaveRows = replaced.Own is not null && plan.Stored?.Rows != 0;
-        if (mode.IsDryRun || (mode is { RequiresEmpty: true, Replaces: false } && mayHaveRows))
+        if (mode.IsDryRun || !mode.Allows(replaced.Own is null ? 0 : plan.Stored?.Rows))
         {
             return plan;
         }
+
+        cancellationToken.ThrowIfCancellationRequested();
 
         // The earlier imports are forgotten only after their rows are gone, so this can be repeated after a crash at any point.
         foreach (RowSelection selection in mode.Replaces ? replaced.Selections : [])

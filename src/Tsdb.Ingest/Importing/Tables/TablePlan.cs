@@ -9,7 +9,12 @@ namespace Tsdb.Ingest.Importing.Tables;
 /// <param name="IsDryRun">True to change nothing.</param>
 /// <param name="Replaces">True to delete the stored rows in their place first.</param>
 /// <param name="RequiresEmpty">True to change nothing unless there are known to be none.</param>
-internal sealed record TableMode(bool IsDryRun = false, bool Replaces = false, bool RequiresEmpty = false);
+/// <param name="MaxReplacedRows">The most rows that replacing may delete, or else nothing is changed; null for any number.</param>
+internal sealed record TableMode(bool IsDryRun = false, bool Replaces = false, bool RequiresEmpty = false, long? MaxReplacedRows = null)
+{
+    /// <summary>Returns true if the import may go on, given the stored rows in its place; null if they are unknown.</summary>
+    public bool Allows(long? storedRows) => Replaces ? MaxReplacedRows is null || storedRows <= MaxReplacedRows : !RequiresEmpty || storedRows == 0;
+}
 
 /// <summary>What an import has found before it writes: questions, or else checked rows.</summary>
 /// <param name="Mapping">Null if not even the rows were found.</param>

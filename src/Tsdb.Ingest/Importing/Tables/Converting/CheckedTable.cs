@@ -54,7 +54,7 @@ internal sealed class CheckedTable : IDisposable
 
     /// <summary>Returns the lines. Each batch is valid until the next is taken.</summary>
     public IAsyncEnumerable<LineBatch> ReadLinesAsync(CancellationToken cancellationToken) =>
-        _lines is null ? ConvertAsync(CreateConverter(onValue: null), cancellationToken) : ReadSpooled(_lines.Bytes).ToAsyncEnumerable();
+        _lines is null ? ConvertAsync(CreateConverter(onValue: null), cancellationToken) : ReadSpooled(_lines.Bytes, cancellationToken).ToAsyncEnumerable();
 
     /// <summary>Converts the rows again, and shows their values to a visitor before each batch is returned.</summary>
     public IAsyncEnumerable<LineBatch> VisitAsync(ValueVisitor onValue, CancellationToken cancellationToken) =>
@@ -66,11 +66,12 @@ internal sealed class CheckedTable : IDisposable
         _lines = null;
     }
 
-    private static IEnumerable<LineBatch> ReadSpooled(Stream spooled)
+    private static IEnumerable<LineBatch> ReadSpooled(Stream spooled, CancellationToken cancellationToken)
     {
         var batch = new LineBatch();
         for (spooled.Position = 0; spooled.Position < spooled.Length;)
         {
+            cancellationToken.ThrowIfCancellationRequested(); // a writer that never has to wait does not notice it
             batch.ReadFrom(spooled);
             yield return batch;
         }
@@ -132,6 +133,7 @@ internal sealed class CheckedTable : IDisposable
         {
             if (batch.IsFull)
             {
+                cancellationToken.ThrowIfCancellationRequested();
                 yield return batch;
                 batch.Clear();
             }

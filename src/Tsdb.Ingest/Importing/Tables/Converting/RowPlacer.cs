@@ -13,6 +13,9 @@ internal sealed class RowPlacer(RecentPoints points, bool overwrites)
     /// <summary>Those that had its values too.</summary>
     public long IdenticalRows { get; private set; }
 
+    /// <summary>The rows that stay at the tags and time of an earlier row, and so are stored as one with it.</summary>
+    public long MergedRows { get; private set; }
+
     /// <summary>The rows that may equal a forgotten one.</summary>
     public long UncertainRows { get; private set; }
 
@@ -35,6 +38,7 @@ internal sealed class RowPlacer(RecentPoints points, bool overwrites)
             return points.Take(tags, timeNs, row);
         }
 
+        MergedRows += earlier == default ? 0 : 1;
         points.Set(tags, timeNs, row with { Fields = earlier.Fields | row.Fields });
         return timeNs;
     }
