@@ -39,7 +39,7 @@ internal static class TokenChanges
     }
 
     /// <summary>Revokes a token.</summary>
-    /// <exception cref="RequestException">It is the last stored token, or the last that can always create others.</exception>
+    /// <exception cref="RequestException">It is the last stored token, or the last that can always create others, by the API or in the web UI.</exception>
     public static Registry Revoke(this Registry registry, AccessToken token, IReadOnlyList<AccessToken> staticTokens)
     {
         Registry rest = registry with { Tokens = registry.Tokens.Remove(token.Hash) };
@@ -48,7 +48,17 @@ internal static class TokenChanges
             throw new RequestException(StatusCodes.Status409Conflict, $"{token.Name} is the last stored token: create another before revoking it.");
         }
 
-        return rest.Tokens.Values.Concat(staticTokens).Any(other => other.IsPermanentAdmin) ? rest : throw new RequestException(
-            StatusCodes.Status409Conflict, $"{token.Name} is the last non-expiring admin token for all tenants: create another before revoking it.");
+        AccessToken[] admins = [.. rest.Tokens.Values.Concat(staticTokens).Where(other => other.IsPermanentAdmin)];
+        if (admins is [])
+        {
+            throw new RequestException(
+                StatusCodes.Status409Conflict, $"{token.Name} is the last non-expiring admin token for all tenants: create another before revoking it.");
+        }
+
+        return !CanSignInAsAdmin(token) || admins.Any(CanSignInAsAdmin) ? rest : throw new RequestException(
+            StatusCodes.Status409Conflict,
+            $"{token.Name} is the last non-expiring admin token that may read, as the web UI requires: create another before revoking it.");
+
+        static bool CanSignInAsAdmin(AccessToken one) => one.IsPermanentAdmin && one.Rights.HasFlag(AccessRights.Read);
     }
 }
