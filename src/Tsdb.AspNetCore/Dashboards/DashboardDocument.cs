@@ -56,7 +56,9 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
         }
         catch (JsonException error)
         {
-            string reason = Internals().Replace(error.Message, "").Replace(".NET member contained in type", "member of", StringComparison.Ordinal);
+            string reason = utf8.Span.Trim(" \t\r\n"u8).IsEmpty
+                ? "The text is empty. Expected the JSON of a dashboard."
+                : Internals().Replace(error.Message, "").Replace(".NET member contained in type", "member of", StringComparison.Ordinal);
             string path = error.Path is { Length: > 2 } ? $" ({error.Path[2..]})" : "";
             throw new DashboardException($"line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}{path}: {reason}");
         }

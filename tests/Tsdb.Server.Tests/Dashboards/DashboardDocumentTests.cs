@@ -45,7 +45,7 @@ public sealed class DashboardDocumentTests
     [TestCase(Stat + "'mappings': [{'value': '1', 'to': 2}]}]}", "panels[0].mappings[0] must have either a value or a range")]
     [TestCase(Stat + "'overrides': [{'color': 'url(x)'}]}]}", "panels[0].overrides[0].color must be #rrggbb or one of")]
     [TestCase(Stat + "'overrides': [{'query': 'B'}]}]}", "panels[0].overrides[0].query names no query")]
-    [TestCase("", "line 1, column 1: ")]
+    [TestCase("", "line 1, column 1: The text is empty.")]
     [TestCase("[]", "This is not a dashboard")]
     [TestCase("{'title': 'a', 'panels': []}", "This is not a dashboard")]
     [TestCase("{'spec': {'elements': {}}}", "Grafana's V2 model")]
