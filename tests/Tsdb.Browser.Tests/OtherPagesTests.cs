@@ -113,7 +113,8 @@ public sealed class OtherPagesTests : WebPageTest
         await ExpectTextAsync("No metrics yet.");
         await Field("Tenant").SelectOptionAsync("shop");
         await Expect(Page.Locator(".example")).ToContainTextAsync("orders");
-        await NavigateAsync("?page=server&tab=tokens");
+        await Link("Server").ClickAsync();
+        await Link("Tokens").ClickAsync();
         string adminSecret = await CreateFirstTokenAsync("boss", directory["data/BOOTSTRAP_SECRET"]);
         string tenantSecret = await CreateTokenAsync("clerk", "shop");
         await CheckAppearanceAsync("tokens");
@@ -137,10 +138,11 @@ public sealed class OtherPagesTests : WebPageTest
             await ExpectTextAsync(text);
         }
 
-        await NavigateAsync("?page=server&tab=tokens");
         await Button("Sign out").ClickAsync();
         await Field("Stay signed in on this device").CheckAsync();
         await SignInAsync(adminSecret);
+        await Link("Server").ClickAsync();
+        await Link("Tokens").ClickAsync();
         await Rows.Filter(new() { HasText = "clerk" }).GetByText("Revoke").ClickAsync();
         await Dialog.Locator("[type=submit]").ClickAsync();
         await Expect(Rows).ToHaveCountAsync(1);

@@ -103,6 +103,50 @@ public sealed class UploadTests : WebPageTest
     }
 
     [Test]
+    public async Task Replacement_OfRowsThatGrewOrInterrupted_DeletesNoMoreThanCountedAndSaysWhatIsLeft()
+    {
+        const string file = "time,v\n2024-04-03 10:00,1\n2024-04-03 10:00,2\n2024-04-03 12:00,3\n";
+        ExpectConsoleErrors("status of 409", "ERR_FAILED");
+        await OpenAsync($"{_address}?page=upload", new() { TimezoneId = "Asia/Tokyo" });
+        await ChooseAsync("tank.csv", file);
+        await Button("Asia/Tokyo").ClickAsync();
+        await Page.Locator("summary").ClickAsync();
+        await Page.GetByLabel("Rows with equal tags and time").SelectOptionAsync("overwrite");
+        await Button("Import").ClickAsync();
+        await ExpectTextAsync("Stored 2 rows");
+        await ExpectRowsAsync(2);
+
+        await ChooseAsync("tank.csv", file);
+        await Expect(Page.Locator("summary")).ToHaveTextAsync("File format Asia/Tokyo");
+        await Button("Import").ClickAsync();
+        await Expect(Button("Replace 2 rows")).ToBeVisibleAsync();
+        (await _server.Client.PostAsync("/tsdb/write?db=home&precision=s", new StringContent("tank v=9 1712109600"))).EnsureSuccessStatusCode();
+        await Button("Replace 2 rows").ClickAsync();
+        await ExpectTextAsync("nothing was replaced");
+        await ExpectRowsAsync(3);
+
+        // The server stops when it has deleted the rows, and written one of the file's.
+        await Page.RouteAsync("**/import/table?*replace=true*", InterruptAsync, new() { Times = 1 });
+        await Button("Replace 3 rows").ClickAsync();
+        await ExpectTextAsync("It first deletes the 3 rows");
+        await ExpectTextAsync("tank now holds 1 row from");
+        await CheckAppearanceAsync("upload-interrupted");
+        await Button("Import again").ClickAsync();
+        await Button("Replace 1 row").ClickAsync();
+        await ExpectTextAsync("Stored 3 rows");
+        await ExpectRowsAsync(3);
+
+        async Task ExpectRowsAsync(int rows) => Assert.That(await QueryAsync("SELECT count(v) FROM tank"), Does.Contain($",{rows}]"));
+
+        async Task InterruptAsync(IRoute route)
+        {
+            using var deletion = new FormUrlEncodedContent([new("q", "DELETE FROM tank WHERE time > '2024-04-03T01:30:00Z'")]);
+            await _server.Client.PostAsync("/tsdb/query?db=home", deletion);
+            await route.AbortAsync();
+        }
+    }
+
+    [Test]
     public async Task Workbook_BrowsedExportedAndDeleted_ShowsWhatIsThere()
     {
         IEnumerable<string> rows =
@@ -155,6 +199,7 @@ public sealed class UploadTests : WebPageTest
     [Test]
     public async Task LargeFile_CanceledAndImportedAgain_ShowsProgressAndStoresEachRowOnce()
     {
+        ExpectConsoleErrors("/api/v3/query_sql"); // counts a table that does not exist
         int rows = TestSize.Of(quick: 50_000, full: 10_000_000); // 5 MB, which is more than a preview, or 1 GB
         string place = new('x', 70);
         IEnumerable<string> lines = Enumerable.Range(0, rows).Select(i => $"{DateTime.UnixEpoch.AddYears(54).AddSeconds(i / 10):s}Z,s{i % 10},{place},{i}.5");
@@ -173,6 +218,7 @@ public sealed class UploadTests : WebPageTest
         await CheckAppearanceAsync("upload-progress");
         await Button("Cancel").ClickAsync();
         await ExpectTextAsync("Import canceled");
+        await ExpectTextAsync("The table large now holds 0 rows.");
 
         await LimitUploadAsync(bytesPerSecond: -1);
         await Button("Back to preview").ClickAsync();

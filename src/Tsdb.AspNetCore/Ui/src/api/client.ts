@@ -1,7 +1,7 @@
 import { isApplication } from "../state/host";
+import { endSession, signInRequest, token, user } from "../state/session";
 import { tenant } from "../state/url";
 import { second } from "../text/duration";
-import { setToken, signInRequest, token } from "./token";
 
 export type Parameters = Record<string, string | number | string[] | undefined>;
 
@@ -62,7 +62,7 @@ export async function send(
 export async function rejection(response: Response, secret: string | undefined): Promise<ApiError> {
   const error = await toApiError(response);
   if (requestsToken(response) && secret === token.peek()) {
-    if (secret) setToken(undefined);
+    if (user.peek()) endSession();
     if (secret || !signInRequest.peek()) signInRequest.value = { reason: secret && error.message };
   }
   return error;

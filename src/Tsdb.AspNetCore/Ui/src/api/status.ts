@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { replaceView, tenant } from "../state/url";
+import { confirmUser, endSession, hasEnded, reload, setToken, token } from "../state/session";
+import { claimEntry, defaultTenant, replaceView, tenant } from "../state/url";
 import { get, getEnvelope, send } from "./client";
-import { setToken, token } from "./token";
 
 export interface Access {
   name: string | null;
@@ -73,32 +73,34 @@ export const access = signal<Access | undefined>(undefined);
 export const isAdmin = () => access.value?.allow.includes("admin") === true;
 
 export async function readAccess(signal?: AbortSignal) {
-  access.value = await get<Access>("status/access", signal);
+  const read = await get<Access>("status/access", signal);
+  if (!hasEnded.value) confirmUser(read.name);
+  if (hasEnded.value) return;
+  claimEntry();
+  access.value = read;
+  if (tenant.value) return;
+  defaultTenant.value = read.tenant;
 
   // A user with several tenants must select one.
-  const { tenant: first, tenants } = access.value;
-  if (!tenant.value && first !== "default" && tenants.length > 1) replaceView({ tenant: first });
+  if (read.tenant !== "default" && read.tenants.length > 1) replaceView({ tenant: read.tenant });
 }
 
-export const hasSignedOut = signal(false);
-
-/** Keeps the token if the server accepts it for reading. */
+/** Keeps the token if the server accepts it for reading. Returns false if it would not outlast a page load. */
 export async function signIn(secret: string, isLasting: boolean) {
   if (!/^[!-~]+$/.test(secret)) throw new Error("A token consists of ASCII characters, without spaces.");
   await send("GET", "api/v1/status/access", {}, undefined, secret);
-  setToken(secret, isLasting);
+  return setToken(secret, isLasting);
 }
 
 export async function signOut() {
   if (token.value) {
-    setToken(undefined);
-    return location.reload();
+    endSession();
+    return reload();
   }
 
   // Clears the page instead of reloading it, which would make the identity provider sign the same user in again.
   await send("POST", "logout");
-  replaceView({ queries: [""] });
-  hasSignedOut.value = true;
+  endSession();
 }
 
 export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status/active_queries", signal);

@@ -1,5 +1,5 @@
+import { token } from "../state/session";
 import { ApiError, rejection, requestHeaders, send, serverUrl } from "./client";
-import { token } from "./token";
 
 export type Role = "time" | "tag" | "field" | "float" | "integer" | "unsigned" | "boolean" | "string" | "ignore";
 
@@ -39,6 +39,8 @@ export interface TableReport {
   options: Record<string, string | undefined>;
   questions: Question[];
   rows: number;
+  /** Those of `rows` that are stored as one row with an earlier one. */
+  mergedRows?: number;
   rejectedRows: number;
   errors: { line: number; text: string; reason: string }[];
   minTimeMs?: number;

@@ -1,25 +1,34 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
-import { hasSignedOut, readAccess } from "../api/status";
-import { signInRequest } from "../api/token";
+import { readAccess } from "../api/status";
 import { fieldToFocus } from "../pages/query/model/drafts";
 import { stop } from "../pages/query/model/runner";
+import { hasEnded, signInRequest } from "../state/session";
 import { navigate, view } from "../state/url";
 import { retryUntilSuccess, useRequest } from "../widgets/hooks";
 import { ErrorNotice } from "../widgets/Notice";
 import { Header } from "./Header";
 import { routes } from "./routes";
 import { ShortcutHelp } from "./ShortcutHelp";
-import { SignIn } from "./SignIn";
+import { SignedOut, SignIn } from "./SignIn";
 
-export const App = () => (signInRequest.value ? <SignIn {...signInRequest.value} /> : <Pages />);
+export function App() {
+  if (signInRequest.value) return <SignIn {...signInRequest.value} />;
+  return hasEnded.value ? <SignedOut /> : <Pages />;
+}
 
 function Pages() {
   const { page, tenant, queries } = view.value;
   const { title, Page } = routes[page];
   const [showsShortcuts, setShowsShortcuts] = useState(false);
   const [renderError, resetRenderError] = useErrorBoundary((error) => reportError(error));
-  const { error } = useRequest(readAccess, [tenant], retryUntilSuccess);
+  const { error, reload: checkAccess } = useRequest(readAccess, [tenant], retryUntilSuccess);
 
+  // While the tab was hidden, the token may have expired, or another user may have signed in.
+  useEffect(() => {
+    const handleVisibility = () => document.hidden || checkAccess();
+    document.addEventListener("visibilitychange", handleVisibility);
+    return () => document.removeEventListener("visibilitychange", handleVisibility);
+  }, []);
   useEffect(() => {
     document.title = `${(page === "query" && queries[0]) || title} · TsdbServer`;
     return resetRenderError;
@@ -40,13 +49,6 @@ function Pages() {
     return () => removeEventListener("keydown", handleKeyDown);
   }, []);
 
-  if (hasSignedOut.value)
-    return (
-      <main class="empty">
-        <h1>Signed out</h1>
-        <a href="login">Sign in</a>
-      </main>
-    );
   return (
     <>
       <Header onShowShortcuts={() => setShowsShortcuts(true)} />

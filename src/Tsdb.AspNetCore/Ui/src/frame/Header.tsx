@@ -1,9 +1,9 @@
 import { access, signOut } from "../api/status";
-import { signInRequest, token } from "../api/token";
 import icon from "../icon.svg";
 import { sidebarIsOpen } from "../pages/query/controls/Sidebar";
 import { isApplication } from "../state/host";
 import { fitsFullHeader, isDark, isWide, switchTheme } from "../state/preferences";
+import { mayChangeUser, signInRequest, token } from "../state/session";
 import { navigate, replaceView, view } from "../state/url";
 import { newQueryView, offeredPages } from "../state/view";
 import { zoneName } from "../text/time";
@@ -85,19 +85,26 @@ function Identity() {
     ) : null;
   const { name, tenant, tenants, signedIn, canSignIn, acceptsTokens } = access.value;
   const choices = [...new Set([...tenants, selected || tenant])];
+  const selectTenant = (select: HTMLSelectElement) => {
+    navigate({ tenant: select.value });
+    select.value = selected || tenant; // the user may choose to stay with unsaved work
+  };
+  const leave = () => {
+    if (mayChangeUser()) signOut().catch((error) => alert(`Sign-out failed: ${error.message}`));
+  };
   return (
     <div class="row identity muted">
       {choices.length > 1 && (
         <label class="row">
-          Tenant
-          <select aria-label="Tenant" value={selected || tenant} onChange={(event) => navigate({ tenant: event.currentTarget.value, match: "", colors: [] })}>
+          <span>Tenant</span>
+          <select aria-label="Tenant" title="Tenant" value={selected || tenant} onChange={(event) => selectTenant(event.currentTarget)}>
             {choices.map((choice) => (
               <option key={choice}>{choice}</option>
             ))}
           </select>
         </label>
       )}
-      {name && <bdi>{name}</bdi>}
+      {name && <bdi title={name}>{name}</bdi>}
       {canSignIn && !name && <a href="login">Sign in</a>}
       {acceptsTokens && !canSignIn && !name && (
         <Button
@@ -110,7 +117,7 @@ function Identity() {
         </Button>
       )}
       {(signedIn || token.value) && (
-        <Button class="quiet" onClick={() => signOut().catch((error) => alert(`Sign-out failed: ${error.message}`))}>
+        <Button class="quiet" onClick={leave}>
           Sign out
         </Button>
       )}

@@ -1,17 +1,36 @@
 import { useEffect } from "preact/hooks";
 import { access, signIn } from "../api/status";
-import { signInRequest } from "../api/token";
 import icon from "../icon.svg";
 import { result, run } from "../pages/query/model/runner";
 import { isApplication } from "../state/host";
+import { hasEnded, mayChangeUser, reload, signInRequest } from "../state/session";
 import { Button } from "../widgets/Button";
 import { Form } from "../widgets/Form";
 import { Notice } from "../widgets/Notice";
 
-/** Returns to the page, without anything that was loaded with other credentials. */
+/** Returns to the page of an anonymous user. */
 function resume() {
+  if (hasEnded.value) return reload();
   access.value = result.value = signInRequest.value = undefined;
   run();
+}
+
+async function submit({ token, lasting }: Record<string, string>) {
+  if (!mayChangeUser()) return;
+  if (await signIn(token, lasting !== undefined)) reload();
+  else resume();
+}
+
+export function SignedOut() {
+  useEffect(() => {
+    document.title = "Signed out · TsdbServer";
+  }, []);
+  return (
+    <main class="empty">
+      <h1>Signed out</h1>
+      <a href={access.value?.canSignIn ? "login" : "./"}>Sign in</a>
+    </main>
+  );
 }
 
 export function SignIn({ reason }: { reason?: string }) {
@@ -30,7 +49,7 @@ export function SignIn({ reason }: { reason?: string }) {
           {reason}
         </Notice>
       )}
-      <Form action="Sign in" onSubmit={({ token, lasting }) => signIn(token, lasting !== undefined).then(resume)}>
+      <Form action="Sign in" onSubmit={submit}>
         <label class="field">
           Access token
           <input type="password" name="token" autocomplete="current-password" required />

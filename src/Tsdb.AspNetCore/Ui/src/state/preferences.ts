@@ -1,34 +1,39 @@
-import { computed, signal } from "@preact/signals";
+import { computed, effect, signal } from "@preact/signals";
+import { basePath, hasEnded, removeStored, tryStorage, user, userStorage } from "./session";
+import { defaultTenant, tenant } from "./url";
 
 const maxHistoryEntries = 100;
 
-/** A value kept in local storage, if available, and shared by all tabs. */
-function persisted<T>(name: string, read: (stored: unknown) => T) {
-  const key = `tsdb.${name}`;
-  const load = () => {
-    try {
-      return read(JSON.parse(localStorage.getItem(key) ?? "null"));
-    } catch {
-      return read(null);
-    }
+/** A value kept in the browser's storage, if available. Local storage is shared by all tabs. */
+function persisted<T>(name: string, read: (stored: unknown) => T, suffix = () => "", storage = () => localStorage) {
+  const key = computed(() => `tsdb.${name}${suffix()}`);
+  const current = signal(read(null));
+  const load = (from: string) => {
+    current.value = read(tryStorage(() => JSON.parse(storage().getItem(from) ?? "null")));
   };
-  const current = signal(load());
-  addEventListener("storage", (event) => {
-    if (event.key === key) current.value = load();
-  });
+  key.subscribe(load);
+  addEventListener("storage", (event) => event.key === key.value && load(key.value));
   return {
     get value() {
       return current.value;
     },
     set(value: T) {
       current.value = value;
-      try {
-        localStorage.setItem(key, JSON.stringify(value));
-      } catch {
-        // Local storage is blocked or full: the value lasts until the page is unloaded.
-      }
+      tryStorage(() => storage().setItem(key.value, JSON.stringify(value)));
     },
   };
+}
+
+/** A value that belongs to the user and the tenant. The end of a session removes it for all tenants, and also the anonymous one, which may be the user's. */
+function owned<T>(name: string, read: (stored: unknown) => T) {
+  effect(() => {
+    if (hasEnded.value) removeStored((key) => key === `tsdb.${name}` || key.startsWith(`tsdb.${name}${basePath}:`));
+  });
+  const suffix = () => {
+    const selected = tenant.value || defaultTenant.value;
+    return user.value || selected !== "default" ? `${basePath}:${user.value}:${selected}` : "";
+  };
+  return persisted(name, read, suffix, userStorage);
 }
 
 function media(query: string) {
@@ -50,8 +55,8 @@ export const isPhone = media("(max-width: 600px)");
 export const isTouch = media("(pointer: coarse)");
 export const isDark = computed(() => darkOverride.value ?? systemIsDark.value);
 export const sidebarCollapsed = persisted("metricsFolded", (stored) => stored === true);
-const detectedHistory = { recent: persisted("history", strings), starred: persisted("starred", strings) };
-const sqlHistory = { recent: persisted("sqlHistory", strings), starred: persisted("sqlStarred", strings) };
+const detectedHistory = { recent: owned("history", strings), starred: owned("starred", strings) };
+const sqlHistory = { recent: owned("sqlHistory", strings), starred: owned("sqlStarred", strings) };
 
 /** SQL has its own history, because its text could be taken for InfluxQL. */
 export const historyOf = (isSql: boolean) => (isSql ? sqlHistory : detectedHistory);

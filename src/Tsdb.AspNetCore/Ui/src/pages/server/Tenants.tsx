@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { call, get } from "../../api/client";
 import { readAccess, type Tenant } from "../../api/status";
-import { replaceView, view } from "../../state/url";
+import { navigate, view } from "../../state/url";
 import { newQueryView } from "../../state/view";
 import { second } from "../../text/duration";
 import { formatBytes, formatCompact, formatSeconds } from "../../text/numbers";
@@ -120,8 +120,8 @@ function Deletion({ name, onDone }: { name: string; onDone: () => Promise<void> 
   const remove = async (fields: Record<string, string>) => {
     if (fields.name !== name) throw new Error(`The name does not match "${name}".`);
     await call("DELETE", path, { name });
-    if (view.value.tenant === name) replaceView({ tenant: "" });
-    await onDone();
+    if (view.value.tenant === name) navigate({ tenant: "", tab: "tenants" });
+    else await onDone();
   };
   return (
     <Form action="Delete tenant" isDangerous onSubmit={remove}>

@@ -1,8 +1,9 @@
 import { useState } from "preact/hooks";
 import { call, get, requestHeaders, send } from "../../api/client";
 import { access, readAccess } from "../../api/status";
-import { setToken } from "../../api/token";
+import { setToken } from "../../state/session";
 import { utc } from "../../state/url";
+import { formatDuration, parseDuration } from "../../text/duration";
 import { formatTime } from "../../text/time";
 import { Button } from "../../widgets/Button";
 import { Card, Snippet } from "../../widgets/Card";
@@ -90,12 +91,23 @@ async function createFirstToken(name: string, bootstrapSecret: string): Promise<
   return (await response.json()).data;
 }
 
+/** The server would take a number as seconds, and create a mistyped tenant. */
+async function createToken({ name = "", allow, expires, tenant = "" }: Record<string, string>): Promise<CreatedToken> {
+  if (!allow) throw new Error("Select at least one permission.");
+  const lifetime = /[a-z]/i.test(expires) ? parseDuration(expires) : undefined;
+  if (expires && !lifetime) throw new Error("Enter the expiry with a unit, such as 90d or 12h.");
+
+  await readAccess();
+  const tenants = tenant.split(/[\s,]+/).filter(Boolean);
+  const unknown = tenants.find((one) => one !== "*" && !access.value?.tenants.includes(one));
+  if (unknown) throw new Error(`The tenant "${unknown}" does not exist. Check its name, or create it under Tenants.`);
+  return call("POST", path, { name, allow, expires: lifetime && formatDuration(lifetime), tenant: tenant ? tenants.join() : undefined });
+}
+
 function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => void }) {
   const [newToken, setNewToken] = useState<CreatedToken>();
-  const create = async ({ name = "", allow, expires, tenant, bootstrapSecret = "" }: Record<string, string>) => {
-    const response = isFirst
-      ? await createFirstToken(name, bootstrapSecret)
-      : await call<CreatedToken>("POST", path, { name, allow, expires: expires || undefined, tenant: tenant?.replaceAll(" ", "") || undefined });
+  const create = async (fields: Record<string, string>) => {
+    const response = await (isFirst ? createFirstToken(fields.name, fields.bootstrapSecret) : createToken(fields));
     setNewToken(response);
 
     // Otherwise the sign-in form would replace the secret before the user could copy it.
@@ -104,13 +116,12 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
     await readAccess();
   };
   if (newToken) {
+    const lockedOut = newToken.withoutToken.filter((client) => !client.startsWith(`${navigator.userAgent} at `));
     return (
       <>
         <Snippet title="Token secret. Copy it now: it will not be shown again." text={newToken.secret} />
         <p class="muted">To use it in a browser, enter it in the sign-in form.</p>
-        {newToken.withoutToken.length > 0 && (
-          <Notice kind="warning">These clients connected without a token and now need one: {newToken.withoutToken.join("; ")}</Notice>
-        )}
+        {lockedOut.length > 0 && <Notice kind="warning">These clients connected without a token and now need one: {lockedOut.join("; ")}</Notice>}
       </>
     );
   }

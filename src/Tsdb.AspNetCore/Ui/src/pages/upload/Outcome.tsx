@@ -1,15 +1,15 @@
-import { ApiError } from "../../api/client";
 import { isAdmin } from "../../api/status";
 import type { Column } from "../../api/tables";
 import { newQueryView } from "../../state/view";
 import { formatBytes, pluralize } from "../../text/numbers";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
-import { ErrorNotice } from "../../widgets/Notice";
+import { Notice } from "../../widgets/Notice";
 import { submit } from "../query/model/drafts";
 import { describeRows, Findings } from "./Findings";
 import { graphOf } from "./graphOf";
-import { returnToPreview, startImport, type Transfer } from "./state";
+import { Interrupted } from "./Interrupted";
+import { returnToPreview, startAdding, startReplacing, type Transfer } from "./state";
 
 const Back = () => <Button onClick={returnToPreview}>Back to preview</Button>;
 
@@ -17,33 +17,22 @@ const Back = () => <Button onClick={returnToPreview}>Back to preview</Button>;
 export function Outcome({ transfer, totalBytes }: { transfer: Transfer; totalBytes: number }) {
   if (transfer.state === "done") return <Imported {...transfer} />;
   if (transfer.state === "overlapping") return <Overlapping {...transfer} />;
-  if (transfer.state === "sending")
-    return (
-      <Card title="Importing" actions={<Button onClick={transfer.cancel}>Cancel</Button>}>
-        <progress aria-label="Progress" max={totalBytes} value={transfer.sentBytes} />
-        <p class="muted">
-          {transfer.sentBytes < totalBytes ? `Sent ${formatBytes(transfer.sentBytes)} of ${formatBytes(totalBytes)}.` : "Checking and storing the rows."} Keep
-          this tab open.
-        </p>
-      </Card>
-    );
+  if (transfer.state === "interrupted") return <Interrupted {...transfer} />;
   return (
-    <Card title={transfer.state === "failed" ? "Import failed" : "Import canceled"} actions={<Back />}>
-      {transfer.state === "failed" && <ErrorNotice error={transfer.error} />}
-      {transfer.state === "failed" && transfer.error instanceof ApiError && transfer.error.status === 413 && (
-        <p>
-          Use <code>tsdb import</code> for a file of this size.
-        </p>
-      )}
-      <p role="status">Some rows may already be stored. Importing the file again with the same settings overwrites them.</p>
+    <Card title="Importing" actions={<Button onClick={transfer.cancel}>Cancel</Button>}>
+      <progress aria-label="Progress" max={totalBytes} value={transfer.sentBytes} />
+      <p class="muted">
+        {transfer.sentBytes < totalBytes ? `Sent ${formatBytes(transfer.sentBytes)} of ${formatBytes(totalBytes)}.` : "Checking and storing the rows."} Keep
+        this tab open.
+      </p>
     </Card>
   );
 }
 
-function Overlapping({ report, draft }: Extract<Transfer, { state: "overlapping" }>) {
+function Overlapping({ report, draft, hasGrown }: Extract<Transfer, { state: "overlapping" }>) {
   const { stored } = report;
   const atLeast = stored?.exact ? "" : "at least ";
-  const add = <Button onClick={() => startImport(draft, "add")}>Add the file</Button>;
+  const add = <Button onClick={() => startAdding(draft)}>Add the file</Button>;
   if (!stored)
     return (
       <Card title="The table may already have rows there" actions={<Back />}>
@@ -54,6 +43,7 @@ function Overlapping({ report, draft }: Extract<Transfer, { state: "overlapping"
     );
   return (
     <Card title="The table already has rows there" actions={<Back />}>
+      {hasGrown && <Notice kind="warning">More rows have arrived since they were counted, so nothing was replaced.</Notice>}
       <p role="status">
         Nothing is stored yet. The file has {describeRows(report)}. In their place, <code>{report.measurement}</code> holds {atLeast}
         {describeRows(stored)}.
@@ -63,8 +53,9 @@ function Overlapping({ report, draft }: Extract<Transfer, { state: "overlapping"
         {pluralize(stored.changedValues, "value")} with other ones. For another device's file, go back and choose another measurement.
       </p>
       <div class="row wrapping">
-        <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startImport(draft, "replace")}>
-          Replace {pluralize(stored.rows, "row")}
+        <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startReplacing(draft, report)}>
+          Replace {atLeast}
+          {pluralize(stored.rows, "row")}
         </Button>
         {add}
         {!isAdmin() && <p class="muted">Replacing needs the admin permission.</p>}
@@ -73,13 +64,14 @@ function Overlapping({ report, draft }: Extract<Transfer, { state: "overlapping"
   );
 }
 
-function Imported({ report, db, tenant }: Extract<Transfer, { state: "done" }>) {
-  const open = (field?: Column) => submit({ ...newQueryView, ...graphOf(report, field), db, tenant });
+function Imported({ report, db }: Extract<Transfer, { state: "done" }>) {
+  const open = (field?: Column) => submit({ ...newQueryView, ...graphOf(report, field), db });
   const fields = report.columns.filter(({ numeric }) => numeric);
   return (
     <Card title={report.rows ? "Imported" : "Nothing was imported"} actions={<Back />}>
       <p role="status">
-        Stored {describeRows(report)} as <code>{report.measurement}</code> in the database <code>{db}</code>.
+        Stored {describeRows({ ...report, rows: report.rows - (report.mergedRows ?? 0) })} as <code>{report.measurement}</code> in the database{" "}
+        <code>{db}</code>.
       </p>
       {report.rows > 0 && (
         <div class="row wrapping">

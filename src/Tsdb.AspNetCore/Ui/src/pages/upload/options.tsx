@@ -74,11 +74,14 @@ export function FormatOptions({ inferred, values, onChange }: Options & { inferr
       <TextOption key={parameter} label={label} parameter={parameter} placeholder={automatic} suggestions={suggest?.()} values={values} onChange={onChange} />
     );
   });
-  const chosen = Object.keys(formatOptions).filter((parameter) => values[parameter]);
+
+  // A zone that the table remembers moves every row, although the user has not chosen it.
+  const shown: Record<string, string | undefined> = { ...values, timezone: values.timezone || inferred.timezone };
+  const titles = Object.keys(formatOptions).map((parameter) => titleOf(parameter, shown[parameter] ?? ""));
   return (
     <details>
       <summary>
-        File format <span class="muted">{chosen.map((parameter) => titleOf(parameter, values[parameter])).join(" · ")}</span>
+        File format <span class="muted">{titles.filter(Boolean).join(" · ")}</span>
       </summary>
       <div class="options">{inputs}</div>
     </details>

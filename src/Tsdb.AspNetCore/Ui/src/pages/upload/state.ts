@@ -1,7 +1,7 @@
 // The state is outside the components, so that an import continues while another page is shown.
 import { signal } from "@preact/signals";
 import { importTable, type TableReport } from "../../api/tables";
-import { tenant, view } from "../../state/url";
+import { view } from "../../state/url";
 import { initialMapping, type Mapping, queryOf } from "./mapping";
 import { type Advice, adviceFor } from "./otherFormats";
 
@@ -13,10 +13,10 @@ export interface Draft {
 
 export type Transfer =
   | { state: "sending"; sentBytes: number; cancel: () => void }
-  | { state: "canceled" }
-  | { state: "overlapping"; report: TableReport; draft: Draft }
-  | { state: "failed"; error: Error }
-  | { state: "done"; report: TableReport; db: string; tenant: string };
+  | { state: "overlapping"; report: TableReport; draft: Draft; hasGrown: boolean }
+  /** Without an error, it was canceled. */
+  | { state: "interrupted"; draft: Draft; replaced?: TableReport; error?: Error }
+  | { state: "done"; report: TableReport; db: string };
 
 export const draft = signal<Draft | undefined>(undefined);
 export const transfer = signal<Transfer | undefined>(undefined);
@@ -33,21 +33,29 @@ export async function choose(file: File) {
   draft.value = { file, advice, mapping: initialMapping(file.name, db) };
 }
 
-/** What to do about the rows that the table already holds in the place of the file's. */
-const onOverlap = { ask: "&if_empty=true", add: "", replace: "&replace=true" };
+/** Stores nothing if the table already holds rows in the place of the file's. */
+export const startImport = (draft: Draft) => send(draft, "&if_empty=true");
 
-export async function startImport({ file, mapping }: Draft, choice: keyof typeof onOverlap = "ask") {
+export const startAdding = (draft: Draft) => send(draft, "");
+
+/** Deletes no more rows than a report has counted. */
+export const startReplacing = (draft: Draft, report: TableReport) => send(draft, `&replace=true&replace_at_most=${report.stored?.rows}`, report);
+
+async function send(draft: Draft, onOverlap: string, replaced?: TableReport) {
+  const { file, mapping } = draft;
   const request = new AbortController();
-  const destination = { db: mapping.options.db.trim(), tenant: tenant.value };
   const showProgress = (sentBytes: number) => {
     transfer.value = { state: "sending", sentBytes, cancel: () => request.abort() };
   };
   showProgress(0);
   try {
-    const report = await importTable(file, queryOf(mapping) + onOverlap[choice], showProgress, request.signal);
-    transfer.value = report.errorType === "conflict" ? { state: "overlapping", report, draft: { file, mapping } } : { state: "done", report, ...destination };
+    const report = await importTable(file, queryOf(mapping) + onOverlap, showProgress, request.signal);
+    transfer.value =
+      report.errorType === "conflict"
+        ? { state: "overlapping", report, draft, hasGrown: replaced !== undefined }
+        : { state: "done", report, db: mapping.options.db.trim() };
   } catch (error) {
-    transfer.value = request.signal.aborted ? { state: "canceled" } : { state: "failed", error: error as Error };
+    transfer.value = { state: "interrupted", draft, replaced, error: request.signal.aborted ? undefined : (error as Error) };
   }
 }
 
