@@ -59,6 +59,11 @@ export interface Cardinality {
   seriesCountByLabelValuePair: NamedCount[];
 }
 
+export interface LabelCounts {
+  numSeries: number;
+  labels: { name: string; numValues: number; seriesCountByValue: NamedCount[] }[];
+}
+
 /** Times are Unix seconds. */
 export interface UnreadMetrics {
   observedSince: number;
@@ -106,6 +111,8 @@ export async function signOut() {
 export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status/active_queries", signal);
 
 export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
+
+export const labelCounts = (match: string, limit: number, signal: AbortSignal) => get<LabelCounts>("status/labels", signal, { "match[]": match, limit });
 
 export const unreadMetrics = (limit: number, start: number | undefined, signal: AbortSignal) =>
   getEnvelope<UnreadMetrics>("status/unread_metrics", signal, { limit, start });
