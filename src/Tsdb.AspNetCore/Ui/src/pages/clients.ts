@@ -8,7 +8,12 @@ export interface Client {
   snippets: Record<string, string>;
   /** Selectors for series that indicate this client is writing. */
   selectors?: string[];
+  /** The series that marks a job as scraped by another program than this client. Default: `up`, which all scrapers write. */
+  otherScraper?: string;
 }
+
+/** Of the scrapers, only vmagent writes this for each target. */
+const vmagentSeries = "scrape_response_size_bytes";
 
 const lines = (...all: (string | false)[]) => all.filter((line) => line !== false).join("\n");
 
@@ -37,7 +42,7 @@ export function clients(): Record<string, Client> {
   return {
     curl: {
       name: "curl",
-      description: "A line consists of a measurement, tags and fields. Each field becomes a metric (here weather_temperature), and tags become labels.",
+      description: "A line names a table, its tags and its fields. Each field becomes a metric (here weather_temperature), and tags become labels.",
       snippets: { "Shell (in PowerShell, use curl.exe)": curlLine() },
       selectors: ["weather_temperature"],
     },
@@ -70,18 +75,26 @@ export function clients(): Record<string, Client> {
         ),
       },
       selectors: ["up"],
+      otherScraper: vmagentSeries,
     },
     vmagent: {
       name: "vmagent",
       description: "vmagent scrapes the targets in a Prometheus configuration file, and lists them at /targets on port 8429.",
       snippets: { Shell: command("vmagent -promscrape.config=prometheus.yml", ...vmagentFlags) },
-      selectors: ["scrape_series_added"],
+      selectors: [vmagentSeries],
+      otherScraper: "",
     },
     client: {
       name: ".NET client",
       description: "Tsdb.Client buffers samples and records, retries until the server has stored them, and runs queries.",
       snippets: {
-        "Shell, in the project directory": "dotnet add package Tsdb.Client",
+        "Shell, in a clone of the TsdbServer repository": lines(
+          "dotnet pack src/Tsdb.Client -c Release -o artifacts",
+          'dotnet nuget add source "$PWD/artifacts" --name tsdb',
+          "dotnet new console -o ../tsdb-demo",
+          "cd ../tsdb-demo",
+          "dotnet add package Tsdb.Client",
+        ),
         "Program.cs": lines(
           "using Tsdb.Client;",
           "",
@@ -90,7 +103,7 @@ export function clients(): Record<string, Client> {
           "await db.SyncAsync();",
         ),
       },
-      selectors: ["temperature"],
+      selectors: ['temperature{room="kitchen"}'],
     },
     dotnet: {
       name: "OpenTelemetry in .NET",
@@ -147,7 +160,6 @@ export function clients(): Record<string, Client> {
         "Server options for alerts from charts, sent to ntfy": "--rules-api --webhook-url https://ntfy.sh/TOPIC",
         "Server options for Prometheus rule files": "--prometheus-config prometheus.yml",
       },
-      selectors: ["ALERTS"],
     },
   };
 }

@@ -1,19 +1,19 @@
-import { labelValues } from "../../api/catalog";
 import { access } from "../../api/status";
-import { nameLabel } from "../../promql/labels";
 import { metricText } from "../../promql/selectors";
 import { view } from "../../state/url";
-import { minute, second } from "../../text/duration";
+import { second } from "../../text/duration";
 import { Button, Link } from "../../widgets/Button";
 import { Card, Snippet } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
-import { clients } from "../clients";
+import { type Client, clients } from "../clients";
 import { openMetric } from "../query/model/openMetric";
+import { findSamples } from "./findSamples";
 
 export function ConnectPage() {
   const all = Object.entries(clients());
-  const [selected, { name, description, snippets, selectors }] = all.find(([tab]) => tab === view.value.tab) ?? all[0];
+  const [selected, shown] = all.find(([tab]) => tab === view.value.tab) ?? all[0];
+  const { name, description, snippets, selectors } = shown;
   return (
     <div class="connect">
       <nav aria-label="Clients">
@@ -33,7 +33,7 @@ export function ConnectPage() {
             Replace <code>TOKEN</code> with the secret of an access token. Administrators can create tokens under Server › Tokens.
           </p>
         )}
-        {selectors && <IngestStatus key={selected} selectors={selectors} />}
+        {selectors && <IngestStatus key={selected} client={shown} />}
         {/^(localhost|127\.|\[::1)/.test(location.hostname) && (
           <p class="muted">
             This address is reachable only from this machine. For remote clients, create a token and start the server with{" "}
@@ -45,8 +45,8 @@ export function ConnectPage() {
   );
 }
 
-function IngestStatus({ selectors }: { selectors: string[] }) {
-  const poll = (signal: AbortSignal) => labelValues(nameLabel, { match: selectors, start: Date.now() - 5 * minute, limit: 4 }, signal);
+function IngestStatus({ client }: { client: Client }) {
+  const poll = (signal: AbortSignal) => findSamples(client, signal);
   const { data: names = [], error } = useRequest(poll, [], { every: (found) => (found.length ? 30 : 2) * second });
   if (error) return <ErrorNotice error={error} />;
   return (
@@ -55,7 +55,7 @@ function IngestStatus({ selectors }: { selectors: string[] }) {
       <strong>{names.length ? "Receiving samples" : "Waiting for the first sample"}</strong>
       {!names.length && (
         <span class="muted">
-          of <code>{selectors[0]}</code>
+          of <code>{client.selectors?.[0]}</code>
         </span>
       )}
       {names.map((name) => (
