@@ -20,6 +20,7 @@ public sealed class HostileNameTests : WebPageTest
         (await SampleServer.Process.Client.PostAsync("/api/v1/import", new StringContent(string.Join('\n', lines)))).EnsureSuccessStatusCode();
 
         await OpenAsync("?" + HalfHour);
+        await Button("Metrics").ClickAsync();
         await Editor.PressSequentiallyAsync("zz");
         await ExpectPlainTextAsync(Suggestions, Name);
         await Page.Locator(".names").GetByText(Name).ClickAsync();

@@ -189,7 +189,7 @@ public sealed class JourneyTests : WebPageTest
         await TouchAsync("touchEnd");
         await Expect(TimeRange).ToHaveValueAsync("2026-11-24 10:35 to 10:45");
 
-        await Button("Metrics").TapAsync();
+        await Button("Browse").TapAsync();
         await Dialog.GetByText("node_load1").TapAsync();
         await Expect(Status).ToContainTextAsync("1 series");
 

@@ -45,17 +45,16 @@ public sealed class TableDeletionTests : WebPageTest
     }
 
     /// <summary>Deletes a table of two rows, which gets a row with another field before the page reloads its list.</summary>
-    private async Task DeleteAsync(string table, Func<Task>? beforeConfirming = null)
+    private async Task DeleteAsync(string table, Func<Task>? afterDeleting = null)
     {
         await StoreAsync($"{table} earlier=1 1577836800\n{table} earlier=2 1577923200");
         await OpenAsync(new Uri(_server.Client.BaseAddress!, "?db=home").AbsoluteUri);
         await Button("Databases").ClickAsync();
-        await Button(table).ClickAsync();
+        await Button($"Columns of {table}").ClickAsync();
         await Expect(Button("earlier float")).ToBeVisibleAsync();
         await Button($"Delete from {table}").ClickAsync();
         await Expect(Page.GetByText("2 rows from")).ToHaveCountAsync(2); // in the list and in the dialog
         await Page.RouteAsync("**/query", RecreateAsync);
-        await (beforeConfirming?.Invoke() ?? Task.CompletedTask);
         await Button("Delete 2 rows").ClickAsync();
 
         async Task RecreateAsync(IRoute route)
@@ -63,6 +62,7 @@ public sealed class TableDeletionTests : WebPageTest
             if (route.Request.PostData!.Contains("SHOW+MEASUREMENTS", StringComparison.Ordinal))
             {
                 await StoreAsync($"{table} later=3 1578009600");
+                await (afterDeleting?.Invoke() ?? Task.CompletedTask);
             }
 
             await route.ContinueAsync();

@@ -1,40 +1,65 @@
-import { identifier } from "../influxql/text";
+import type { TagFilter } from "../influxql/browsing";
+import { identifier, literal } from "../influxql/text";
 import type { Extent } from "../series/extent";
-import { identifier as sqlName } from "../sql/text";
+import * as sql from "../sql/text";
 import { isoTime } from "../text/time";
 import { send } from "./client";
 import { readTables } from "./influx";
 
-/** A measurement, or its rows from a start until before an end. */
+/** The rows of a table, or those with some tag values, or from a start until before an end. */
 export interface Rows {
   database: string;
   measurement: string;
+  filter?: TagFilter;
   times?: [startMs: number, endMs: number];
 }
 
-const conditionOf = ({ times }: Rows) => (times ? ` WHERE time >= '${isoTime(times[0])}' AND time < '${isoTime(times[1])}'` : "");
+export interface Count extends Extent {
+  /** The conditions on the time, exact to the nanosecond, that enclose the counted rows. Empty without rows. */
+  bounds: string[];
+}
+
+const where = (conditions: string[]) => (conditions.length ? ` WHERE ${conditions.join(" AND ")}` : "");
+
+const boundsOf = ({ times }: Rows) => (times ? [`time >= '${isoTime(times[0])}'`, `time < '${isoTime(times[1])}'`] : []);
 
 /** Counts the rows in all retention policies, as a deletion reaches them. */
-export async function countRows(rows: Rows, signal?: AbortSignal): Promise<Extent> {
-  const { database, measurement } = rows;
+export async function countRows(rows: Rows, signal?: AbortSignal, bounds = boundsOf(rows)): Promise<Count> {
+  const { database, measurement, filter = [] } = rows;
   const policies = (await readTables(`SHOW RETENTION POLICIES ON ${identifier(database)}`, database, signal)).flatMap((table) => table.rows);
-  const parts = await Promise.all(policies.map(([policy]) => countIn(`${sqlName(String(policy))}.${sqlName(measurement)}`)));
+  const parts = await Promise.all(policies.map(([policy]) => countIn(`${sql.identifier(String(policy))}.${sql.identifier(measurement)}`)));
   const held = parts.filter(({ n }) => n > 0);
-  if (!held.length) return { rows: 0 };
-  const times = held.flatMap(({ first, last }) => [first, last].map((time) => Date.parse(`${time}Z`)));
-  return { rows: held.reduce((sum, { n }) => sum + n, 0), minTimeMs: Math.min(...times), maxTimeMs: Math.max(...times) };
+  if (!held.length) return { rows: 0, bounds: [] };
+  const times = held.flatMap(({ first, last }) => [first, last]).sort();
+  const [first, last] = [times[0], times.at(-1)].map((time) => `${time}Z`);
+  return {
+    rows: held.reduce((sum, { n }) => sum + n, 0),
+    minTimeMs: Date.parse(first),
+    maxTimeMs: Date.parse(last),
+    bounds: [`time >= '${first}'`, `time <= '${last}'`],
+  };
 
   async function countIn(table: string): Promise<{ n: number; first?: string; last?: string }> {
-    const q = `SELECT count(*) AS n, min(time) AS first, max(time) AS last FROM ${table}${conditionOf(rows)}`;
+    const conditions = [...bounds, ...filter.map(([tag, value]) => `${sql.identifier(tag)} = ${sql.literal(value)}`)];
+    const q = `SELECT count(*) AS n, min(time) AS first, max(time) AS last FROM ${table}${where(conditions)}`;
     const body = new Blob([JSON.stringify({ q, db: database, format: "json" })], { type: "application/json" });
     return (await (await send("POST", "api/v3/query_sql", body, signal)).json())[0];
   }
 }
 
-/** Without times, the measurement is dropped with its columns and its mapping. */
-export async function deleteRows(rows: Rows) {
-  const name = identifier(rows.measurement);
-  const q = rows.times ? `DELETE FROM ${name}${conditionOf(rows)}` : `DROP MEASUREMENT ${name}`;
-  const { results } = await (await send("POST", "query", { q, db: rows.database })).json();
+/**
+ * Deletes from the first to the last of the counted rows, so that newer ones stay. A whole table without newer rows is dropped, with its columns and mapping.
+ * Returns false, and deletes nothing, if the number of rows in that place has changed.
+ */
+export async function deleteCounted(rows: Rows, counted: Count): Promise<boolean> {
+  const { database, measurement, filter = [], times } = rows;
+  const isUnchanged = async (bounds: string[]) => JSON.stringify(await countRows(rows, undefined, bounds)) === JSON.stringify(counted);
+  const dropsTable = !times && !filter.length && (await isUnchanged([]));
+  if (!dropsTable && !(counted.rows && (await isUnchanged(counted.bounds)))) return false;
+
+  const conditions = [...counted.bounds, ...filter.map(([tag, value]) => `${identifier(tag)}::tag = ${literal(value)}`)];
+  const q = dropsTable ? `DROP MEASUREMENT ${identifier(measurement)}` : `DELETE FROM ${identifier(measurement)}${where(conditions)}`;
+  const { results } = await (await send("POST", "query", { q, db: database })).json();
   if (results[0]?.error) throw new Error(results[0].error);
+  return true;
 }

@@ -1,4 +1,4 @@
-import { identifier, literal, measurementsOf, regexOf } from "../influxql/text";
+import { identifier, measurementsOf, regexOf } from "../influxql/text";
 import { defaultDatabase, listDatabases, readTables } from "./influx";
 
 const maxSearchedDatabases = 50;
@@ -11,7 +11,7 @@ const from = (measurements: string[]) => (measurements.length ? ` FROM ${measure
 const containing = (text: string) => `/(?i)${regexOf(text)}/`;
 
 /** The series in which rules keep their state. Without a database label, they appear in every database. */
-const ruleState = ["ALERTS", "ALERTS_FOR_STATE", "tsdb_alert_open", "tsdb_rule_group_evaluated"];
+export const ruleState = ["ALERTS", "ALERTS_FOR_STATE", "tsdb_alert_open", "tsdb_rule_group_evaluated"];
 
 /** Returns the user's measurements whose name contains `search`. */
 export async function listMeasurements(database: string, search: string, limit: number, signal?: AbortSignal) {
@@ -27,6 +27,12 @@ export const listTagKeys = async (database: string, measurements: string[], sign
   ...new Set((await rowsOf(`SHOW TAG KEYS${from(measurements)}`, database, signal)).map(([name]) => name)),
 ];
 
+/** The tags by which rows can be selected in both languages. In SQL, a field of the same name hides a tag, and so does the time. */
+export async function listFilterTags(database: string, measurement: string, signal?: AbortSignal) {
+  const [tags, fields] = await Promise.all([listTagKeys(database, [measurement], signal), listFields(database, [measurement], signal)]);
+  return tags.filter((tag) => tag !== "time" && !fields.some(({ name }) => name === tag));
+}
+
 /** Returns the values of a tag that contain `search`. */
 export async function listTagValues(database: string, measurements: string[], key: string, search: string, limit: number, signal?: AbortSignal) {
   const condition = search && ` WHERE ${identifier(key)}::tag =~ ${containing(search)}`;
@@ -34,10 +40,9 @@ export async function listTagValues(database: string, measurements: string[], ke
   return [...new Set(rows.map(([, value]) => value))].slice(0, limit);
 }
 
-/** The time of the newest or oldest row that has a field and a tag value, each if given. */
-export async function timeAtEnd(order: "ASC" | "DESC", database: string, measurement: string, field?: string, tag?: [key: string, value: string]) {
-  const condition = tag ? ` WHERE ${identifier(tag[0])}::tag = ${literal(tag[1])}` : "";
-  const [row] = await rowsOf(`SELECT ${field ? identifier(field) : "*"}${from([measurement])}${condition} ORDER BY time ${order} LIMIT 1`, database);
+/** The time of the newest or oldest row, or of those that have a field. */
+export async function timeAtEnd(order: "ASC" | "DESC", database: string, measurement: string, field?: string) {
+  const [row] = await rowsOf(`SELECT ${field ? identifier(field) : "*"}${from([measurement])} ORDER BY time ${order} LIMIT 1`, database);
   return row ? Number(row[0]) : undefined;
 }
 

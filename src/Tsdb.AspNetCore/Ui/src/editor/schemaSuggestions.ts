@@ -5,7 +5,7 @@ import { type Expectation, expectationAt, functions, type Listing } from "../inf
 import { identifier, literal } from "../influxql/text";
 import { maxSuggestions, moreHint } from "./suggestions";
 
-const influxQL = { expectationAt, functions, identifier, literal, tableNoun: "measurement" };
+const influxQL = { expectationAt, functions, identifier, literal };
 type Grammar = typeof influxQL;
 
 /** Completions from the grammar and from the schema of a database, or of the default one. */
@@ -45,7 +45,7 @@ async function list(
     case "databases":
       return (await listDatabases(signal)).map(named("database"));
     case "measurements":
-      return (await listMeasurements(database, typed, maxSuggestions + 1, signal)).map(named(grammar.tableNoun));
+      return (await listMeasurements(database, typed, maxSuggestions + 1, signal)).map(named("table"));
     case "fields":
       return (await listFields(database, measurements, signal)).map(({ name, type }) => named(type)(name));
     case "tags":

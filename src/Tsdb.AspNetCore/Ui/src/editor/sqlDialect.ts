@@ -36,6 +36,6 @@ export const sqlDialect: Dialect = {
   hint: "Enter SQL, such as SHOW TABLES",
   history: historyOf(true).recent,
   languageOf: () => language,
-  suggest: (context, database) => suggestFromSchema(context, database, { expectationAt, functions, identifier, literal, tableNoun: "table" }),
+  suggest: (context, database) => suggestFromSchema(context, database, { expectationAt, functions, identifier, literal }),
   errorRange,
 };

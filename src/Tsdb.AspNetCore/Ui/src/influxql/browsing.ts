@@ -1,6 +1,22 @@
 import { identifier, literal } from "./text";
 
-const newestRows = "ORDER BY time DESC LIMIT 100";
+export const pageSize = 100;
+
+/** Rows match if they have all of these tag values. */
+export type TagFilter = [tag: string, value: string][];
+
+/** A page of a table's rows in the time range, newest first. */
+export interface RowPage {
+  table: string;
+  /** The tags and then one field, to list only the rows that have that field. Empty for all columns. */
+  columns: string[];
+  filter: TagFilter;
+  offset: number;
+}
+
+export const firstPageOf = (table: string): RowPage => ({ table, columns: [], filter: [], offset: 0 });
+
+export const pageClauses = (offset: number) => `ORDER BY time DESC LIMIT ${pageSize}${offset ? ` OFFSET ${offset}` : ""}`;
 
 /** Graphs a numeric field with a line per series, or lists the newest values of another. */
 export function fieldQuery(measurement: string, field: string, isNumeric: boolean, tags: string[]): string {
@@ -8,10 +24,12 @@ export function fieldQuery(measurement: string, field: string, isNumeric: boolea
   const source = `FROM ${identifier(measurement)} WHERE $timeFilter`;
   return isNumeric
     ? `SELECT mean(${column}) AS ${column} ${source} GROUP BY ${["time($__interval)", ...tags.map(identifier)].join(", ")}`
-    : `SELECT ${column} ${source} ${newestRows}`;
+    : `SELECT ${column} ${source} ${pageClauses(0)}`;
 }
 
-export const tagValueQuery = (measurement: string, tag: string, value: string) =>
-  `SELECT * FROM ${identifier(measurement)} WHERE ${identifier(tag)} = ${literal(value)} AND $timeFilter ${newestRows}`;
+export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
+  const conditions = [...filter.map(([tag, value]) => `${identifier(tag)} = ${literal(value)}`), "$timeFilter"];
+  return `SELECT ${columns.map(identifier).join(", ") || "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset)}`;
+}
 
 export const isNumericType = (type: string) => type !== "string" && type !== "boolean";

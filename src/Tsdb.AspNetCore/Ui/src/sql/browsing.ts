@@ -1,6 +1,5 @@
+import { pageClauses, type RowPage } from "../influxql/browsing";
 import { identifier, literal } from "./text";
-
-const newestRows = "ORDER BY time DESC LIMIT 100";
 
 export function fieldQuery(table: string, field: string, isNumeric: boolean, tags: string[]): string {
   const column = identifier(field);
@@ -8,8 +7,12 @@ export function fieldQuery(table: string, field: string, isNumeric: boolean, tag
   const source = `FROM ${identifier(table)} WHERE $__timeFilter(time)`;
   return isNumeric
     ? `SELECT $__dateBin(time) AS time${keys}, avg(${column}) AS ${column} ${source} GROUP BY 1${keys} ORDER BY 1`
-    : `SELECT time, ${column} ${source} AND ${column} IS NOT NULL ${newestRows}`;
+    : `SELECT time, ${column} ${source} AND ${column} IS NOT NULL ${pageClauses(0)}`;
 }
 
-export const tagValueQuery = (table: string, tag: string, value: string) =>
-  `SELECT * FROM ${identifier(table)} WHERE ${identifier(tag)} = ${literal(value)} AND $__timeFilter(time) ${newestRows}`;
+export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
+  const names = columns.map(identifier);
+  const hasField = names.slice(-1).map((field) => `${field} IS NOT NULL`);
+  const conditions = [...filter.map(([tag, value]) => `${identifier(tag)} = ${literal(value)}`), "$__timeFilter(time)", ...hasField];
+  return `SELECT ${names.length ? ["time", ...names].join(", ") : "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset)}`;
+}

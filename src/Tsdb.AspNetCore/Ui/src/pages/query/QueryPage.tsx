@@ -1,20 +1,22 @@
 import { isWide, sidebarCollapsed } from "../../state/preferences";
 import { view } from "../../state/url";
 import { Dialog } from "../../widgets/Dialog";
+import { lazy } from "../../widgets/lazy";
 import { QueryBar } from "./controls/QueryBar";
 import { closeSidebar, Sidebar, sidebarIsOpen } from "./controls/Sidebar";
-import { Welcome } from "./controls/Welcome";
 import { targetsOf } from "./model/evaluate";
 import { isInitialLoad } from "./model/runner";
 import { Notices } from "./results/Notices";
 import { Results } from "./results/Results";
+
+const Welcome = lazy(async () => (await import("./controls/Welcome")).Welcome);
 
 export function QueryPage() {
   return (
     <>
       {isWide.value && !sidebarCollapsed.value && <div class="side">{!isInitialLoad.value && <Sidebar />}</div>}
       {sidebarIsOpen.value && (
-        <Dialog title="Metrics" onClose={closeSidebar}>
+        <Dialog title="Browse" onClose={closeSidebar}>
           <Sidebar />
         </Dialog>
       )}

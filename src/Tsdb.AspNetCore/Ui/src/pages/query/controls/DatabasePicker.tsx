@@ -1,4 +1,5 @@
 import { defaultDatabase, listDatabases } from "../../../api/influx";
+import { isPhone } from "../../../state/preferences";
 import { view } from "../../../state/url";
 import { useRequest } from "../../../widgets/hooks";
 import { submit } from "../model/drafts";
@@ -10,12 +11,15 @@ export function DatabasePicker() {
   const { data: names = [] } = useRequest(listDatabases, [tenant, result.value]);
   const selected = db || defaultDatabase(names);
   return (
-    <select aria-label="Database" title="Database" value={selected} onChange={(event) => submit({ db: event.currentTarget.value })}>
-      {[...new Set([...names, selected])].map((name) => (
-        <option key={name} value={name}>
-          {name}
-        </option>
-      ))}
-    </select>
+    <label class="row database">
+      {isPhone.value && <span class="muted">Database</span>}
+      <select aria-label="Database" title="Database" value={selected} onChange={(event) => submit({ db: event.currentTarget.value })}>
+        {[...new Set([...names, selected])].map((name) => (
+          <option key={name} value={name}>
+            {name}
+          </option>
+        ))}
+      </select>
+    </label>
   );
 }

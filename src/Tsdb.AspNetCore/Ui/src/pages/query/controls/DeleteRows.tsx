@@ -1,46 +1,65 @@
 import { useState } from "preact/hooks";
-import { countRows, deleteRows, type Rows } from "../../../api/rows";
+import { countRows, deleteCounted, type Rows } from "../../../api/rows";
+import { listFilterTags } from "../../../api/schema";
+import type { TagFilter } from "../../../influxql/browsing";
 import { describeExtent } from "../../../series/extent";
 import { utc } from "../../../state/url";
 import { pluralize } from "../../../text/numbers";
-import { parsePeriod } from "../../../text/time";
+import { parseCalendarPeriod, parsePeriod } from "../../../text/time";
 import { Dialog } from "../../../widgets/Dialog";
 import { Form } from "../../../widgets/Form";
 import { useRequest } from "../../../widgets/hooks";
 import { ErrorNotice } from "../../../widgets/Notice";
 import { TextInput } from "../../dashboards/editing/inputs";
+import { showDeletion } from "../model/deletions";
+import type { Source } from "../model/openMeasurement";
+import { TagFilters } from "./TagFilters";
 
-/** A relative range is fixed here, so that the rows that are deleted are those that were counted. */
-function rowsOf(table: Rows, period: string): Rows {
-  if (!period.trim()) return table;
-  const parsed = parsePeriod(period, utc.value);
-  if (!parsed) throw new Error("Enter a time range such as 2026-11-23 to 2026-11-24.");
-  const end = parsed.end ?? Date.now();
-  return { ...table, times: [end - parsed.range, end] };
+function timesOf(text: string): Rows["times"] {
+  if (!text) return undefined;
+
+  // In the time field, a number can mean seconds. Here it is more likely a year that is half typed.
+  const period = /^[\d.]+$/.test(text) ? parseCalendarPeriod(text, utc.value) : parsePeriod(text, utc.value);
+  if (!period) throw new Error("Enter a year, a day or a range, such as 2026, 2026-11-23 or 2026-11-23 08:00 to 12:00.");
+  const end = period.end ?? Date.now();
+  return [end - period.range, end];
 }
 
-export function DeleteRows({ table, onDeleted, onClose }: { table: Rows; onDeleted: () => void; onClose: () => void }) {
+export function DeleteRows({ table, onClose }: { table: Source; onClose: () => void }) {
   const [period, setPeriod] = useState("");
+  const [filter, setFilter] = useState<TagFilter>([]);
+  const choice = JSON.stringify([period, filter]);
   const load = async (signal: AbortSignal) => {
-    const rows = rowsOf(table, period);
-    return { period, rows, extent: await countRows(rows, signal) };
+    const rows = { ...table, filter, times: timesOf(period.trim()) };
+    return { choice, rows, count: await countRows(rows, signal) };
   };
-  const { data, error } = useRequest(load, [period], { after: 250 });
-  const counted = data?.period === period ? data : undefined;
+  const { data, error, reload } = useRequest(load, [choice], { after: 250 });
+  const { data: tags = [] } = useRequest((signal) => listFilterTags(table.database, table.measurement, signal), []);
+  const counted = data?.choice === choice && !error ? data : undefined;
+  const isTable = !period.trim() && !filter.length;
   const confirm = async () => {
     if (!counted) throw new Error("Wait until the rows are counted.");
-    await deleteRows(counted.rows);
-    onDeleted();
+    if (!counted.count.rows && !isTable) throw new Error("There are no such rows.");
+    if (!(await deleteCounted(counted.rows, counted.count))) {
+      reload();
+      throw new Error("Nothing was deleted, because the rows have changed since they were counted. Check the new count.");
+    }
+    showDeletion();
     onClose();
   };
   return (
     <Dialog title={`Delete from ${table.measurement}`} onClose={onClose}>
-      <Form action={counted ? `Delete ${pluralize(counted.extent.rows, "row")}` : "Delete"} isDangerous onSubmit={confirm}>
-        <TextInput label="Time range to delete" placeholder="the whole table" value={period} onChange={(text = "") => setPeriod(text)} />
+      <Form action={counted ? `Delete ${pluralize(counted.count.rows, "row")}` : "Delete"} isDangerous onSubmit={confirm}>
+        <TextInput label="Time range to delete" placeholder="all time, or 2026, or 2026-11-23" value={period} onChange={(text = "") => setPeriod(text)} />
+        {tags.length > 0 && (
+          <div class="row wrapping">
+            <TagFilters source={table} tags={tags} filter={filter} followsTyping onChange={setFilter} />
+          </div>
+        )}
         <ErrorNotice error={error} />
         <p role="status">
           {counted
-            ? `This deletes ${counted.rows.times ? "" : "the table with "}${describeExtent(counted.extent, utc.value)}, and cannot be undone.`
+            ? `This deletes ${isTable ? "the table with " : ""}${describeExtent(counted.count, utc.value)}, and cannot be undone. Rows that arrive later stay.`
             : !error && "Counting the rows…"}
         </p>
       </Form>

@@ -23,7 +23,7 @@ export function Examples({ names }: { names: string[] }) {
   return (
     <>
       <h2>Explore your metrics</h2>
-      <p class="muted">Enter a query above, select a metric from the list, or start with an example.</p>
+      <p class="muted">Enter a query above, browse the sidebar, or start with an example.</p>
       {[...new Set([...chosen, ...names])].slice(0, 3).map((name) => (
         <Example key={name} selector={metricText(name)} />
       ))}

@@ -10,6 +10,7 @@ import { useNow } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
 import { addField, drafts, formatDrafts, removeField, submit } from "../model/drafts";
 import { running, stop } from "../model/runner";
+import { switchLanguage } from "../model/switchLanguage";
 import { DatabasePicker } from "./DatabasePicker";
 import { History } from "./History";
 import { QueryField } from "./QueryField";
@@ -19,7 +20,7 @@ import { LiveMenu, TimeControls } from "./TimeControls";
 export function QueryBar() {
   const count = drafts.value.length;
   const { off, sql } = view.value;
-  const toggleMetrics = () => {
+  const toggleSidebar = () => {
     if (isWide.value) sidebarCollapsed.set(!sidebarCollapsed.value);
     else sidebarIsOpen.value = true;
   };
@@ -44,14 +45,14 @@ export function QueryBar() {
       {sql && <Variables />}
       <div class="row wrapping controls">
         <div class="row tight tools">
-          <Button class="quiet" icon="side" title="Metrics" aria-expanded={isWide.value && !sidebarCollapsed.value} onClick={toggleMetrics} />
+          <Button class="quiet" icon="side" title="Browse" aria-expanded={isWide.value && !sidebarCollapsed.value} onClick={toggleSidebar} />
           <Button class="quiet" icon="plus" title="Add query" disabled={count >= maxQueries} onClick={addField}>
             <span class="button-text">Add query</span>
           </Button>
           <Menu class="quiet" icon="clock" title="History" label={<span class="button-text">History</span>}>
             {() => <History />}
           </Menu>
-          <Button class="quiet" aria-pressed={sql} onClick={() => submit({ sql: !sql, variables: [] })}>
+          <Button class="quiet" aria-pressed={sql} onClick={switchLanguage}>
             SQL
           </Button>
           {!sql && (

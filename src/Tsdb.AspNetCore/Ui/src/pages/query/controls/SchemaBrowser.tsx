@@ -11,24 +11,25 @@ import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
 import { useRequest } from "../../../widgets/hooks";
 import { Icon } from "../../../widgets/Icon";
-import { openField, openTagValue, type Source } from "../model/openMeasurement";
+import { deletions } from "../model/deletions";
+import { openField, openRows, type Source } from "../model/openMeasurement";
 import { DeleteRows } from "./DeleteRows";
 
 const maxNames = 200;
 const every = 60 * second;
 
-/** A tree of databases, measurements, fields, tags and their values. A level is requested when it is opened. */
+/** A tree of databases, tables, fields, tags and their values. A level is requested when it is opened. */
 export function SchemaBrowser({ onOpen }: { onOpen: () => void }) {
   const [search, setSearch] = useState("");
   const { db, tenant, queries } = view.value;
-  const { data: names, error } = useRequest(listDatabases, [tenant, queries.join()], { every });
+  const { data: names, error } = useRequest(listDatabases, [tenant, queries.join(), deletions.value], { every });
   return (
     <>
-      <Search label="Search measurements" value={search} onInput={setSearch} />
+      <Search label="Search tables" value={search} onInput={setSearch} />
       <div class="names">
         {names?.map((database) => (
           <Branch key={`${tenant} ${database}`} name={database} isOpenAtFirst={database === (db || defaultDatabase(names))}>
-            <Measurements database={database} search={search} onOpen={onOpen} />
+            <Tables database={database} search={search} onOpen={onOpen} />
           </Branch>
         ))}
         {error && <p class="muted">{error.message}</p>}
@@ -62,38 +63,73 @@ const Remark = ({ names, error, kind }: { names?: string[]; error?: Error; kind:
   return text ? <p class="muted">{text}</p> : null;
 };
 
-function Measurements({ database, search, onOpen }: { database: string; search: string; onOpen: () => void }) {
+function Tables({ database, search, onOpen }: { database: string; search: string; onOpen: () => void }) {
   const timing = { after: search ? 150 : 0, every };
-  const [deletions, setDeletions] = useState(0);
-  const load = async (signal: AbortSignal) => ({ deletions, names: await listMeasurements(database, search, maxNames + 1, signal) });
-  const { data, error } = useRequest(load, [search, deletions], timing);
+  const load = async (signal: AbortSignal) => ({ deletions: deletions.value, names: await listMeasurements(database, search, maxNames + 1, signal) });
+  const { data, error } = useRequest(load, [search, deletions.value], timing);
   return (
     <>
       {data?.names.slice(0, maxNames).map((measurement) => (
-        <Branch key={measurement} name={measurement}>
-          <Summary source={{ database, measurement }} deletions={data.deletions} onDeleted={() => setDeletions((before) => before + 1)} />
-          <Columns source={{ database, measurement }} deletions={data.deletions} onOpen={onOpen} />
-        </Branch>
+        <TableBranch key={measurement} source={{ database, measurement }} deletions={data.deletions} onOpen={onOpen} />
       ))}
-      <Remark names={data?.names} error={error} kind="measurements" />
+      <Remark names={data?.names} error={error} kind="tables" />
     </>
   );
 }
 
-/** `deletions` changes only when the list has been reloaded, so that a table that was dropped is not counted again. */
-function Summary({ source, deletions, onDeleted }: { source: Source; deletions: number; onDeleted: () => void }) {
+interface TableProps {
+  source: Source;
+  /** Changes only when the list has been reloaded, so that a table that was dropped is not counted again. */
+  deletions: number;
+  onOpen: () => void;
+}
+
+/** The name shows the rows. The arrow only unfolds, because on a phone the rows take the place of this list. */
+function TableBranch(props: TableProps) {
+  const { source, onOpen } = props;
+  const [isOpen, setOpen] = useState(false);
+  const showRows = () => {
+    setOpen(true);
+    onOpen();
+    openRows(source);
+  };
+  return (
+    <>
+      <div class="row table-name">
+        <Button
+          class="item"
+          icon={isOpen ? "down" : "right"}
+          title={`Columns of ${source.measurement}`}
+          aria-expanded={isOpen}
+          onClick={() => setOpen(!isOpen)}
+        />
+        <Button class="item" onClick={showRows}>
+          <Name name={source.measurement} />
+        </Button>
+      </div>
+      {isOpen && (
+        <div class="branch">
+          <Summary {...props} />
+          <Columns {...props} />
+        </div>
+      )}
+    </>
+  );
+}
+
+function Summary({ source, deletions }: TableProps) {
   const [isDeleting, setDeleting] = useState(false);
   const { data: extent, error } = useRequest((signal) => countRows(source, signal), [deletions]);
   return (
     <div class="row tight">
       <p class="muted grow">{error?.message ?? (extent && describeExtent(extent, utc.value))}</p>
       {isAdmin() && <Button class="quiet" icon="trash" title={`Delete from ${source.measurement}`} onClick={() => setDeleting(true)} />}
-      {isDeleting && <DeleteRows table={source} onDeleted={onDeleted} onClose={() => setDeleting(false)} />}
+      {isDeleting && <DeleteRows table={source} onClose={() => setDeleting(false)} />}
     </div>
   );
 }
 
-function Columns({ source, deletions, onOpen }: { source: Source; deletions: number; onOpen: () => void }) {
+function Columns({ source, deletions, onOpen }: TableProps) {
   const { database, measurement } = source;
   const load = (signal: AbortSignal) => Promise.all([listTagKeys(database, [measurement], signal), listFields(database, [measurement], signal)]);
   const { data, error } = useRequest(load, [deletions]);
@@ -106,7 +142,7 @@ function Columns({ source, deletions, onOpen }: { source: Source; deletions: num
     <>
       {tags.map((tag) => (
         <Branch key={`tag ${tag}`} name={tag} detail="tag">
-          <TagValues source={source} tag={tag} onOpen={onOpen} />
+          <TagValues source={source} tag={tag} deletions={deletions} onOpen={onOpen} />
         </Branch>
       ))}
       {fields.map(({ name, type }) => (
@@ -119,11 +155,11 @@ function Columns({ source, deletions, onOpen }: { source: Source; deletions: num
   );
 }
 
-function TagValues({ source, tag, onOpen }: { source: Source; tag: string; onOpen: () => void }) {
-  const { data: values, error } = useRequest((signal) => listTagValues(source.database, [source.measurement], tag, "", maxNames + 1, signal), []);
+function TagValues({ source, tag, deletions, onOpen }: TableProps & { tag: string }) {
+  const { data: values, error } = useRequest((signal) => listTagValues(source.database, [source.measurement], tag, "", maxNames + 1, signal), [deletions]);
   const open = (value: string) => {
     onOpen();
-    openTagValue(source, tag, value);
+    openRows(source, [tag, value]);
   };
   return (
     <>

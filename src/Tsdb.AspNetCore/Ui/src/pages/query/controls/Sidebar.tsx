@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { builtInDatabase, listDatabases } from "../../../api/influx";
 import { isInfluxQL } from "../../../influxql/statements";
 import { view } from "../../../state/url";
 import { Button } from "../../../widgets/Button";
@@ -8,7 +9,7 @@ import { MetricList } from "./MetricList";
 /** On a narrow screen the sidebar is a dialog. */
 export const sidebarIsOpen = signal(false);
 
-/** Until the user chooses, the language of the queries does. */
+/** Until the user chooses, the language of the queries does. Without a query, it is Databases if the user has one. */
 const chosen = signal<"Metrics" | "Databases" | undefined>(undefined);
 
 export function closeSidebar() {
@@ -16,7 +17,11 @@ export function closeSidebar() {
 }
 
 export function Sidebar() {
-  const shown = chosen.value ?? (view.value.sql || view.value.queries.some(isInfluxQL) ? "Databases" : "Metrics");
+  const { sql, queries } = view.value;
+  const isBlank = !sql && !queries.some(Boolean);
+  const { data: databases } = useRequest(async (signal) => (isBlank ? listDatabases(signal) : undefined), [isBlank]);
+  const showsTables = isBlank ? databases?.some((name) => name !== builtInDatabase) : sql || queries.some(isInfluxQL);
+  const shown = chosen.value ?? (showsTables ? "Databases" : "Metrics");
   const tab = (name: typeof shown) => {
     const choose = () => {
       chosen.value = name;

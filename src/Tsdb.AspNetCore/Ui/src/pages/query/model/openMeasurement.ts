@@ -15,26 +15,24 @@ let lastOpening = 0;
 
 const language = () => (view.value.sql ? sql : influxql);
 
-/** Graphs a numeric field over the range that has its values, or lists the newest values of another. */
+/** Graphs a numeric field, or lists the values of another with their tags. */
 export function openField(source: Source, field: string, type: string, tags: string[]) {
-  const { database, measurement } = source;
-  const query = language().fieldQuery(measurement, field, influxql.isNumericType(type), tags);
-  const times = Promise.all([timeAtEnd("ASC", database, measurement, field), timeAtEnd("DESC", database, measurement, field)]);
-  return open(
-    source,
-    query,
-    times.then(([first, last]) => ({ display: "chart", ...(first !== undefined && last !== undefined && viewOf(first, last)) })),
-  );
+  const { measurement } = source;
+  if (influxql.isNumericType(type)) return open(source, language().fieldQuery(measurement, field, true, tags), viewOfRows(source, "chart", field));
+  const columns = [...tags.filter((tag) => tag !== field && tag !== "time"), field];
+  return open(source, language().rowsQuery({ ...influxql.firstPageOf(measurement), columns }), viewOfRows(source, "table", field));
 }
 
-/** Lists the newest rows that have a tag value. If the time range starts after them, it is moved there. */
-export function openTagValue(source: Source, tag: string, value: string) {
-  const moveTo = (newest: number | undefined): Partial<View> => {
-    const { range, end } = view.value;
-    return { display: "table", end: newest !== undefined && newest < (end ?? Date.now()) - range ? newest + 1 : end };
-  };
-  const newest = timeAtEnd("DESC", source.database, source.measurement, undefined, [tag, value]);
-  return open(source, language().tagValueQuery(source.measurement, tag, value), newest.then(moveTo));
+/** Lists the rows of a table, or those that have a tag value. */
+export function openRows(source: Source, tag?: [key: string, value: string]) {
+  const query = language().rowsQuery({ ...influxql.firstPageOf(source.measurement), filter: tag ? [tag] : [] });
+  return open(source, query, viewOfRows(source, "table"));
+}
+
+/** Sets the time range to that of all rows, or of those that have a field. */
+async function viewOfRows({ database, measurement }: Source, display: View["display"], field?: string): Promise<Partial<View>> {
+  const [first, last] = await Promise.all([timeAtEnd("ASC", database, measurement, field), timeAtEnd("DESC", database, measurement, field)]);
+  return { display, ...(first !== undefined && last !== undefined && viewOf(first, last)) };
 }
 
 /** Runs a query in the most recently used field. */

@@ -60,7 +60,7 @@ export function InfluxTables({ tables }: { tables: Table[] }) {
   return (
     <>
       {[...layouts.entries()].map(([key, { common, columns, rows, isCut }]) => (
-        <div key={key} class="samples">
+        <div key={key} class="samples unpinned">
           <div class="row wrapping table-head">
             <CommonLabels labels={common} />
             {isCut && <span class="muted">Showing the first {formatCount(maxRows)} rows.</span>}

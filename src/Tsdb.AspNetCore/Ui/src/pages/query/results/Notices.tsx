@@ -16,6 +16,7 @@ import { Notice } from "../../../widgets/Notice";
 import { submit, submitAt } from "../model/drafts";
 import type { QueryFailure } from "../model/evaluate";
 import { failure, result, run } from "../model/runner";
+import { switchLanguage } from "../model/switchLanguage";
 import { NoData } from "./NoData";
 
 const hintPrefix = "hint: ";
@@ -91,7 +92,7 @@ function Failed({ cause: { target, error, message }, retryAt }: { cause: QueryFa
       {prefix(target)}
       <bdi>{message}</bdi> {isStepTooSmall && <Button onClick={() => submit({ step: undefined })}>Use automatic step</Button>}
       {message.includes("for range query") && <Button onClick={() => submit({ display: "table", steps: false })}>Show as table</Button>}
-      {!view.value.sql && /^\s*(select|with|show\s+tables)\b/i.test(target.query) && <Button onClick={() => submit({ sql: true })}>Run as SQL</Button>}
+      {!view.value.sql && /^\s*(select|with|show\s+tables)\b/i.test(target.query) && <Button onClick={switchLanguage}>Run as SQL</Button>}
       {isTooLarge && <LimitSuggestions key={target.query} target={target} />}
     </Notice>
   );

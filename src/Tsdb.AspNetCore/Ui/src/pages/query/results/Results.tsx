@@ -1,6 +1,8 @@
 import { useMemo } from "preact/hooks";
 import { Chart } from "../../../chart/Chart";
+import { pageClauses } from "../../../influxql/browsing";
 import { view } from "../../../state/url";
+import { lazy } from "../../../widgets/lazy";
 import type { Result } from "../model/evaluate";
 import { scene } from "../model/presentation";
 import { failure, result, running, wasStopped } from "../model/runner";
@@ -13,6 +15,8 @@ import { NoData } from "./NoData";
 import { SampleTable } from "./SampleTable";
 import { StatusLine } from "./StatusLine";
 import { Toolbar } from "./Toolbar";
+
+const RowPager = lazy(async () => (await import("./RowPager")).RowPager);
 
 const isEmpty = ({ plans, responses }: Result) => !plans.length && responses.every((response) => !response.series.length && !response.tables?.length);
 
@@ -32,6 +36,7 @@ export function Results() {
         {running.value && <div class="progress" />}
         {isStale && <span class="badge">Showing previous results</span>}
       </div>
+      {view.value.display !== "explain" && view.value.queries.some((query) => query.includes(pageClauses(0))) && <RowPager />}
       {shown ? <Body shown={shown} /> : <div class="chart" />}
       <StatusLine shown={shown} />
       {shown?.lines.length ? (
@@ -70,7 +75,7 @@ function Body({ shown }: { shown: Result }) {
         <h2>No data</h2>
         {shown.responses.map((response) =>
           response.tables ? (
-            <p key={response.position}>No rows. Check the database, the {shown.sql ? "conditions" : "measurement"} and the time range.</p>
+            <p key={response.position}>No rows. Check the database, the {shown.sql ? "conditions" : "table"} and the time range.</p>
           ) : (
             <NoData key={response.position} target={response} />
           ),

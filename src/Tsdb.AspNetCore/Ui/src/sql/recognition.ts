@@ -1,0 +1,56 @@
+import type { RowPage, TagFilter } from "../influxql/browsing";
+import * as influxqlQueries from "../influxql/browsing";
+import * as influxqlText from "../influxql/text";
+import * as sqlQueries from "./browsing";
+import * as sqlText from "./text";
+
+// The UI recognizes the queries that it writes: it reads their names, writes them again, and compares. So a link needs nothing but the query.
+
+const languageOf = (isSql: boolean) => (isSql ? { ...sqlQueries, ...sqlText } : { ...influxqlQueries, ...influxqlText });
+
+const aggregate = /^(SELECT .*?)\b(min|max|sum|count|median)\(/;
+
+function read(query: string, isSql: boolean) {
+  const { tokensOf, unquoted } = languageOf(isSql);
+  const tokens = tokensOf(query).filter(influxqlText.isSignificant);
+  const indexOf = (text: string) => tokens.findIndex((token) => token.text === text);
+  const isName = ({ kind, text }: influxqlText.Token) => kind === "name" || (kind === "word" && /^(?!time$)[a-z_]/i.test(text));
+  const namesIn = (start: number, end?: number) => tokens.slice(start, end).filter(isName).map(unquoted);
+  const from = indexOf("FROM");
+  return {
+    table: namesIn(from + 1, from + 2).join(),
+    columns: namesIn(1, from),
+    groups: namesIn(indexOf("GROUP") + 2, indexOf("ORDER") < 0 ? undefined : indexOf("ORDER")),
+    filter: tokens.flatMap((token, i): TagFilter => (token.kind === "string" && i > 1 ? [[unquoted(tokens[i - 2]), unquoted(token)]] : [])),
+    offset: Number(/ OFFSET (\d+)$/.exec(query)?.[1] ?? 0),
+  };
+}
+
+/** Returns undefined unless the query is the `rowsQuery` of a page. */
+export function rowPageOf(query: string, isSql: boolean): RowPage | undefined {
+  const { table, columns, filter, offset } = read(query, isSql);
+  const page = { table, columns, filter, offset };
+  return languageOf(isSql).rowsQuery(page) === query ? page : undefined;
+}
+
+/** Translates the graph of a field, also after its mean was replaced by another function that both languages have. */
+function translatedGraph(query: string, toSql: boolean): string | undefined {
+  const { table, columns, groups } = read(query, !toSql);
+  const graphIn = (isSql: boolean) => {
+    const text = languageOf(isSql).fieldQuery(table, columns.at(-1) ?? "", true, groups);
+    const name = aggregate.exec(query)?.[2];
+    return name ? text.replace(isSql ? ", avg(" : " mean(", `${isSql ? "," : ""} ${name}(`) : text;
+  };
+  return graphIn(!toSql) === query ? graphIn(toSql) : undefined;
+}
+
+/** Translates from InfluxQL to SQL, or back. Of a query that the UI did not write, only the macro of the time range is translated. */
+export function translated(query: string, toSql: boolean): string {
+  const page = rowPageOf(query, !toSql);
+  if (page) return languageOf(toSql).rowsQuery(page);
+  const withMacro = query.replace(/'[^']*'|"[^"]*"|\$timeFilter\b|\$__timeFilter\(time\)/g, (text) => {
+    if (!text.startsWith("$")) return text;
+    return toSql ? "$__timeFilter(time)" : "$timeFilter";
+  });
+  return translatedGraph(query, toSql) ?? withMacro;
+}
