@@ -85,7 +85,7 @@ public sealed class InfluxTests : WebPageTest
 
         await Button("Edit").ClickAsync();
         await Button("Add panel").ClickAsync();
-        await Field("Measurement").SelectOptionAsync("pump");
+        await Field("Table").SelectOptionAsync("pump");
         await Field("Field to show").SelectOptionAsync("flow");
         await Field("Type").SelectOptionAsync("stat");
         await Field("Unit").SelectOptionAsync("suffix:kWh");

@@ -50,7 +50,7 @@ function Overlapping({ report, draft, hasGrown }: Extract<Transfer, { state: "ov
       </p>
       <p>
         Replace them to correct an earlier import. Adding the file keeps them, and overwrites {atLeast}
-        {pluralize(stored.changedValues, "value")} with other ones. For another device's file, go back and choose another measurement.
+        {pluralize(stored.changedValues, "value")} with other ones. For another device's file, go back and choose another table.
       </p>
       <div class="row wrapping">
         <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startReplacing(draft, report)}>

@@ -38,7 +38,7 @@ export function Preview({ file, mapping }: Draft) {
       {report && <Questions report={report} {...options} />}
       <div class="options">
         <TextOption label="Database" parameter="db" suggestions={databases} {...options} />
-        <TextOption label="Measurement" parameter="measurement" {...options} />
+        <TextOption label="Table" parameter="measurement" {...options} />
       </div>
       {report && report.columns.length > 0 && <Columns columns={report.columns} edits={mapping.columns} onChange={changeColumn} />}
       <FormatOptions inferred={report?.options ?? {}} {...options} />

@@ -41,7 +41,7 @@ export function withOption(mapping: Mapping, parameter: string, value: string): 
 
 /** Returns the query string of the preview and the import. Throws if the mapping cannot be expressed. */
 export function queryOf({ options, columns }: Mapping): string {
-  if (!options.db.trim() || !options.measurement.trim()) throw new Error("Enter a database and a measurement.");
+  if (!options.db.trim() || !options.measurement.trim()) throw new Error("Enter a database and a table.");
   const entries = [...columns].map(([key, { role, name = "" }]) => {
     if (!isNamed(role) || !name.trim()) return `${key}:${role}`;
     if (name.includes(",")) throw new Error(`The name "${name}" must not contain a comma.`);

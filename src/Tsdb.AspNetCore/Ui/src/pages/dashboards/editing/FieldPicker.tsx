@@ -38,7 +38,7 @@ export function FieldPicker({ database: initial, isSql, onPick }: Props) {
   return (
     <div class="fields">
       <Select label="Choose from" value={database} options={choices(databases).slice(1)} onChange={(database) => setChosen({ database })} />
-      <Select label="Measurement" value={measurement} options={choices(measurements)} onChange={(measurement) => setChosen({ database, measurement })} />
+      <Select label="Table" value={measurement} options={choices(measurements)} onChange={(measurement) => setChosen({ database, measurement })} />
       <Select label="Field to show" value={field} options={choices(fields.map(({ name }) => name))} onChange={pick} />
     </div>
   );
