@@ -43,8 +43,8 @@ public sealed class OtherPagesTests : WebPageTest
         ILocator row = Rows.Filter(new() { HasText = query });
         await Expect(row).ToContainTextAsync("answering");
         await Page.RunAndWaitForResponseAsync(() => row.GetByRole(AriaRole.Button).ClickAsync(), response => response.Status == 204);
-        await Expect(row).ToContainTextAsync("finished");
-        await CheckAppearanceAsync("finished-query");
+        await Expect(row).ToContainTextAsync("canceled");
+        await CheckAppearanceAsync("canceled-query");
     }
 
     [Test]

@@ -10,6 +10,7 @@ internal sealed class ScrapeJob(ScrapeConfig config, HttpMessageInvoker client)
     private Dictionary<TargetGroup, ScrapeTarget[]> _byGroup = new(ReferenceEqualityComparer.Instance);
     private volatile ScrapeTarget[] _kept = [];
     private volatile ScrapeTarget[] _dropped = [];
+    private volatile ScrapeTarget? _firstInvalid;
 
     public ScrapeConfig Config => config;
 
@@ -24,6 +25,9 @@ internal sealed class ScrapeJob(ScrapeConfig config, HttpMessageInvoker client)
     /// <summary>All targets that relabeling drops.</summary>
     public IReadOnlyList<ScrapeTarget> Dropped => _dropped;
 
+    /// <summary>The first target that has an error; null if there is none.</summary>
+    public ScrapeTarget? FirstInvalid => _firstInvalid;
+
     /// <summary>Relabels the groups that have changed, and returns their invalid targets.</summary>
     public ScrapeTarget[] Update(IReadOnlyList<TargetGroup> groups)
     {
@@ -36,6 +40,7 @@ internal sealed class ScrapeJob(ScrapeConfig config, HttpMessageInvoker client)
         IEnumerable<ScrapeTarget> all = _byGroup.Values.SelectMany(targets => targets);
         _kept = [.. all.Where(target => target.IsKept).DistinctBy(target => target.Hash)];
         _dropped = [.. all.Where(target => target is { IsKept: false, Error: null })];
+        _firstInvalid = all.FirstOrDefault(target => target.Error is not null);
         return [.. _byGroup.Where(group => !former.ContainsKey(group.Key)).SelectMany(group => group.Value).Where(target => target.Error is not null)];
     }
 }

@@ -75,6 +75,10 @@ internal sealed partial class ScrapeManager : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns why a job may lack targets: the current failures of its discovery, and the first of its invalid targets.</summary>
+    public IEnumerable<string> DiscoveryErrorsOf(ScrapeJob job) => _discovery.ErrorsOf(job.Config.Name).Concat(
+        job.FirstInvalid is { } target ? [$"{UrlSecrets.Hide(target.Discovered["__address__"])} cannot be scraped: {target.Error}"] : []);
+
     /// <summary>Stops scraping, without ending any series.</summary>
     public async ValueTask DisposeAsync()
     {

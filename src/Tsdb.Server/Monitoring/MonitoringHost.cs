@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Configuration;
+using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Server.Clustering;
@@ -18,9 +19,10 @@ internal sealed partial class MonitoringHost(
     private readonly ConfigLoader _loader = PrometheusFile.LoaderOf(options, services.Files);
     private LoadedConfig? _config;
     private bool _isStopped;
+    private volatile string? _reloadError;
 
     /// <summary>False if the last reload failed, so that an older configuration runs.</summary>
-    public bool IsCurrent { get; private set; } = true;
+    public bool IsCurrent => _reloadError is null;
 
     /// <summary>The time of the last successful load.</summary>
     public DateTimeOffset LoadedAt { get; private set; }
@@ -34,6 +36,11 @@ internal sealed partial class MonitoringHost(
     /// <summary>Returns the external labels for a tenant's series. Like its targets, they belong only to the tenant of the file.</summary>
     public LabelSet ExternalLabelsOf(string tenant) =>
         (tenant == options.Monitoring.Tenant ? Volatile.Read(ref _config)?.Main.ExternalLabels : null) ?? LabelSet.Empty;
+
+    /// <summary>Returns a warning with the cause if the last reload failed, but only for the tenant of the file.</summary>
+    public string[] WarningsOf(string tenant) => tenant == options.Monitoring.Tenant && _reloadError is { } error
+        ? [$"The configuration was not reloaded, and the former one keeps running: {UrlSecrets.HideAll(error)}"]
+        : [];
 
     /// <inheritdoc/>
     /// <exception cref="ConfigurationException">The configuration is invalid.</exception>
@@ -64,7 +71,7 @@ internal sealed partial class MonitoringHost(
             }
             catch (ConfigurationException error)
             {
-                IsCurrent = false;
+                _reloadError = error.Message;
                 LogNotReloaded(logger, error.Message);
                 return error.Message;
             }
@@ -137,7 +144,7 @@ internal sealed partial class MonitoringHost(
         }
 
         Apply(config);
-        (_config, IsCurrent, LoadedAt) = (config, true, services.Time.GetUtcNow());
+        (_config, _reloadError, LoadedAt) = (config, null, services.Time.GetUtcNow());
         if (options.Monitoring.ConfigPath is { } path)
         {
             cluster.PublishConfigChecksum(_loader.Checksum);

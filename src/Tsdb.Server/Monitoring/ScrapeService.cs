@@ -17,6 +17,7 @@ namespace Tsdb.Server.Monitoring;
 internal sealed partial class ScrapeService : IMonitoringPart
 {
     private const int PrometheusPort = 9090;
+    private const int MaxErrorsPerJob = 10; // each of many target files may have its own
 
     private readonly string _tenant;
     private readonly ExternalUrl _externalUrl;
@@ -74,6 +75,18 @@ internal sealed partial class ScrapeService : IMonitoringPart
         select new DroppedTarget(Shown(target.Discovered), job.Config.Name);
 
     public Dictionary<string, int> CountDropped() => _manager.Jobs.ToDictionary(job => job.Config.Name, job => job.Dropped.Count);
+
+    /// <summary>Lists the current failures of discovery, of one job or of all; null if there are none.</summary>
+    public Dictionary<string, string[]>? ListDiscoveryErrors(string? pool)
+    {
+        IEnumerable<KeyValuePair<string, string[]>> failing =
+            from job in _manager.Jobs
+            where pool is null || job.Config.Name == pool
+            let errors = _manager.DiscoveryErrorsOf(job).Take(MaxErrorsPerJob).Select(UrlSecrets.HideAll).ToArray()
+            where errors.Length > 0
+            select KeyValuePair.Create(job.Config.Name, errors);
+        return failing.ToDictionary() is { Count: > 0 } found ? found : null;
+    }
 
     /// <summary>Lists the metric families of this node's targets. With a metric given, its name is omitted, as in Prometheus.</summary>
     public IEnumerable<TargetFamily> ListMetadata(IReadOnlyList<LabelMatcher> matchers, string? metric) =>

@@ -8,7 +8,9 @@ namespace Tsdb.Server.Monitoring;
 [Description("The discovered targets.")]
 internal sealed record TargetList(
     ActiveTarget[] ActiveTargets, DroppedTarget[] DroppedTargets,
-    [property: Description("By job, including those beyond keep_dropped_targets.")] Dictionary<string, int> DroppedTargetCounts);
+    [property: Description("By job, including those beyond keep_dropped_targets.")] Dictionary<string, int> DroppedTargetCounts,
+    [property: Description("By job: why its discovery fails on this node, or finds invalid targets. Omitted if there is no such job.")]
+    Dictionary<string, string[]>? DiscoveryErrors);
 
 [Description("A target that is scraped.")]
 internal sealed record ActiveTarget(

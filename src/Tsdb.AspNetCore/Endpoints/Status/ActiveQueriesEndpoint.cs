@@ -27,6 +27,7 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, IAccessPolicy
         query.Description.Text,
         query.State switch { QueryState.Waiting => "waiting", QueryState.Running => "running", _ => "answering" },
         query.Description.Tenant?.Name ?? "",
+        query.Description.Database,
         query.Description.Client,
         query.Description.Path,
         new UnixTime(query.Admitted),
@@ -37,5 +38,5 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, IAccessPolicy
 }
 
 internal sealed record ActiveQuery(
-    long Id, string Query, [property: AllowedValues("running", "waiting", "answering")] string State, string Tenant, string Client, string Path,
-    UnixTime Start, decimal ElapsedSeconds, long SeriesRead, long SamplesRead, long BytesHeld);
+    long Id, string Query, [property: AllowedValues("running", "waiting", "answering")] string State, string Tenant, string Database, string Client,
+    string Path, UnixTime Start, decimal ElapsedSeconds, long SeriesRead, long SamplesRead, long BytesHeld);

@@ -14,7 +14,7 @@ using Tsdb.Server.Monitoring;
 namespace Tsdb.Server.Endpoints.Monitoring;
 
 /// <summary><c>/api/v1/targets</c> and <c>/api/v1/scrape_pools</c>. The lists are empty for other tenants than that of the configuration.</summary>
-internal sealed class TargetEndpoints(NodeFanOut nodes, ScrapeService? scraping = null) : IEndpoint
+internal sealed class TargetEndpoints(NodeFanOut nodes, ScrapeService? scraping = null, MonitoringHost? monitoring = null) : IEndpoint
 {
     private const string Pool = "scrapePool";
 
@@ -67,8 +67,9 @@ internal sealed class TargetEndpoints(NodeFanOut nodes, ScrapeService? scraping 
                     .OrderBy(target => target.ScrapePool, StringComparer.Ordinal).ThenBy(target => KeyOf(target.Labels), StringComparer.Ordinal),
             ],
             [.. dropped?.ListDropped(pool) ?? []],
-            dropped?.CountDropped() ?? []);
-        await Envelope.WriteAsync(context, targets, MonitoringJson.Default.Targets, warnings);
+            dropped?.CountDropped() ?? [],
+            own?.ListDiscoveryErrors(pool));
+        await Envelope.WriteAsync(context, targets, MonitoringJson.Default.Targets, [.. warnings, .. monitoring?.WarningsOf(context.Tenant().Name) ?? []]);
     }
 
     private async Task ListMetadataAsync(HttpContext context)

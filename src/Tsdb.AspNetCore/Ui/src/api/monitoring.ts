@@ -22,6 +22,8 @@ export interface TargetList {
   droppedTargets: DroppedTarget[];
   /** By job, including the targets beyond `keep_dropped_targets`. */
   droppedTargetCounts: Record<string, number>;
+  /** By job. */
+  discoveryErrors?: Record<string, string[]>;
 }
 
 export interface RelabelStep {
@@ -61,6 +63,8 @@ export interface RuleGroup {
   lastEvaluation: string;
   evaluationTime: number;
   rules: Rule[];
+  /** Of a group of the ruler API. */
+  version?: string;
 }
 
 export const readTargets = (signal: AbortSignal) => getEnvelope<TargetList>("targets", signal);

@@ -37,6 +37,8 @@ export interface ActiveQuery {
   query: string;
   state: string;
   client: string;
+  /** Of InfluxQL and SQL. */
+  database: string;
   tenant: string;
   path: string;
   start: number;

@@ -2,7 +2,7 @@ import { serverMetrics } from "../../api/status";
 import { second } from "../../text/duration";
 import { formatCompact } from "../../text/numbers";
 import { Tile } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
+import { usePolled } from "../../widgets/usePolled";
 import { type Reading, ratesOf, rateWindow, withReading } from "./rates";
 
 const perSecond = (rate: number) => `${formatCompact(Number(rate < 1 ? rate.toPrecision(1) : rate.toFixed(1)))}/s`;
@@ -24,7 +24,9 @@ async function poll(signal: AbortSignal) {
 
 /** Server-wide rates over the last minute, sampled every second while the page is open. */
 export function Load() {
-  const { data = [] } = useRequest(poll, [], { every: second });
+  const { data: polled = [], isOutdated } = usePolled(poll, second);
+  const data = isOutdated ? [] : polled;
+  const status = isOutdated ? "Unknown" : "Measuring";
   const width = rateWindow / second;
   return (
     <div class="tiles">
@@ -37,7 +39,7 @@ export function Load() {
         const isKnown = mean > 0 || seconds >= width;
         return (
           <Tile key={name} name={name} value={isKnown ? format(mean) : "–"}>
-            {seconds ? `${isKnown ? "Mean of" : "None in"} the last ${Math.round(seconds)} s` : "Measuring"}
+            {seconds ? `${isKnown ? "Mean of" : "None in"} the last ${Math.round(seconds)} s` : status}
             <svg class="spark" viewBox={`0 0 ${width} 1`} preserveAspectRatio="none" aria-hidden="true">
               <polyline points={points.join(" ")} />
             </svg>

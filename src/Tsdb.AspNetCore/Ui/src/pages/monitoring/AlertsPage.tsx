@@ -5,10 +5,9 @@ import { type Rule, type RuleGroup, readAlertingRules } from "../../api/monitori
 import { chartNamespace } from "../../api/ruler";
 import { formatValue, parseValue } from "../../text/numbers";
 import { Card } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
+import { usePolled } from "../../widgets/usePolled";
 import { ChartRule, chartAlertOf, useAlertEditor } from "./ChartRule";
 import { Ago, Expression, LabelChips, LastError, RuleDefinition, State } from "./cells";
 import { DeleteGroup } from "./DeleteGroup";
@@ -26,11 +25,11 @@ type Actions = (group: RuleGroup, alert?: ChartAlert) => ComponentChildren;
 export function AlertsPage() {
   const {
     data: response,
-    error,
+    notice,
     reload,
-  } = useRequest(readAlertingRules, [], {
-    every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).reduce((sum, { alerts }) => sum + (alerts?.length || 1), 0)),
-  });
+  } = usePolled(readAlertingRules, ({ data }) =>
+    refreshInterval(data.groups.flatMap(({ rules }) => rules).reduce((sum, { alerts }) => sum + (alerts?.length || 1), 0)),
+  );
   const { active, inactive } = useMemo(() => listAlerts(response?.data.groups ?? []), [response]);
   const editor = useAlertEditor(reload);
   const actions = (group: RuleGroup, alert?: ChartAlert) =>
@@ -39,13 +38,13 @@ export function AlertsPage() {
         {alert && editor.button(alert, group)} <DeleteGroup group={group} onDeleted={reload} />
       </>
     );
-  if (!response) return <ErrorNotice error={error} />;
+  if (!response) return notice;
   const all = [...active, ...inactive];
   const tabOf = (state: string, title: string) => ({ state, title, count: filterEntries(all, state, "").length });
   const tabs = [tabOf("", "All"), tabOf("firing", "Firing"), tabOf("pending", "Pending"), tabOf("inactive", "Inactive")];
   return (
     <>
-      <ListPage name="alerts" error={error} warnings={response.warnings} isConfigured={all.length > 0} hint={<RulesHint />} tabs={tabs}>
+      <ListPage name="alerts" notice={notice} warnings={response.warnings} isConfigured={all.length > 0} hint={<RulesHint />} tabs={tabs}>
         {(state, search) => {
           const [alerts, rules] = [filterEntries(active, state, search), filterEntries(inactive, state, search)];
           return (

@@ -4,19 +4,18 @@ import { canChangeRules } from "../../api/ruler";
 import { formatCount } from "../../text/numbers";
 import { Card } from "../../widgets/Card";
 import { Form } from "../../widgets/Form";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
+import { usePolled } from "../../widgets/usePolled";
 import { LastError } from "./cells";
 import { refreshInterval } from "./listing";
 
 const readDestinations = async (signal: AbortSignal) => ({ ...(await readAlertmanagers(signal)), webhooks: await readWebhooks(signal) });
 
 export function Destinations() {
-  const { data, error } = useRequest(readDestinations, [], { every: refreshInterval(0) });
+  const { data, notice } = usePolled(readDestinations, refreshInterval(0));
   const { webhooks = [], activeAlertmanagers = [], droppedAlertmanagers = [] } = data ?? {};
   return (
     <Card title="Notifications">
-      <ErrorNotice error={error} />
+      {notice}
       {data && webhooks.length + activeAlertmanagers.length === 0 && (
         <p>
           There is no destination, so no notifications are sent. For ntfy, Slack or another webhook, restart the server with <code>--webhook-url URL</code>.

@@ -3,7 +3,7 @@ import { replaceView, view } from "../../state/url";
 import { formatCount } from "../../text/numbers";
 import { Link } from "../../widgets/Button";
 import { Search } from "../../widgets/Form";
-import { ErrorNotice, Notice } from "../../widgets/Notice";
+import { Notice } from "../../widgets/Notice";
 
 interface StateTab {
   state: string;
@@ -14,7 +14,8 @@ interface StateTab {
 interface Props {
   /** The plural name of the entries. */
   name: string;
-  error: Error | undefined;
+  /** From `usePolled`. */
+  notice: ComponentChildren;
   warnings: string[] | undefined;
   isConfigured: boolean;
   /** Another way to get entries than the configuration. */
@@ -26,12 +27,12 @@ interface Props {
 }
 
 /** The frame of the Targets, Rules and Alerts pages: notices, and a filter that is kept in the URL. */
-export function ListPage({ name, error, warnings, isConfigured, hint, tabs, children }: Props) {
+export function ListPage({ name, notice, warnings, isConfigured, hint, tabs, children }: Props) {
   const { tab, match: search } = view.value;
   const selected = (tabs.find(({ state }) => state === tab) ?? tabs[0]).state;
   return (
     <>
-      <ErrorNotice error={error} />
+      {notice}
       {warnings?.map((text) => (
         <Notice key={text} kind="warning">
           <bdi>{text}</bdi>

@@ -5,9 +5,9 @@ import { groupBy } from "../../series/groupBy";
 import { formatDuration, second } from "../../text/duration";
 import { Card } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
+import { usePolled } from "../../widgets/usePolled";
 import { Ago, durationOf, RuleDefinition, State } from "./cells";
 import { DeleteGroup } from "./DeleteGroup";
 import { ListPage } from "./ListPage";
@@ -19,18 +19,14 @@ const groupsPerPage = 20;
 const rulesPerPage = 20;
 
 export function RulesPage() {
-  const {
-    data: response,
-    error,
-    reload,
-  } = useRequest(readRules, [], { every: ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).length) });
+  const { data: response, notice, reload } = usePolled(readRules, ({ data }) => refreshInterval(data.groups.flatMap(({ rules }) => rules).length));
   const { data: namespaces } = useRequest(listNamespaces, [response?.data.groups.length]);
   const rules = useMemo(() => listRules(response?.data.groups ?? []), [response]);
-  if (!response) return <ErrorNotice error={error} />;
+  if (!response) return notice;
   const tabOf = (state: string, title: string) => ({ state, title, count: filterEntries(rules, state, "").length });
   const tabs = [tabOf("", "All"), tabOf("ok", "OK"), tabOf("err", "Error"), tabOf("unknown", "Unknown")];
   return (
-    <ListPage name="rules" error={error} warnings={response.warnings} isConfigured={rules.length > 0} hint={<RulesHint />} tabs={tabs}>
+    <ListPage name="rules" notice={notice} warnings={response.warnings} isConfigured={rules.length > 0} hint={<RulesHint />} tabs={tabs}>
       {(state, search) => {
         const found = [...groupBy(filterEntries(rules, state, search), ({ group }) => groupKey(group))];
         return (

@@ -4,10 +4,10 @@ import { toggled } from "../../state/preferences";
 import { formatCount, pluralize } from "../../text/numbers";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
+import { Notice } from "../../widgets/Notice";
 import { Paged } from "../../widgets/Paged";
 import { Table } from "../../widgets/Table";
+import { usePolled } from "../../widgets/usePolled";
 import { Ago, durationOf, LabelChips, LastError, State } from "./cells";
 import { ListPage } from "./ListPage";
 import { isWebUrl, refreshInterval } from "./listing";
@@ -18,11 +18,9 @@ const jobsPerPage = 20;
 const targetsPerPage = 20;
 
 export function TargetsPage() {
-  const { data: response, error } = useRequest(readTargets, [], {
-    every: ({ data }) => refreshInterval(data.activeTargets.length + data.droppedTargets.length),
-  });
+  const { data: response, notice } = usePolled(readTargets, ({ data }) => refreshInterval(data.activeTargets.length + data.droppedTargets.length));
   const jobs = useMemo(() => (response ? groupByJob(response.data) : []), [response]);
-  if (!response) return <ErrorNotice error={error} />;
+  if (!response) return notice;
   const { activeTargets } = response.data;
   const tabOf = (state: string, title: string) => ({ state, title, count: activeTargets.filter(({ health }) => health === state).length });
   const tabs = [
@@ -33,7 +31,7 @@ export function TargetsPage() {
     { state: "dropped", title: "Dropped", count: jobs.reduce((sum, job) => sum + job.droppedTotal, 0) },
   ];
   return (
-    <ListPage name="targets" error={error} warnings={response.warnings} isConfigured={jobs.length > 0} tabs={tabs}>
+    <ListPage name="targets" notice={notice} warnings={response.warnings} isConfigured={jobs.length > 0} tabs={tabs}>
       {(state, search) => {
         const found = filterJobs(jobs, state, search);
         return (
@@ -56,12 +54,17 @@ function JobCard({ job, startsWithDropped }: { job: Job; startsWithDropped: bool
     <Toggle text="Relabeling" isOpen={expanded.includes(key)} onClick={() => setExpanded(toggled(expanded, key))} />
   );
   const summary = (
-    <span class={job.up < job.total ? "failure" : "muted"}>
+    <span class={job.up < job.total || job.errors.length ? "failure" : "muted"}>
       {formatCount(job.up)} of {formatCount(job.total)} up
     </span>
   );
   return (
     <Card title={job.name} actions={summary}>
+      {job.errors.map((text) => (
+        <Notice key={text} kind="error" title="Discovery failed">
+          <bdi>{text}</bdi>
+        </Notice>
+      ))}
       <Paged name="targets" items={job.active} size={targetsPerPage}>
         {(rows) => (
           <Table

@@ -6,6 +6,7 @@ import { formatDuration, second, timeSince } from "../../text/duration";
 import { formatSeconds } from "../../text/numbers";
 import { formatTime } from "../../text/time";
 import { Link } from "../../widgets/Button";
+import { useNow } from "../../widgets/hooks";
 import { parseEventTime } from "./listing";
 
 export function LabelChips({ labels = {}, omit }: { labels?: LabelMap; omit?: string }) {
@@ -34,6 +35,7 @@ export const LastError = ({ text }: { text: string | undefined }) =>
 
 export function Ago({ time }: { time: string }) {
   const at = parseEventTime(time);
+  useNow(at !== undefined, second);
   return at ? <span title={formatTime(at, utc.value)}>{timeSince(at)} ago</span> : "never";
 }
 

@@ -17,15 +17,18 @@ export interface Job {
   total: number;
   droppedTotal: number;
   isDroppedListCut: boolean;
+  /** Why its discovery fails. */
+  errors: string[];
   active: TargetEntry<ActiveTarget>[];
   dropped: TargetEntry<DroppedTarget>[];
 }
 
 /** Includes the jobs without targets. */
-export function groupByJob({ activeTargets, droppedTargets, droppedTargetCounts }: TargetList): Job[] {
+export function groupByJob({ activeTargets, droppedTargets, droppedTargetCounts, discoveryErrors = {} }: TargetList): Job[] {
   const activeByJob = groupBy(activeTargets, (target) => target.scrapePool);
   const droppedByJob = groupBy(droppedTargets, (target) => target.scrapePool);
   const droppedCounts = new Map(Object.entries(droppedTargetCounts));
+  const errors = new Map(Object.entries(discoveryErrors));
   return [...new Set([...activeByJob.keys(), ...droppedCounts.keys()])].sort(compareNaturally).map((name) => {
     const [active, dropped, droppedTotal] = [activeByJob.get(name) ?? [], droppedByJob.get(name) ?? [], droppedCounts.get(name) ?? 0];
     return {
@@ -34,6 +37,7 @@ export function groupByJob({ activeTargets, droppedTargets, droppedTargetCounts 
       total: active.length,
       droppedTotal,
       isDroppedListCut: dropped.length < droppedTotal,
+      errors: errors.get(name) ?? [],
       active: active.map((target) => {
         const key = `${target.scrapeUrl} ${labelMapText(target.labels)}`;
         return { key, target, state: target.health, text: `${name} ${key} ${target.lastError}` };

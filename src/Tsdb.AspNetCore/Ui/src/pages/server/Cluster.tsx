@@ -2,8 +2,8 @@ import { get } from "../../api/client";
 import { second, timeSince } from "../../text/duration";
 import { formatCount, formatSeconds, pluralize } from "../../text/numbers";
 import { Card, DescriptionList, Snippet } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice, Notice } from "../../widgets/Notice";
+import { Notice } from "../../widgets/Notice";
+import { usePolled } from "../../widgets/usePolled";
 import { ClusterDiagram, hostOf, type Node } from "./ClusterDiagram";
 import { Moves, ShardGroups } from "./Shards";
 import { type Group, isSharded, type Move } from "./shardMap";
@@ -24,14 +24,14 @@ async function load(signal: AbortSignal): Promise<Status> {
 }
 
 export function Cluster() {
-  const { data, error } = useRequest(load, [], { every: (status) => (status.nodes.length ? 2 * second : undefined) });
-  if (!data) return <ErrorNotice error={error} />;
+  const { data, notice } = usePolled(load, (status) => (status.nodes.length ? 2 * second : undefined));
+  if (!data) return notice;
   if (!data.nodes.length) return <Standalone />;
   const groups = data.groups && isSharded(data.groups) ? data.groups : [];
   const moves = data.moves ?? [];
   return (
     <>
-      <ErrorNotice error={error} />
+      {notice}
       {data.hasMajority === false && (
         <Notice kind="error" title="No quorum">
           Too few nodes are reachable to commit cluster changes.

@@ -3,8 +3,8 @@ import { serverMetrics } from "../../api/status";
 import { second, timeSince } from "../../text/duration";
 import { formatBytes, formatCompact, formatCount, formatSeconds, pluralize } from "../../text/numbers";
 import { Card, DescriptionList, Tile } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice, Notice } from "../../widgets/Notice";
+import { Notice } from "../../widgets/Notice";
+import { usePolled } from "../../widgets/usePolled";
 import { Blocks, type Disk } from "./Blocks";
 import { Forwarding, type ForwardingStatus } from "./Forwarding";
 import { Mqtt, type MqttStatus } from "./Mqtt";
@@ -29,8 +29,8 @@ const load = (signal: AbortSignal) =>
   ]);
 
 export function Overview() {
-  const { data, error, reload } = useRequest(load, [], { every: 5 * second });
-  if (!data) return <ErrorNotice error={error} />;
+  const { data, notice, reload } = usePolled(load, 5 * second);
+  if (!data) return notice;
   const [metric, disk, runtime, build, forwarding, mqtt] = data;
   const blockBytes = disk.tier ? disk.tier.localBytes + disk.tier.cacheBytes : metric("storage_block_bytes") + metric("storage_rollup_bytes");
   const bytes = (name: string) => formatBytes(metric(name));
@@ -38,7 +38,7 @@ export function Overview() {
   const meanTime = (name: string) => formatSeconds(metric(`${name}_sum`) / metric(`${name}_count`));
   return (
     <>
-      <ErrorNotice error={error} />
+      {notice}
       {disk.outage && (
         <Notice kind="error" title="Writes are being rejected">
           {disk.outage}

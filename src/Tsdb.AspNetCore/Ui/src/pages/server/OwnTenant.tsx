@@ -3,19 +3,19 @@ import type { Tenant } from "../../api/status";
 import { second } from "../../text/duration";
 import { formatBytes, formatCompact } from "../../text/numbers";
 import { Card, DescriptionList, Tile } from "../../widgets/Card";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
+import { usePolled } from "../../widgets/usePolled";
 
 const limitText = (limit: number | undefined, format: (value: number) => string, per = "") =>
   limit === undefined ? "Unlimited" : `Limit: ${format(limit)}${per}`;
 
 /** The server page for a tenant-scoped user. */
 export function OwnTenant({ allow }: { allow: string }) {
-  const { data, error } = useRequest((signal) => get<Tenant>("status/tenant", signal), [], { every: 5 * second });
-  if (!data || error) return <ErrorNotice error={error} />;
+  const { data, notice } = usePolled((signal) => get<Tenant>("status/tenant", signal), 5 * second);
+  if (!data) return notice;
   const { name, usage, limits } = data;
   return (
     <>
+      {notice}
       <div class="tiles">
         <Tile name="Series" value={formatCompact(usage.series)}>
           {limitText(limits.series, formatCompact)}

@@ -9,9 +9,8 @@ import { Button, Link } from "../../widgets/Button";
 import { Bar, Card } from "../../widgets/Card";
 import { Dialog } from "../../widgets/Dialog";
 import { Field, Form } from "../../widgets/Form";
-import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
 import { Table } from "../../widgets/Table";
+import { usePolled } from "../../widgets/usePolled";
 
 const path = "admin/tenants";
 const limitFields = [
@@ -39,7 +38,7 @@ const used = (usage: number, limit: number | undefined, format: (value: number) 
 );
 
 export function Tenants() {
-  const { data: tenants, error, reload } = useRequest((signal) => get<Tenant[]>(path, signal), [], { every: 30 * second });
+  const { data: tenants, notice, reload } = usePolled((signal) => get<Tenant[]>(path, signal), 30 * second);
   const [dialog, setDialog] = useState<{ title: string; tenant?: Tenant; deletes?: boolean }>();
   const done = () => {
     setDialog(undefined);
@@ -62,7 +61,7 @@ export function Tenants() {
         </Button>
       }
     >
-      <ErrorNotice error={error} />
+      {notice}
       {tenants && (
         <Table
           label="Tenants"
