@@ -225,6 +225,12 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
                 _alerts[labels] = alert = new TrackedAlert(instance, run.TimeMs);
             }
 
+            // Until it is sent again, messages about its group quote it with the text of the former rule. Files keep the timing of Prometheus.
+            if (run.Group.IsPosted && alert.Link != rule.Link)
+            {
+                alert.LastSentMs = null;
+            }
+
             (alert.Instance, alert.KeepFiringSinceMs, alert.IsCandidate) = (instance, null, false);
             (alert.Inputs, alert.Link) = (InputState.Complete, rule.Link);
             alert.FiredAtMs ??= run.TimeMs - alert.ActiveAtMs >= rule.For.TotalMilliseconds ? run.TimeMs : null;

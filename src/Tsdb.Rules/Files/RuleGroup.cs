@@ -24,6 +24,9 @@ internal sealed record RuleGroup(string File, string Name, IReadOnlyList<Rule> R
     /// <summary>True for a group of the ruler API.</summary>
     public bool IsPosted { get; init; }
 
+    /// <summary>For a stored group of the ruler API: identifies its name and content.</summary>
+    public string? Version { get; init; }
+
     /// <summary>Identifies it within a tenant. It is the value of the label <c>rule_group</c>.</summary>
     public string Key => $"{File};{Name}";
 

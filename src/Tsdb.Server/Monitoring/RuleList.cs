@@ -11,7 +11,8 @@ internal sealed record RuleList(
 [Description("A rule group. Durations are in seconds.")]
 internal sealed record ListedGroup(
     string Name, [property: Description("The rule file, or the namespace of the ruler API.")] string File, ListedRule[] Rules, double Interval, long Limit,
-    double EvaluationTime, Rfc3339Time LastEvaluation);
+    double EvaluationTime, Rfc3339Time LastEvaluation,
+    [property: Description("For a group of the ruler API: the version to name when it is replaced or deleted.")] string? Version);
 
 [Description("A rule. Only an alerting rule has state, duration, keepFiringFor, annotations and alerts. Durations are in seconds.")]
 internal sealed record ListedRule(

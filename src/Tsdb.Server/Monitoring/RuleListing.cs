@@ -32,7 +32,7 @@ internal sealed record RuleListing(
         where rules.Length > 0
         select new ListedGroup(
             status.Group.Name, status.Group.File, rules, status.Group.IntervalMs / 1000.0, status.Group.Limit, status.Statistics.LastDuration.TotalSeconds,
-            TimeOf(status.Statistics.LastEvaluation));
+            TimeOf(status.Statistics.LastEvaluation), status.Group.Version);
 
     private static bool Allows(IReadOnlyList<string> filter, string value) => filter.Count == 0 || filter.Contains(value);
 

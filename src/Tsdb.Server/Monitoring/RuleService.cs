@@ -164,7 +164,7 @@ internal sealed partial class RuleService(
             LogInvalid(logger, stored.Name, stored.Tenant, error);
         }
 
-        return reader.Errors.Count == 0 ? group : null;
+        return reader.Errors.Count == 0 && group is not null ? group with { Version = RuleStore.VersionOf(stored) } : null;
     }
 
     private Task RefreshAsync()

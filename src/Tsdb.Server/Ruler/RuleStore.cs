@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.IO.Hashing;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Server.Tenants;
 using Tsdb.Storage.Groups;
@@ -16,6 +17,9 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
 
     /// <summary>The groups by tenant as last read, sorted by namespace and name. An array is replaced when it changes.</summary>
     public ImmutableDictionary<string, StoredGroup[]> Current => _groups;
+
+    /// <summary>Returns a hash of a group's text, which includes its name.</summary>
+    public static string VersionOf(StoredGroup group) => $"{XxHash3.HashToUInt64(System.Text.Encoding.UTF8.GetBytes(group.Yaml)):x16}";
 
     /// <summary>Reads the changes that other nodes have made.</summary>
     public Task RefreshAsync(CancellationToken cancellationToken) => LockedAsync(() => ReadAsync(cancellationToken), cancellationToken);

@@ -29,6 +29,9 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
 
     private static readonly DocumentedParameter CreateOnly = new("create_only", "true to get 409 instead of replacing a group.");
 
+    private static readonly DocumentedParameter Version = new(
+        "version", "The version that /api/v1/rules lists for the group. The request fails with 409 if the group has been changed since.");
+
     private static readonly DocumentedBody Body = new(
         ["application/yaml"], "One group of a rule file, regardless of the content type.", "name: example\nrules:\n- record: job:up:sum\n  expr: sum(up)\n");
 
@@ -42,9 +45,9 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             Reads(routes.MapGet(root, get), "Lists the groups of the ruler API", isAsEvaluated);
             Reads(routes.MapGet(root + "/{namespace}", get), "Lists the groups of a namespace", isAsEvaluated);
             Reads(routes.MapGet(root + "/{namespace}/{group}", get), "Returns a group", isAsEvaluated);
-            Changes(routes.MapPost(root + "/{namespace}", PostAsync), "Creates or replaces a group", CreateOnly).WithBody(Body);
+            Changes(routes.MapPost(root + "/{namespace}", PostAsync), "Creates or replaces a group", CreateOnly, Version).WithBody(Body);
             Changes(routes.MapDelete(root + "/{namespace}", DeleteAsync), "Deletes a namespace");
-            Changes(routes.MapDelete(root + "/{namespace}/{group}", DeleteAsync), "Deletes a group");
+            Changes(routes.MapDelete(root + "/{namespace}/{group}", DeleteAsync), "Deletes a group", Version);
         }
 
         static void Reads(IEndpointConventionBuilder endpoint, string summary, bool isAsEvaluated) => endpoint
@@ -69,6 +72,9 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     }
 
     private static RequestException Invalid(string reason) => new(StatusCodes.Status400BadRequest, reason);
+
+    private static RequestException Outdated() =>
+        new(StatusCodes.Status409Conflict, "The group has been changed or deleted since that version was read.");
 
     private static void CheckLimit(Tenant tenant, TenantLimit limit, int count, string what)
     {
@@ -121,6 +127,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     {
         (Tenant tenant, string space) = (context.Tenant(), RouteValue(context, "namespace")!);
         bool isCreateOnly = RequestParameters.Of(context).Flag(CreateOnly.Name);
+        string? version = RequestParameters.Of(context).Find(Version.Name);
         var reader = new RuleFileReader(space, options.Query.Engine.Features);
         RuleGroup group = reader.ReadGroup(await ReadBodyAsync(context), tenant.Name) is { } read && reader.Errors.Count == 0
             ? read
@@ -129,14 +136,20 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         var posted = new StoredGroup(tenant.Name, space, group.Name, YamlWriter.Write(group.Source));
         await ChangeAsync(context, present =>
         {
-            StoredGroup[] others = [.. present.Where(other => (other.Namespace, other.Name) != (space, group.Name))];
-            if (others.Length == present.Length)
-            {
-                CheckLimit(tenant, TenantLimit.RuleGroups, others.Length + 1, "groups");
-            }
-            else if (isCreateOnly)
+            // A version identifies the group that is replaced, so the posted one may have another name.
+            StoredGroup? namesake = Array.Find(present, other => (other.Namespace, other.Name) == (space, group.Name));
+            StoredGroup? replaced = version is null
+                ? namesake
+                : Array.Find(present, other => other.Namespace == space && RuleStore.VersionOf(other) == version) ?? throw Outdated();
+            if (namesake is not null && (isCreateOnly || namesake != replaced))
             {
                 throw new RequestException(StatusCodes.Status409Conflict, $"The group {group.Name} exists. Choose another name.");
+            }
+
+            StoredGroup[] others = [.. present.Where(other => other != replaced)];
+            if (replaced is null)
+            {
+                CheckLimit(tenant, TenantLimit.RuleGroups, others.Length + 1, "groups");
             }
 
             long maxBytes = Math.Min(MaxTenantBytes, (tenant.QueryMemory?.MaxBytes ?? long.MaxValue) / MemoryPerByte);
@@ -150,10 +163,19 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     private Task DeleteAsync(HttpContext context)
     {
         Func<StoredGroup, bool> isSelected = Selection(context);
-        return ChangeAsync(context, present => present.Any(isSelected)
-            ? present.Where(group => !isSelected(group))
-            : FileGroups(context).Any() ? throw Invalid(ReadOnly)
-            : throw new RequestException(StatusCodes.Status404NotFound, RouteValue(context, "group") is null ? "group namespace does not exist" : NoGroup));
+        string? version = RequestParameters.Of(context).Find(Version.Name);
+        return ChangeAsync(context, present =>
+        {
+            if (!present.Any(isSelected))
+            {
+                string missing = RouteValue(context, "group") is null ? "group namespace does not exist" : NoGroup;
+                throw FileGroups(context).Any() ? Invalid(ReadOnly) : new RequestException(StatusCodes.Status404NotFound, missing);
+            }
+
+            return version is null || present.Where(isSelected).All(group => RuleStore.VersionOf(group) == version)
+                ? present.Where(group => !isSelected(group))
+                : throw Outdated();
+        });
     }
 
     private void Check(Tenant tenant, RuleGroup group)

@@ -1,21 +1,24 @@
 import { expect, test } from "vitest";
+import type { Panel, ValueOptions } from "../api/dashboards";
 import { day, minute, second } from "../text/duration";
 import { episodesOf } from "./episodes";
 import { type Condition, measureOf, ruleOf, withoutComments } from "./rules";
+import { optionsOfQuery, scaled, scaleOf } from "./scales";
 import { selectionOf } from "./selection";
-import { describe, readAlert } from "./stored";
+import { readAlert } from "./stored";
+import { defaultNameOf, describe, isDefaultName } from "./wording";
 
-const subject = (query: string, cadence = 15 * minute) => ({ title: query, query, cadence });
+const subject = (query: string, cadence = 15 * minute) => ({ title: query, query, cadence, unit: "" });
 const above: Condition = { kind: "above", threshold: -10, duration: 0, survivesSilence: true };
 const silent: Condition = { ...above, kind: "silent", duration: 45 * minute };
 const firing = 'max without (alertname, alertstate) (ALERTS{alertname="A", alertstate="firing"})';
 
-/** As the server lists it. */
-function listed(title: string, condition: Condition, change = {}) {
-  const { expr, annotations } = ruleOf("A", { ...subject("t"), title }, condition);
+/** As the server lists it, which removes the space between matchers. */
+function listed(title: string, condition: Condition, change = {}, unit = "") {
+  const { expr, annotations } = ruleOf("A", { ...subject("t"), title, unit }, condition);
   const duration = condition.kind === "silent" ? 0 : condition.duration / second;
   const times = { lastEvaluation: "", evaluationTime: 0 };
-  const rule = { name: "A", query: expr, annotations, duration, health: "ok" as const, ...times, ...change };
+  const rule = { name: "A", query: expr.replace('", ', '",'), annotations, duration, health: "ok" as const, ...times, ...change };
   return readAlert({ name: "A", file: "charts", interval: 10, rules: [rule], ...times }, rule);
 }
 
@@ -25,12 +28,48 @@ test.each<[Condition, string]>([
   [{ ...silent, threshold: NaN }, "Fires when {{t}} has been silent for 45 min."],
 ])("a stored rule is read back: %j", (condition, words) => {
   const alert = listed("{{t}}", condition);
-  expect([alert?.condition, alert && describe(alert)]).toEqual([condition, words]);
+  expect([alert?.condition, alert && describe(alert, alert.condition)]).toEqual([condition, words]);
   expect(alert && ruleOf("A", { ...alert, cadence: 15 * minute }, condition)).toEqual(ruleOf("A", { ...subject("t"), title: "{{t}}" }, condition));
 });
 
 test.each([{ labels: { team: "a" } }, { query: "t > 5" }, { keepFiringFor: 60 }, { annotations: { summary: "Mine" } }])("%j is not edited", (change) => {
   expect(listed("t", above, change)).toBeUndefined();
+});
+
+test("a unit is read back", () => {
+  expect(listed("t is above -10", above, {}, "°C")).toMatchObject({ title: "t is above -10", unit: "°C", condition: above });
+  expect(listed("t", above, { annotations: { summary: "t is above -100: {{ $value }}" } })).toBeUndefined();
+});
+
+test("a default name is that of any condition", () => {
+  const named = { title: "t".repeat(300), unit: "°C" };
+  const names = [defaultNameOf(named, above), defaultNameOf(named, { ...above, kind: "below", threshold: 1e21 }), defaultNameOf(named, silent)];
+  expect(names.map((name) => isDefaultName(name, named))).toEqual([true, true, true]);
+  expect(["Warm", "t is above freezing", "t is above 5 again"].some((name) => isDefaultName(name, subject("t")))).toBe(false);
+});
+
+test.each<[ValueOptions, string, string]>([
+  [{ unit: "suffix:°C", scale: 0.1 }, "(a + b) / 10", "°C"],
+  [{ unit: "ratio" }, "(a + b) * 100", "%"],
+  [{ unit: "percent" }, "a + b", "%"],
+  [{ unit: "milliseconds" }, "a + b", "ms"],
+  [{ unit: "bits-per-second", scale: 8 }, "(a + b) * 8", "bit/s"],
+])("a threshold is in the numbers of a panel with %j", (options, query, unit) => {
+  expect([scaled("a + b", scaleOf(options)), scaleOf(options).unit]).toEqual([query, unit]);
+});
+
+test("a scale is that of the query, unless series have their own", () => {
+  const panel: Panel = {
+    type: "timeseries",
+    title: "",
+    scale: 2,
+    overrides: [
+      { query: "B", scale: 3 },
+      { name: "x", color: "red" },
+    ],
+  };
+  expect([0, 1].map((position) => optionsOfQuery(panel, position)?.scale)).toEqual([2, 3]);
+  expect(optionsOfQuery({ ...panel, overrides: [{ name: "x", unit: "bytes" }] }, 0)).toBeUndefined();
 });
 
 test("only a sample resolves an alert", () => {
@@ -76,8 +115,8 @@ test("a statement selects fields by tags", () => {
     measurement: "my room",
     fields: ["T (°C)", undefined],
     filters: [
-      { name: "a b", operator: "!=", value: "it's" },
-      { name: "host", operator: "=~", value: ".*(?:^x|y).*" },
+      { name: "a b", operator: "!=", value: "it's", text: "a b <> 'it\\'s'" },
+      { name: "host", operator: "=~", value: ".*(?:^x|y).*", text: "host =~ /^x|y/" },
     ],
   });
 });

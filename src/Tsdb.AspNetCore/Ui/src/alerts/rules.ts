@@ -2,7 +2,8 @@ import type { SyntaxNode } from "@lezer/common";
 import type { NewAlert } from "../api/ruler";
 import { quote } from "../promql/labels";
 import { parse, selectorsOf, textOf } from "../promql/selectors";
-import { day, formatDuration, hour, humanizeDuration, minute, year } from "../text/duration";
+import { day, formatDuration, hour, minute, year } from "../text/duration";
+import { summaryOf } from "./wording";
 
 // docs/decisions/0109 explains the expressions.
 
@@ -12,6 +13,8 @@ export interface Subject {
   /** PromQL, without macros. */
   query: string;
   cadence: number;
+  /** The symbol after a threshold, such as °C; empty for none. */
+  unit: string;
 }
 
 export interface Condition {
@@ -62,11 +65,13 @@ function withLookback(query: string, range: number): string {
   }, query);
 }
 
+export const asOperand = (query: string) => (parse(query).topNode.firstChild?.name === "BinaryExpr" ? `(${query})` : query);
+
 /** The expression that is compared with the threshold. */
 export function measureOf({ query, cadence }: Subject, condition: Condition): string {
   const range = condition.survivesSilence ? memoryOf(cadence, condition) : toleranceOf(cadence);
   const measure = range > defaultLookback ? withLookback(query, range) : query;
-  return parse(measure).topNode.firstChild?.name === "BinaryExpr" ? `(${measure})` : measure;
+  return asOperand(measure);
 }
 
 /** Expressions for the series that are expected to report, and for those that do. */
@@ -80,9 +85,6 @@ export function presenceOf({ query, cadence }: Subject, condition: Condition) {
 /** True if only a good value resolves the alert. A query that filters has no value when all is well, so its alert would never resolve. */
 export const isLatched = ({ query }: Subject, { kind, survivesSilence }: Condition) =>
   kind === "silent" || (survivesSilence && nodesOf(query, filters).every((node) => node.parent?.getChild("BoolModifier")));
-
-export const summaryOf = ({ title }: Subject, { kind, threshold, duration }: Condition) =>
-  kind === "silent" ? `${title} has been silent for ${humanizeDuration(duration)}` : `${title} is ${kind} ${threshold}`;
 
 export function ruleOf(name: string, subject: Subject, condition: Condition): NewAlert {
   const { kind, threshold, duration } = condition;

@@ -5,6 +5,8 @@ export interface TagFilter {
   name: string;
   operator: string;
   value: string;
+  /** In InfluxQL, for people. */
+  text: string;
 }
 
 /** The stored values that an InfluxQL statement graphs. */
@@ -66,7 +68,7 @@ function fieldOf(column: Token[]): string | undefined {
 function filterOf(condition: Token[]): TagFilter {
   const [key, comparison, value] = condition;
   if (condition.length === 3 && isName(key)) {
-    const filter = { name: unquoted(key), operator: comparison.text.replace("<>", "!=") };
+    const filter = { name: unquoted(key), operator: comparison.text.replace("<>", "!="), text: `${unquoted(key)} ${comparison.text} ${value.text}` };
     if (value.kind === "string" && ["=", "!="].includes(filter.operator)) return { ...filter, value: unquoted(value) };
     if (value.kind === "regex") return { ...filter, value: `.*(?:${value.text.slice(1, -1)}).*` };
   }

@@ -1,18 +1,20 @@
 import type { Rule, RuleGroup } from "../api/monitoring";
-import { humanizeDuration, parseDuration, second } from "../text/duration";
+import { parseDuration, second } from "../text/duration";
 import type { Condition } from "./rules";
+import { summaryOf } from "./wording";
 
 /** A rule that `ruleOf` has written. */
 export interface ChartAlert {
   name: string;
   title: string;
+  unit: string;
   /** The expression that is compared with the threshold, or the selector that must not be silent. */
   query: string;
   condition: Condition;
 }
 
-// The server returns an expression in its canonical format.
-const firing = String.raw`max without \(alertname, alertstate\) \(ALERTS\{alertname=".*", alertstate="firing"\}\)`;
+// The server returns an expression as it was written, or in its canonical format, which has no space between matchers.
+const firing = String.raw`max without \(alertname, alertstate\) \(ALERTS\{alertname=".*", ?alertstate="firing"\}\)`;
 const silence = new RegExp(String.raw`^\(present_over_time\((.*)\[\w+\]\) or ${firing}\) unless present_over_time\(\1\[(\w+)\]\)$`, "s");
 const latch = new RegExp(String.raw`^(.*) ([<>]) (\S+) or \(NaN \* ${firing} unless \1 [<>]= \3\)$`, "s");
 const comparison = /^(.*) ([<>]) (\S+)$/s;
@@ -27,23 +29,19 @@ function conditionOf({ query, duration = 0 }: Rule): [query: string, Condition] 
   return [measure, { kind, threshold: Number(threshold), duration: duration * second, survivesSilence: latch.test(query) }];
 }
 
-function wordsOf({ kind, threshold, duration }: Condition) {
-  return kind === "silent" ? ` has been silent for ${humanizeDuration(duration)}` : ` is ${kind} ${threshold}`;
-}
-
 /** Returns undefined for any other rule, also for one that was changed by hand, since saving it would lose that change. */
 export function readAlert(group: RuleGroup, rule: Rule): ChartAlert | undefined {
   const { summary = "", ...others } = rule.annotations ?? {};
   const hasAdditions = group.rules.length > 1 || rule.keepFiringFor || Object.keys({ ...others, ...rule.labels }).length;
   const [query, condition] = (group.name === rule.name && !hasAdditions && conditionOf(rule)) || [];
   if (query === undefined || !condition) return undefined;
-  const ending = wordsOf(condition) + (condition.kind === "silent" ? "" : ": {{ $value }}");
+  const ending = condition.kind === "silent" ? "" : ": {{ $value }}";
   if (!summary.endsWith(ending)) return undefined;
-  return { name: rule.name, title: summary.slice(0, -ending.length).replace(/\{\{ "(\{{2,})" \}\}/g, "$1"), query, condition };
-}
 
-/** The condition as a sentence. */
-export function describe({ title, condition }: ChartAlert): string {
-  const wait = condition.kind !== "silent" && condition.duration ? ` for ${humanizeDuration(condition.duration)}` : "";
-  return `Fires when ${title}${wordsOf(condition)}${wait}.`;
+  // The title and the unit are around the words of the condition.
+  const text = summary.slice(0, summary.length - ending.length).replace(/\{\{ "(\{{2,})" \}\}/g, "$1");
+  const words = summaryOf({ title: "", unit: "" }, condition);
+  const at = text.lastIndexOf(words);
+  const subject = { title: text.slice(0, at), unit: text.slice(at + words.length + 1) };
+  return summaryOf(subject, condition) === text ? { name: rule.name, ...subject, query, condition } : undefined;
 }

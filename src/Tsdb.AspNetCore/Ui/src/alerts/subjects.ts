@@ -7,8 +7,10 @@ import { identifier } from "../influxql/text";
 import { matcherText, quote } from "../promql/labels";
 import { braces, selectorsOf } from "../promql/selectors";
 import { cadenceOf } from "../series/cadence";
+import type { Interval } from "../series/grid";
 import { day, formatDuration, hour, minute, year } from "../text/duration";
 import { type Subject, withoutComments } from "./rules";
+import { type Scale, scaled, unscaled } from "./scales";
 import { type Selection, selectionOf, unsupported } from "./selection";
 
 /** A query of a chart, or one field of it. */
@@ -17,16 +19,27 @@ export interface Choice {
   isField: boolean;
   /** Returns PromQL, or throws the reason why there is none. */
   resolve: (signal: AbortSignal) => Promise<string>;
+  scale?: Scale;
+  /** True if the chart converts its series differently, so that the alert converts none. */
+  hasMixedUnits?: boolean;
+  /** The same with the present values of the variables that are at All. */
+  listed?: Choice;
 }
 
 export interface MeasuredSubject extends Subject {
   isCadenceKnown: boolean;
+  hasSamples: boolean;
   isScraped: boolean;
+  /** True if All stands for only some of the series, so that the query has to name them. */
+  isListed: boolean;
 }
 
 const assumedCadence = 15 * minute;
 const sampledRanges = [10 * minute, 3 * hour, 2 * day, 30 * day, 5 * year];
 const maxSamples = 5000;
+
+/** What a variable at All makes of a filter. */
+const anyValue = /=~ \/\^?(\(\?:)?\.[*+]\)?\$?\/$/;
 
 export async function choicesOf(query: string, defaultDatabase: string, signal: AbortSignal): Promise<Choice[]> {
   if (!isInfluxQL(query)) {
@@ -39,8 +52,9 @@ export async function choicesOf(query: string, defaultDatabase: string, signal: 
     const numeric = (await listFields(database, [measurement], signal)).filter(({ type }) => type !== "string").map(({ name }) => name);
     const selected = new Set(fields.flatMap((field) => numeric.filter((name) => name === (field ?? name))));
     if (!selected.size) throw new Error(`The query selects no numeric field of ${measurement}.`);
+    const where = selection.filters.flatMap(({ text }) => (anyValue.test(text) ? [] : text)).join(" and ");
     return [...selected].map((field) => ({
-      title: field === "value" ? measurement : `${measurement} ${field}`,
+      title: (field === "value" ? measurement : `${measurement} ${field}`) + (where && ` where ${where}`),
       isField: true,
       resolve: (later) => selectorOf(selection, database, field, later),
     }));
@@ -88,13 +102,31 @@ async function sample(selector: string, end: number, signal: AbortSignal) {
   return chosen ? (await queryInstant(chosen, end, { limit: 50 }, signal)).series : [];
 }
 
-/** The cadence is that of the slowest series. */
-export async function loadSubject({ title, resolve }: Choice, end: number, signal: AbortSignal): Promise<MeasuredSubject> {
-  const query = await resolve(signal);
+/** Counts the series that each selector of a query reads. */
+async function countSeries({ resolve }: Choice, { start, end }: Interval, signal: AbortSignal): Promise<string> {
+  const count = async (selector: string) =>
+    (await queryInstant(`count(last_over_time(${selector}[${formatDuration(end - start)}]))`, end, { limit: 1 }, signal)).series.at(0)?.values[0];
+  return (await Promise.all(selectorsOf(await resolve(signal)).map(({ text }) => count(text)))).join();
+}
+
+/** The cadence is that of the slowest series. A variable may offer only some values of its label, and then the alert must not watch the others. */
+export async function loadSubject(choice: Choice, interval: Interval, signal: AbortSignal): Promise<MeasuredSubject> {
+  const { listed, scale = unscaled } = choice;
+  const isListed = listed !== undefined && (await countSeries(listed, interval, signal)) !== (await countSeries(choice, interval, signal));
+  const { title, resolve } = isListed ? listed : choice;
+  const query = scaled(await resolve(signal), scale);
   const selectors = new Set(selectorsOf(query).map(({ text }) => text));
-  const series = (await Promise.all([...selectors].map((selector) => sample(selector, end, signal)))).flat();
-  if (!series.length) throw new Error("The query reads no series that has samples.");
-  const cadence = Math.max(...series.map(({ times, histograms }) => cadenceOf(times.length ? times : Float64Array.from(histograms, ([time]) => time)) ?? 0));
-  const isScraped = series.every(({ labels }) => labels.has("job") && labels.has("instance"));
-  return { title, query, cadence: cadence || assumedCadence, isCadenceKnown: cadence > 0, isScraped };
+  const series = (await Promise.all([...selectors].map((selector) => sample(selector, interval.end, signal)))).flat();
+  const cadence = Math.max(0, ...series.map(({ times, histograms }) => cadenceOf(times.length ? times : Float64Array.from(histograms, ([time]) => time)) ?? 0));
+  const isScraped = series.length > 0 && series.every(({ labels }) => labels.has("job") && labels.has("instance"));
+  return {
+    title,
+    query,
+    unit: scale.unit,
+    cadence: cadence || assumedCadence,
+    isCadenceKnown: cadence > 0,
+    hasSamples: series.length > 0,
+    isScraped,
+    isListed,
+  };
 }

@@ -24,19 +24,35 @@ export async function listNamespaces(signal: AbortSignal): Promise<string[]> {
   return Array.from(yaml.matchAll(/^(".*"):$/gm), ([, name]) => JSON.parse(name));
 }
 
-/** Never replaces a rule. The name must be unique among all alerts, because the rule finds its own by it. */
-export async function createAlert(rule: NewAlert) {
-  const name = rule.alert;
+/** A name must be unique among all alerts, because the rule finds its own by it. */
+async function checkName(name: string) {
   if (/^\.\.?$|%2f/i.test(name)) throw new Error("This name cannot be part of a URL. Choose another.");
   const { groups } = (await readRules()).data;
   if (groups.some(({ rules }) => rules.some((other) => other.name === name))) throw new Error(`A rule named “${name}” exists. Choose another name.`);
-
-  const post = (interval?: string) => send("POST", `${root}/${chartNamespace}?create_only=true`, new Blob([JSON.stringify({ name, interval, rules: [rule] })]));
-  await post("10s").catch((error) => (error instanceof ApiError && error.message.includes("(limit rule_interval)") ? post() : Promise.reject(error)));
 }
 
-/** Replaces the only rule of a group. It keeps its name, and so its firing alerts. */
-export const replaceAlert = ({ name, interval }: RuleGroup, rule: NewAlert) =>
-  send("POST", `${root}/${chartNamespace}`, new Blob([JSON.stringify({ name, interval: `${Math.round(interval * 1000)}ms`, rules: [rule] })]));
+const post = (parameter: string, rule: NewAlert, interval?: string) =>
+  send("POST", `${root}/${chartNamespace}?${parameter}`, new Blob([JSON.stringify({ name: rule.alert, interval, rules: [rule] })]));
 
-export const deleteGroup = ({ file, name }: RuleGroup) => send("DELETE", `${root}/${encodeURIComponent(file)}/${encodeURIComponent(name)}`);
+/** Never replaces a rule. */
+export async function createAlert(rule: NewAlert) {
+  await checkName(rule.alert);
+  const create = (interval?: string) => post("create_only=true", rule, interval);
+  await create("10s").catch((error) => (error instanceof ApiError && error.message.includes("(limit rule_interval)") ? create() : Promise.reject(error)));
+}
+
+function explainConflict(error: unknown): never {
+  const isOutdated = error instanceof ApiError && error.status === 409 && error.message.includes("that version");
+  throw isOutdated ? new Error("Someone else has changed or deleted this meanwhile. Close the dialog to see its present state.") : error;
+}
+
+/** Replaces the only rule of a group, unless that has changed since it was read. With its name, a rule keeps its firing alerts. */
+export async function replaceAlert({ name, interval, version }: RuleGroup, rule: NewAlert) {
+  if (!version) throw new Error("A node with an older release evaluates this alert. Edit it when that node has been upgraded.");
+  if (rule.alert !== name) await checkName(rule.alert);
+  await post(`version=${version}`, rule, `${Math.round(interval * 1000)}ms`).catch(explainConflict);
+}
+
+/** Fails if the group has changed since it was read. */
+export const deleteGroup = ({ file, name, version }: RuleGroup) =>
+  send("DELETE", `${root}/${encodeURIComponent(file)}/${encodeURIComponent(name)}`, { version }).catch(explainConflict);

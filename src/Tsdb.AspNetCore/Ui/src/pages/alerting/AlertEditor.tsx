@@ -1,17 +1,17 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { choicesOfChart } from "../../alerts/charts";
 import { loadPreview } from "../../alerts/preview";
-import { type Condition, ruleOf, summaryOf, toleranceOf } from "../../alerts/rules";
+import { type Condition, ruleOf, toleranceOf } from "../../alerts/rules";
 import type { ChartAlert } from "../../alerts/stored";
-import { type Choice, choicesOf, loadSubject, type MeasuredSubject } from "../../alerts/subjects";
+import { type Choice, loadSubject, type MeasuredSubject } from "../../alerts/subjects";
+import { defaultNameOf, isDefaultName } from "../../alerts/wording";
 import { defaultDatabase, listDatabases } from "../../api/influx";
 import type { RuleGroup } from "../../api/monitoring";
 import { canChangeRules, createAlert, hasRulerApi, type NewAlert, replaceAlert } from "../../api/ruler";
-import { expandQuery } from "../../api/sampling";
-import { isInfluxQL } from "../../influxql/statements";
 import type { Interval } from "../../series/grid";
 import { navigate } from "../../state/url";
 import { day, formatDuration, humanizeDuration, minute, parseDuration, second } from "../../text/duration";
-import { Field, Form } from "../../widgets/Form";
+import { Form } from "../../widgets/Form";
 import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Checkbox, NumberInput, Select, TextInput } from "../dashboards/editing/inputs";
@@ -19,19 +19,17 @@ import { AlertPreview } from "./AlertPreview";
 import type { ChartSource } from "./CreateAlert";
 import { RulerOff } from "./RulerOff";
 
-const maxDefaultName = 200;
 const kinds: [Condition["kind"], string][] = [
   ["above", "Above"],
   ["below", "Below"],
   ["silent", "Silent"],
 ];
 
-async function load({ queries, database, range, end = Date.now(), interval }: ChartSource, signal: AbortSignal) {
+async function load({ queries, database, range, end = Date.now(), interval, context }: ChartSource, signal: AbortSignal) {
   const until = Math.min(end, Date.now()); // every series is silent in the future
   const grid = { start: until - range, end: until, step: interval };
   const db = database || defaultDatabase(await listDatabases(signal));
-  const choices = await Promise.all(queries.map(async (query) => choicesOf(isInfluxQL(query) ? query : await expandQuery(query, grid, signal), db, signal)));
-  return { grid, choices: choices.flat(), isEnabled: await hasRulerApi(signal) };
+  return { grid, choices: await choicesOfChart(queries, context, db, grid, signal), isEnabled: await hasRulerApi(signal) };
 }
 
 export function AlertEditor({ chart }: { chart: ChartSource }) {
@@ -56,7 +54,7 @@ export function AlertEditor({ chart }: { chart: ChartSource }) {
 
 export function StoredAlertEditor({ alert, group, onSaved }: { alert: ChartAlert; group: RuleGroup; onSaved: () => void }) {
   const [end] = useState(Date.now);
-  const choice = { title: alert.title, isField: false, resolve: async () => alert.query };
+  const choice = { title: alert.title, isField: false, resolve: async () => alert.query, scale: { factor: 1, unit: alert.unit } };
   const save = async (rule: NewAlert) => {
     await replaceAlert(group, rule);
     onSaved();
@@ -79,9 +77,11 @@ interface FormProps {
 const Loading = ({ error }: { error?: Error }) => (error ? <ErrorNotice error={error} /> : <p class="muted">Loading…</p>);
 
 function ChoiceEditor({ choice, ...form }: { choice: Choice } & FormProps) {
-  const { data: subject, error } = useRequest((signal) => loadSubject(choice, form.interval.end, signal), []);
+  const { data: subject, error } = useRequest((signal) => loadSubject(choice, form.interval, signal), []);
   if (!subject) return <Loading error={error} />;
-  const { title, cadence, isCadenceKnown } = subject;
+  const { title, cadence, isCadenceKnown, hasSamples, isListed } = subject;
+  if (!hasSamples && !form.stored) return <ErrorNotice error={new Error("The query reads no series that has samples.")} />;
+  const factor = choice.scale?.factor ?? 1;
   const unit = cadence >= 5 * minute ? minute : second;
   const every = humanizeDuration(Math.round(cadence / unit) * unit || cadence);
   return (
@@ -89,7 +89,14 @@ function ChoiceEditor({ choice, ...form }: { choice: Choice } & FormProps) {
       <p class="muted alert-subject">
         <bdi>{title}</bdi> {isCadenceKnown ? `has a sample every ${every}.` : `has few samples; one every ${every} is assumed.`}
         {choice.isField && " The alert checks the latest value of each series, not an average."}
+        {factor !== 1 && ` As in the chart, values are multiplied by ${factor}.`}
       </p>
+      {choice.hasMixedUnits && (
+        <Notice kind="warning">Some series of this panel have their own unit or scale. The threshold applies to unconverted values.</Notice>
+      )}
+      {isListed && (
+        <Notice kind="warning">A variable at All offers only some of these series. The alert names its present values, and ignores new ones.</Notice>
+      )}
       <AlertForm subject={subject} {...form} />
     </>
   );
@@ -103,7 +110,9 @@ function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSub
   const [threshold, setThreshold] = useState(before?.threshold);
   const [wait, setWait] = useState(beforeDuration);
   const [silence, setSilence] = useState<string | undefined>(beforeDuration ?? tolerance);
-  const [survivesSilence = false, setSurvivesSilence] = useState<boolean | undefined>(before?.survivesSilence ?? !subject.isScraped); // scraped series come and go
+  // Scraped series come and go.
+  const [survivesSilence = false, setSurvivesSilence] = useState<boolean | undefined>(before?.survivesSilence ?? !subject.isScraped);
+  const [ownName, setOwnName] = useState(stored && !isDefaultName(stored.name, stored) ? stored.name : undefined);
   const inputs = useRef<HTMLDivElement>(null);
   useEffect(() => inputs.current?.querySelector("input")?.focus(), []);
 
@@ -112,21 +121,22 @@ function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSub
   const duration = isSilence ? parseDuration(silence ?? "") : waitDuration;
   const condition = duration === undefined ? undefined : { kind, threshold: threshold ?? NaN, duration, survivesSilence };
   const isComplete = condition && (isSilence || threshold !== undefined);
-  const defaultName = isComplete ? summaryOf({ ...subject, title: subject.title.slice(0, maxDefaultName) }, condition) : "";
+  const defaultName = isComplete ? defaultNameOf(subject, condition) : "";
+  const name = ownName?.trim() || defaultName;
   const preview = useRequest(async (signal) => condition && loadPreview(subject, condition, interval, signal), [JSON.stringify(condition)], { after: 200 });
 
   // A stored rule has its range in its query, and that of a silence has kept only the selector of its chart.
   const choices = kinds.filter(([other]) => !before || (other === "silent") === (before.kind === "silent"));
-  const save = async ({ name }: Record<string, string>) => {
+  const save = async () => {
     if (!isComplete) throw new Error(condition ? "Enter a threshold." : "Enter a duration such as 30m or 2h.");
-    await onSave(ruleOf(stored?.name ?? (name || defaultName), subject, condition));
+    await onSave(ruleOf(name, subject, condition));
   };
   return (
     <Form action="Save alert" onSubmit={save}>
       <div class="alert-condition" ref={inputs}>
         <Select label="Condition" value={kind} options={choices} onChange={setKind} />
         {isSilence && <TextInput label="Silent for" value={silence} onChange={setSilence} />}
-        {!isSilence && <NumberInput label="Threshold" step="any" value={threshold} onChange={setThreshold} />}
+        {!isSilence && <NumberInput label={subject.unit ? `Threshold (${subject.unit})` : "Threshold"} step="any" value={threshold} onChange={setThreshold} />}
         {!isSilence && <TextInput label="For" placeholder="0m" value={wait} onChange={setWait} />}
       </div>
       {!isSilence && !stored && <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={setSurvivesSilence} />}
@@ -134,7 +144,8 @@ function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSub
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
       {preview.error ? <ErrorNotice error={preview.error} /> : preview.data && <AlertPreview preview={preview.data} cadence={subject.cadence} />}
-      {!stored && <Field label="Name" name="name" placeholder={defaultName} />}
+      <TextInput label="Name" placeholder={defaultName} value={ownName} onChange={setOwnName} />
+      {stored && name && name !== stored.name && <p class="muted">With a new name, the alert ends if it is firing, and starts over.</p>}
     </Form>
   );
 }

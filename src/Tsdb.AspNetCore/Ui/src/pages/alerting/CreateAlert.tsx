@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import type { PanelContext } from "../../alerts/charts";
 import { isApplication } from "../../state/host";
 import type { Period } from "../../text/time";
 import { Button, type ButtonProps } from "../../widgets/Button";
@@ -13,6 +14,7 @@ export interface ChartSource extends Period {
   database: string;
   /** The value of `$__interval`. */
   interval: number;
+  context?: PanelContext;
 }
 
 export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefined } & ButtonProps) {

@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
 import { historyRange, loadFirings, maxSeries } from "../../alerts/history";
-import { type ChartAlert, describe, readAlert } from "../../alerts/stored";
+import { type ChartAlert, readAlert } from "../../alerts/stored";
+import { describe } from "../../alerts/wording";
 import type { Rule, RuleGroup } from "../../api/monitoring";
 import { canChangeRules, chartNamespace } from "../../api/ruler";
+import { labelsText, toLabels, without } from "../../promql/labels";
 import { newQueryView } from "../../state/view";
-import { humanizeDuration, second } from "../../text/duration";
+import { humanizeDuration, minute, second } from "../../text/duration";
 import { Button, Link } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { useRequest } from "../../widgets/hooks";
@@ -22,23 +24,25 @@ export function ChartRule({ alert, group }: { alert: ChartAlert; group: RuleGrou
   return (
     <>
       <p>
-        <bdi>{describe(alert)}</bdi>
+        <bdi>{describe(alert, alert.condition)}</bdi>
       </p>
       <details onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary class="muted">Past firings</summary>
-        {isOpen && <Firings name={alert.name} interval={group.interval * second} />}
+        {isOpen && <Firings rule={group.rules[0]} interval={group.interval * second} />}
         {isOpen && <Link to={{ ...newQueryView, queries: [alert.query], end: undefined }}>Open the chart</Link>}
       </details>
     </>
   );
 }
 
-function Firings({ name, interval }: { name: string; interval: number }) {
-  const { data, error } = useRequest((signal) => loadFirings(name, interval, signal), [name]);
+function Firings({ rule: { name, alerts = [] }, interval }: { rule: Rule; interval: number }) {
+  const firing = alerts.filter(({ state }) => state === "firing").map(({ labels }) => without(toLabels(labels), "alertname"));
+  const { data, error } = useRequest((signal) => loadFirings(name, interval, firing, signal), [name, firing.map(labelsText).join()], { every: minute });
   if (!data) return <ErrorNotice error={error} />;
   const names = [...new Set(data.episodes.flatMap(({ labels }) => [...labels.keys()]))];
   return (
     <div class="alert-preview">
+      <ErrorNotice error={error} />
       {!data.episodes.length && <p>It has not fired in the last {humanizeDuration(historyRange)}.</p>}
       <Episodes episodes={data.episodes} names={names} limit={maxListed} open="until now" />
       {data.isTruncated && <p class="muted">This list covers {maxSeries} series.</p>}
@@ -47,16 +51,15 @@ function Firings({ name, interval }: { name: string; interval: number }) {
 }
 
 /** Returns the editor, and a function for the buttons that open it. It belongs to the page, because a refresh may remove the row of its alert. */
-export function useAlertEditor(onSaved: () => void) {
+export function useAlertEditor(onClosed: () => void) {
   const [edited, setEdited] = useState<{ alert: ChartAlert; group: RuleGroup }>();
-  const close = () => setEdited(undefined);
-  const finish = () => {
-    close();
-    onSaved();
+  const close = () => {
+    setEdited(undefined);
+    onClosed();
   };
   const dialog = edited && (
     <Dialog title="Edit alert" onClose={close}>
-      <LazyEditor {...edited} onSaved={finish} />
+      <LazyEditor {...edited} onSaved={close} />
     </Dialog>
   );
   const button = (alert: ChartAlert, group: RuleGroup) =>

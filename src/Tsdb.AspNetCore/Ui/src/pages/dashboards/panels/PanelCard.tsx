@@ -91,7 +91,9 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
         {warnings.size > 0 && <Note icon="warning" title={`Warnings of ${title}`} texts={[...warnings]} />}
         <span class="grow" />
         {isLoading && data && <span class="muted panel-loading">Loading…</span>}
-        {!tools && hasQueries && hasRoomForAlert && <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={request} />}
+        {!tools && hasQueries && hasRoomForAlert && (
+          <CreateAlert class="quiet explore" title={`Create alert from ${title}`} chart={{ ...request, context: { panel, bindings } }} />
+        )}
         {tools ?? (hasQueries && <Button class="quiet explore" icon="open" title={`Open ${title} on the query page`} onClick={explore} />)}
       </div>
       {notes.length > 0 && hasQueries && heightOf(panel) >= minHeightForNotes && (
