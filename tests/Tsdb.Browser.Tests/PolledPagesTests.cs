@@ -9,6 +9,8 @@ namespace Tsdb.Browser.Tests;
 /// <summary>Pages that show the server's state tell when that is out of date, and why.</summary>
 public sealed class PolledPagesTests : WebPageTest
 {
+    private const string Secret = "0123456789abcdef0123456789abcdef";
+
     private ILocator Outdated => Notice.Filter(new() { HasText = "Out of date" }).First;
 
     [Test]
@@ -55,6 +57,24 @@ public sealed class PolledPagesTests : WebPageTest
         await ClosePageAsync();
 
         ILocator Job(string name) => Page.GetByRole(AriaRole.Region, new() { Name = name, Exact = true });
+    }
+
+    [Test]
+    public async Task Warning_ReloadErrorQuotesASecret_HidesItFromReaders()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "scrape_configs: []");
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            directory["data"], "--prometheus-config", directory["prometheus.yml"], "--anonymous", "read",
+            "--static-tokens", $"root:read,admin:secret={Secret}");
+        await File.WriteAllTextAsync(directory["prometheus.yml"], "scrape_configs: [{ job_name: a, basic_auth: { password: *hunter2 } }]");
+        using var reload = new HttpRequestMessage(HttpMethod.Post, "/-/reload") { Headers = { Authorization = new("Bearer", Secret) } };
+        Assert.That(await (await server.Client.SendAsync(reload)).Content.ReadAsStringAsync(), Does.Contain("hunter2"));
+
+        foreach (string path in (string[])["/api/v1/rules", "/api/v1/targets"])
+        {
+            Assert.That(await server.Client.GetStringAsync(path), Does.Contain("was not reloaded").And.Not.Contain("hunter2"));
+        }
     }
 
     [TestCase("?page=alerts", "No alerts")]

@@ -1,11 +1,11 @@
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Configuration;
-using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Server.Clustering;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
+using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Storage.Threads;
 
 namespace Tsdb.Server.Monitoring;
@@ -37,10 +37,18 @@ internal sealed partial class MonitoringHost(
     public LabelSet ExternalLabelsOf(string tenant) =>
         (tenant == options.Monitoring.Tenant ? Volatile.Read(ref _config)?.Main.ExternalLabels : null) ?? LabelSet.Empty;
 
-    /// <summary>Returns a warning with the cause if the last reload failed, but only for the tenant of the file.</summary>
-    public string[] WarningsOf(string tenant) => tenant == options.Monitoring.Tenant && _reloadError is { } error
-        ? [$"The configuration was not reloaded, and the former one keeps running: {UrlSecrets.HideAll(error)}"]
-        : [];
+    /// <summary>Returns a warning if the last reload failed, but only for the tenant of the file.</summary>
+    /// <remarks>Only administrators get the cause: it may quote a mistyped line, such as <c>password: *secret</c>, which YAML takes for an alias.</remarks>
+    public string[] WarningsOf(string tenant, AccessRights rights)
+    {
+        if (tenant != options.Monitoring.Tenant || _reloadError is not { } error)
+        {
+            return [];
+        }
+
+        string cause = rights.HasFlag(AccessRights.Admin) ? error : "the cause is in the server's log, and is shown to administrators.";
+        return [$"The configuration was not reloaded, and the former one keeps running: {cause}"];
+    }
 
     /// <inheritdoc/>
     /// <exception cref="ConfigurationException">The configuration is invalid.</exception>

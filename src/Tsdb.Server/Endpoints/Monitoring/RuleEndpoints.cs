@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
@@ -14,7 +15,7 @@ using Tsdb.Storage.State;
 namespace Tsdb.Server.Endpoints.Monitoring;
 
 /// <summary><c>/api/v1/rules</c> and <c>/api/v1/alerts</c>: the state of a tenant's rules in the whole cluster.</summary>
-internal sealed class RuleEndpoints(NodeFanOut nodes, RuleService? rules = null, MonitoringHost? monitoring = null) : IEndpoint
+internal sealed class RuleEndpoints(NodeFanOut nodes, IAccessPolicy access, RuleService? rules = null, MonitoringHost? monitoring = null) : IEndpoint
 {
     private const string Limit = "group_limit";
     private const string Token = "group_next_token";
@@ -79,7 +80,8 @@ internal sealed class RuleEndpoints(NodeFanOut nodes, RuleService? rules = null,
         ];
         RuleList page = groups.Length > limit ? new(groups[..limit], TokenOf(groups[limit])) : new(groups, null);
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
-        await Envelope.StreamAsync(context, page, MonitoringJson.Streamed.Rules, [.. warnings, .. monitoring?.WarningsOf(context.Tenant().Name) ?? []]);
+        string[] reload = monitoring?.WarningsOf(context.Tenant().Name, access.RightsOf(context)) ?? [];
+        await Envelope.StreamAsync(context, page, MonitoringJson.Streamed.Rules, [.. warnings, .. reload]);
     }
 
     private async Task ListAlertsAsync(HttpContext context)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Errors;
@@ -14,7 +15,7 @@ using Tsdb.Server.Monitoring;
 namespace Tsdb.Server.Endpoints.Monitoring;
 
 /// <summary><c>/api/v1/targets</c> and <c>/api/v1/scrape_pools</c>. The lists are empty for other tenants than that of the configuration.</summary>
-internal sealed class TargetEndpoints(NodeFanOut nodes, ScrapeService? scraping = null, MonitoringHost? monitoring = null) : IEndpoint
+internal sealed class TargetEndpoints(NodeFanOut nodes, IAccessPolicy access, ScrapeService? scraping = null, MonitoringHost? monitoring = null) : IEndpoint
 {
     private const string Pool = "scrapePool";
 
@@ -69,7 +70,8 @@ internal sealed class TargetEndpoints(NodeFanOut nodes, ScrapeService? scraping 
             [.. dropped?.ListDropped(pool) ?? []],
             dropped?.CountDropped() ?? [],
             own?.ListDiscoveryErrors(pool));
-        await Envelope.WriteAsync(context, targets, MonitoringJson.Default.Targets, [.. warnings, .. monitoring?.WarningsOf(context.Tenant().Name) ?? []]);
+        string[] reload = monitoring?.WarningsOf(context.Tenant().Name, access.RightsOf(context)) ?? [];
+        await Envelope.WriteAsync(context, targets, MonitoringJson.Default.Targets, [.. warnings, .. reload]);
     }
 
     private async Task ListMetadataAsync(HttpContext context)
