@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Transport;
 
@@ -20,6 +21,7 @@ internal static class HalfClosedConnections
     {
         using var aborted = new CancellationTokenSource();
         await using CancellationTokenRegistration registration = connection.ConnectionClosed.UnsafeRegister(_ => OnClosed(connection, aborted), null);
+        connection.Features.Set(new HalfCloseFeature(connection.ConnectionClosed));
         connection.ConnectionClosed = aborted.Token;
         connection.Transport = new Duplex(new LateEndPipeReader(connection.Transport.Input), connection.Transport.Output);
         await next(connection);

@@ -36,6 +36,7 @@ internal sealed class TableEndpoints(
     private const string Replace = "replace";
     private const string ReplaceAtMost = "replace_at_most";
     private const string IfEmpty = "if_empty";
+    private const int MaxDevicePostBytes = 1 << 20;
 
     private static readonly DocumentedBody Body = new(
         ["text/csv", "application/json", "text/plain"],
@@ -216,6 +217,9 @@ internal sealed class TableEndpoints(
             },
         };
         using Spool body = await ReadBodyAsync(context, request, CreateScratch);
+
+        // A canceled upload looks like a half-close, and most would end within its grace period. A device that half-closes must not lose its post.
+        using CancellationTokenRegistration stops = mode.Replaces || body.Bytes.Length > MaxDevicePostBytes ? HalfCloseFeature.AbortAtOnce(context) : default;
         using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };
         using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch), request, context.RequestAborted);
         WriteReport? written = plan.IsReady ? await WriteAsync(plan.Rows!, open, request.Import, context.RequestAborted) : null;
