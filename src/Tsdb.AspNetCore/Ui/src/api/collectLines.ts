@@ -2,7 +2,10 @@ import { formatCount } from "../text/numbers";
 import { serverUnreachable } from "./client";
 import { createTimeSlicer } from "./pacing";
 
-const maxCells = 1_000_000;
+const maxShownCells = 1_000_000;
+
+/** What a browser's tab can hold. */
+const maxExportedCells = 20_000_000;
 
 interface Collector {
   cellCount: number;
@@ -10,8 +13,8 @@ interface Collector {
   add(line: string): void;
 }
 
-/** Returns false if the response is too large to read to its end. The collector then has a warning with the `advice`. */
-export async function collectLines(response: Response, collector: Collector, advice: string): Promise<boolean> {
+/** Returns false if the response is too large to read to its end. The collector then has a warning with the `advice`. An export fails instead. */
+export async function collectLines(response: Response, collector: Collector, advice: string, isExport = false): Promise<boolean> {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   const maybeYield = createTimeSlicer();
   let unfinished = "";
@@ -24,9 +27,10 @@ export async function collectLines(response: Response, collector: Collector, adv
     lines[0] = unfinished + lines[0];
     unfinished = lines.pop() ?? "";
     for (const line of lines) {
-      if (collector.cellCount > maxCells) {
+      if (collector.cellCount > (isExport ? maxExportedCells : maxShownCells)) {
         collector.warnings.push(`Only the first ${formatCount(collector.cellCount)} values were loaded. ${advice}`);
         await reader.cancel();
+        if (isExport) throw new Error(`The result has more than ${formatCount(maxExportedCells)} values. ${advice}`);
         return false;
       }
       collector.add(line);

@@ -43,9 +43,13 @@ export async function withRowAges(response: QueryResponse, query: string, databa
   };
 }
 
-async function collect(parameters: Parameters, signal?: AbortSignal): Promise<TableCollector> {
-  const response = await send("POST", "query", { ...parameters, epoch: "ms", chunked: "true" }, signal);
+/** Returns all rows, with their times as exact text. */
+export const exportInflux = async (query: string, db: string, grid: Grid, signal: AbortSignal) =>
+  (await collect({ q: expandMacros(query, grid), db, read_only: "true" }, signal, true)).tables;
+
+async function collect(parameters: Parameters, signal?: AbortSignal, isExport = false): Promise<TableCollector> {
+  const response = await send("POST", "query", { ...parameters, epoch: isExport ? undefined : "ms", chunked: "true" }, signal);
   const collector = new TableCollector();
-  await collectLines(response, collector, "Add $timeFilter, GROUP BY time or LIMIT.");
+  await collectLines(response, collector, "Add $timeFilter, GROUP BY time or LIMIT.", isExport);
   return collector;
 }

@@ -3,8 +3,8 @@ import { nameLabel } from "../promql/labels";
 import { colorOf, cssColor } from "../series/styles";
 import { isPhone } from "../state/preferences";
 import { clamp, formatValue } from "../text/numbers";
-import { formatTime } from "../text/time";
-import { bucketAt, cursor, exemplarAt, nearestTo, type Reading } from "./cursor";
+import { formatTime, wallClock } from "../text/time";
+import { bucketAt, cursor, exemplarAt, nearestTo, readOut } from "./cursor";
 import type { Box, PlotState } from "./Plot";
 import { Swatch } from "./Swatch";
 import type { PlacedExemplar } from "./scene";
@@ -16,7 +16,8 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
   const tip = useRef<HTMLDivElement>(null);
   const at = cursor.value;
   const fraction = at ? (at.time - interval.start) / (interval.end - interval.start) : -1;
-  const x = box.left + fraction * box.width;
+  const xOf = (time: number) => box.left + clamp((time - interval.start) / (interval.end - interval.start), 0, 1) * box.width;
+  const x = xOf(at?.time ?? 0);
   const y = (height: number) => box.top + (1 - height) * box.height;
 
   useLayoutEffect(() => {
@@ -34,7 +35,8 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
 
   const exemplar = exemplarAt(scene, at);
   const readings = nearestTo(scene, at);
-  const shown = readings.slice(0, isPhone.value ? 3 : 8);
+  const shown = readings.slice(0, isPhone.value ? 3 : 8).map(({ trace }) => readOut(scene, trace, at.time));
+  const time = shown.at(0)?.time ?? at.time;
   const bucket = scene.heatmap && bucketAt(scene, scene.heatmap, at);
   const marked = bucket ?? shown.at(0);
   return (
@@ -44,14 +46,14 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
         <div
           class="marker"
           style={{
-            translate: `${x}px ${y(marked.height)}px`,
+            translate: `${bucket ? x : xOf(shown[0].drawnAt)}px ${y(marked.height)}px`,
             background: cssColor(bucket ? "--ink" : (shown[0].trace.color ?? colorOf(shown[0].trace.style))),
           }}
         />
       )}
       <div ref={tip} role="tooltip" class={at.isPinned ? "tooltip pinned" : "tooltip"}>
         <p class="muted">
-          {formatTime(at.time, utc)}
+          {formatTime(time, utc)}
           {at.isPinned && " · pinned"}
         </p>
         {bucket && (
@@ -60,7 +62,7 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
             <span>{bucket.count}</span>
           </div>
         )}
-        {shown.map(readingRow)}
+        {shown.map((one) => readingRow(one, time, utc))}
         {readings.length > shown.length && <p class="muted">and {readings.length - shown.length} more</p>}
         {!marked && <p>No value</p>}
         {exemplar && <ExemplarDetails exemplar={exemplar} utc={utc} />}
@@ -85,7 +87,13 @@ const ExemplarDetails = ({ exemplar: { time, value, unit, labels }, utc }: { exe
   </div>
 );
 
-const readingRow = ({ trace, text }: Reading) => (
+/** The time of a sample that differs from the tooltip's, without the date if that is the same. */
+function otherTime(time: number, heading: number, utc: boolean) {
+  const text = wallClock(time, utc).replace(".000", "");
+  return text.startsWith(wallClock(heading, utc).slice(0, 10)) ? text.slice(11) : text;
+}
+
+const readingRow = ({ trace, time, text }: ReturnType<typeof readOut>, heading: number, utc: boolean) => (
   <div class="row" key={trace.line.id}>
     <Swatch style={trace.style} color={trace.color} />
     <span class="grow">
@@ -100,6 +108,7 @@ const readingRow = ({ trace, text }: Reading) => (
         </span>
       ))}
     </span>
-    <span>{text()}</span>
+    {time !== heading && <span class="muted">{otherTime(time, heading, utc)}</span>}
+    <span>{text}</span>
   </div>
 );

@@ -26,7 +26,22 @@ export const highlightedLineId = signal<string | undefined>(undefined);
 export interface Reading {
   trace: Trace;
   height: number;
-  text: () => string;
+}
+
+const heightAt = ({ axis, tops }: Trace, index: number) => clamp(heightOf(axis, tops[index]) || 0, 0, 1);
+
+/** What a line says at a time: the nearest sample with its own time, or else the value of the step. `drawnAt` and `height` are its place in the plot. */
+export function readOut({ grid }: Scene, trace: Trace, time: number) {
+  const step = indexAt(grid, time);
+  const sample = trace.line.sampleAt?.(step, !trace.bases);
+  const index = sample?.index ?? step;
+  return {
+    trace,
+    time: sample?.time ?? timeAt(grid, step),
+    text: trace.textAt?.(step, sample?.value) ?? formatValue(sample?.value ?? trace.line.values[step], trace.line.unit),
+    drawnAt: timeAt(grid, index),
+    height: heightAt(trace, index),
+  };
 }
 
 /** Returns the lines that have a value at `time`, from bottom to top. */
@@ -34,11 +49,7 @@ export function readingsAt({ grid, traces }: Scene, time: number): Reading[] {
   const index = indexAt(grid, time);
   return traces
     .filter((trace) => !Number.isNaN(trace.tops[index]))
-    .map((trace) => ({
-      trace,
-      height: clamp(heightOf(trace.axis, trace.tops[index]) || 0, 0, 1),
-      text: () => trace.textAt?.(index) ?? formatValue(trace.line.values[index], trace.line.unit),
-    }))
+    .map((trace) => ({ trace, height: heightAt(trace, index) }))
     .sort((a, b) => a.height - b.height);
 }
 
@@ -86,6 +97,8 @@ function describeValue(scene: Scene, at: Cursor, utc: boolean): string {
     const { bounds, count } = bucketAt(scene, scene.heatmap, at);
     return `${time}, ${bounds}, ${count}`;
   }
-  const reading = nearestTo(scene, at).at(0);
-  return reading ? [time, ...[...reading.trace.title].map(([name, value]) => `${labelTitle(name)} ${value}`), reading.text()].join(", ") : `${time}, no value`;
+  const trace = nearestTo(scene, at).at(0)?.trace;
+  if (!trace) return `${time}, no value`;
+  const shown = readOut(scene, trace, at.time);
+  return [formatTime(shown.time, utc), ...[...trace.title].map(([name, value]) => `${labelTitle(name)} ${value}`), shown.text].join(", ");
 }

@@ -24,7 +24,8 @@ export interface StyledLine {
   limits?: Partial<AxisOptions>;
   /** Horizontal lines on its axis. */
   marks?: { value: number; color: string }[];
-  textAt?: (index: number) => string;
+  /** @param value That of a sample, which is not scaled as `line.values` may be. */
+  textAt?: (index: number, value?: number) => string;
 }
 
 /** A line with its plotted values. When stacked, its area extends down to `bases`. */
@@ -125,8 +126,8 @@ function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOption
   );
   let minValue = Infinity;
   let maxValue = -Infinity;
-  for (const { line, tops } of traces) {
-    for (const value of tops !== line.values || options.log ? tops : [line.min, line.max]) {
+  for (const { tops } of traces) {
+    for (const value of tops) {
       if (!Number.isFinite(value) || (options.log && value <= 0)) continue;
       minValue = Math.min(minValue, value);
       maxValue = Math.max(maxValue, value);

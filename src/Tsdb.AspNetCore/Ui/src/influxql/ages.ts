@@ -8,7 +8,7 @@ const minSilence = 5 * minute;
 const rowsForCadence = 100;
 
 /** Overwrites quoted texts and comments, so that a search finds only syntax, at its original position. */
-function masked(query: string): string {
+export function masked(query: string): string {
   const fillers: Record<string, string> = { comment: " ", name: "_", string: "'", regex: "/" };
   return tokensOf(query)
     .map(({ kind, text }) => fillers[kind]?.repeat(text.length) ?? text)
@@ -38,7 +38,7 @@ export function newestRowStatements(query: string): string[] {
 }
 
 /** Splits a part of a statement at the commas outside parentheses. */
-function itemsOf(query: string, syntax: string, span: [number, number] | undefined): string[] {
+export function itemsOf(query: string, syntax: string, span: [number, number] | undefined): string[] {
   if (!span) return [];
   const items = [" "];
   let depth = 0;

@@ -1,7 +1,7 @@
 import { maxDistanceOf } from "../series/cadence";
 import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import { maxLines } from "../series/lines";
-import type { Series, TargetResponse } from "../series/response";
+import type { Sample, Series, TargetResponse } from "../series/response";
 import { peaksOf, summarize } from "../series/thinning";
 import { hasTime } from "./tables";
 
@@ -77,7 +77,7 @@ export function newest(response: TargetResponse): TargetResponse {
   return { ...response, series: series.map((one) => ({ ...last(one), summary: summarize(one.values) })) };
 }
 
-function ascending(series: Series): Series {
+export function ascending(series: Series): Series {
   const { times, values, texts } = series;
   return times[0] > times[times.length - 1] ? { ...series, times: times.toReversed(), values: values.toReversed(), texts: texts?.toReversed() } : series;
 }
@@ -101,7 +101,21 @@ function onSteps(series: Series, grid: Grid, steps: Float64Array): Series {
     firsts,
     lasts,
   );
-  return { ...series, times: steps, values: means, texts: undefined, peaks: peaksOf(means, lows, highs), summary: summarize(values) };
+  const peaks = peaksOf(means, lows, highs);
+  const sampleAt = (index: number, withPeaks: boolean) =>
+    Number.isNaN(means[index]) ? undefined : nearestRow(series, grid, index, withPeaks && peaks?.[index] !== means[index] ? peaks?.[index] : undefined);
+  return { ...series, times: steps, values: means, texts: undefined, peaks, sampleAt, summary: series.summary ?? summarize(values) };
+}
+
+/** @param peak The extreme that the step shows, which may be that of a neighboring step. */
+function nearestRow({ times, values }: Series, grid: Grid, index: number, peak: number | undefined): Sample {
+  const at = timeAt(grid, index);
+  let nearest = -1;
+  for (let i = 0; i < times.length; i++) {
+    const qualifies = peak === undefined ? !Number.isNaN(values[i]) : values[i] === peak;
+    if (qualifies && !(Math.abs(times[nearest] - at) <= Math.abs(times[i] - at))) nearest = i;
+  }
+  return { time: times[nearest], value: values[nearest], index: peak === undefined ? indexAt(grid, times[nearest]) : index };
 }
 
 /**

@@ -3,6 +3,7 @@ import { linesOf } from "../series/lines";
 import type { TargetResponse } from "../series/response";
 import { expectationAt } from "./completion";
 import { gridOf, newest, resampled } from "./drawing";
+import { withFigureColumns } from "./means";
 import { hasRows, mergedRows } from "./rows";
 import { expandMacros, isInfluxQL } from "./statements";
 import { seriesOf, TableCollector } from "./tables";
@@ -78,6 +79,28 @@ test("a series with fewer rows than steps is connected, except across an outage"
   const rows = [0, 20, 40, 60, 80, 150, 170].map((time): [number, number] => [time, time]);
   const [{ values }] = resampled(rowsOf(rows), { start: 0, end: 170, step: 10 }).series;
   expect([...values]).toEqual([0, 10, 20, 30, 40, 50, 60, 70, 80, ...Array(6).fill(NaN), 150, 160, 170]);
+});
+
+test("a step stands for the nearest row, or for the extreme that it shows", () => {
+  const grid = { start: 0, end: 90, step: 10 };
+  const [sparse] = resampled(rowsOf([0, 30, 60, 90].map((time) => [time, time])), grid).series;
+  expect([1, 2].map((index) => sparse.sampleAt?.(index, true))).toEqual([
+    { time: 0, value: 0, index: 0 },
+    { time: 30, value: 30, index: 3 },
+  ]);
+
+  const rows = Array.from({ length: 91 }, (_, time): [number, number] => [time, time === 43 ? 99 : time === 37 ? -5 : time / 100]);
+  const [dense] = resampled(rowsOf(rows), grid).series;
+  const samples = Array.from({ length: 10 }, (_, index) => dense.sampleAt?.(index, true)).map((sample) => [sample?.time, sample?.value]);
+  expect(rows).toEqual(expect.arrayContaining(samples));
+  expect(samples).toEqual(expect.arrayContaining([rows[37], rows[43]]));
+});
+
+test("only a plain mean for each step gets the figures of its rows", () => {
+  const extended = (selected: string, rest: string) => withFigureColumns(`SELECT ${selected} FROM m GROUP BY ${rest}`, false);
+  expect(extended('max(a), mean("b, c") AS "x y"', "time($__interval)")).toContain(`AS "x y" , min("b, c") AS "min 1", max("b, c") AS "max 1"`);
+  expect(["time(1h)", "time($__interval) fill(0)", "time($__interval) LIMIT 3"].map((rest) => extended("mean(a)", rest)).filter(Boolean)).toEqual([]);
+  expect(["mean(a) + 1", "derivative(mean(a))", "mean(*), mean(a)"].map((selected) => extended(selected, "time($interval)")).filter(Boolean)).toEqual([]);
 });
 
 test("the newest value may be a string, and may come first", () => {

@@ -16,7 +16,9 @@ const valueField = (text: string) => (/^([+-]Inf|-\d+(\.\d+)?(e[+-]\d+)?)$/.test
 export function* toCsv(responses: TargetResponse[]): Generator<string> {
   const names = [...countValues(responses.flatMap((response) => response.series.map((series) => series.labels))).keys()];
   const ifSeveral = (text: string) => (responses.length > 1 ? [text] : []);
-  yield `${[...ifSeveral("query"), ...names, "time", "value"].map(field).join(",")}\r\n`;
+  const own = [...ifSeveral("query"), "time", "value"];
+  const unused = (name: string): string => (names.includes(name) ? unused(`${name}_`) : name);
+  yield `${[...ifSeveral("query"), ...names.map((name) => (own.includes(name) ? unused(name) : name)), "time", "value"].map(field).join(",")}\r\n`;
   for (const response of responses) {
     for (const series of response.series) {
       const labels = [...ifSeveral(response.query), ...names.map((name) => series.labels.get(name) ?? ""), ""].map(field).join(",");

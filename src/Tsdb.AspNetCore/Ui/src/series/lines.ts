@@ -4,7 +4,7 @@ import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
 import { groupBy } from "./groupBy";
-import type { Latest, Series, TargetResponse } from "./response";
+import type { Latest, SampleFinder, Series, TargetResponse } from "./response";
 import { type Summary, summarize } from "./thinning";
 
 export const maxLines = 500;
@@ -20,6 +20,7 @@ export interface Line extends Summary {
   values: Float64Array;
   /** Defined if `values` show extremes, which occur at different times and so cannot be added up: the values for a stack. */
   stackable?: Float64Array;
+  sampleAt?: SampleFinder;
   alias?: string;
   /** Defined for InfluxQL. */
   column?: string;
@@ -44,13 +45,13 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
     const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
-      const { labels, peaks, summary, alias, source, texts, latest } = series;
+      const { labels, peaks, summary, alias, source, texts, latest, sampleAt } = series;
       const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
       const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
       const figures = summary ?? summarize(values);
       const text = source && Number.isNaN(figures.last) ? texts?.at(-1) : undefined;
-      const drawn = { values: peaks ?? values, stackable: peaks && values, latest };
+      const drawn = { values: peaks ?? values, stackable: peaks && values, latest, sampleAt };
       return { id, position, labels, alias, column: source?.column, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
     });
   });

@@ -16,6 +16,16 @@ export interface Latest {
   isOverdue: boolean;
 }
 
+/** A stored sample or a row, and the index of the step that draws it. */
+export interface Sample {
+  time: number;
+  value: number;
+  index: number;
+}
+
+/** Returns the sample that a step stands for; undefined while that is unknown. @param withPeaks True if the line is drawn with its extremes. */
+export type SampleFinder = (index: number, withPeaks: boolean) => Sample | undefined;
+
 export interface Series {
   labels: Labels;
   times: Float64Array;
@@ -31,6 +41,8 @@ export interface Series {
   summary?: Summary;
   /** Defined if `values` hide extremes: one value per step, with the extremes. */
   peaks?: Float64Array;
+  /** Defined if the samples have other times than the steps. */
+  sampleAt?: SampleFinder;
   latest?: Latest;
 }
 

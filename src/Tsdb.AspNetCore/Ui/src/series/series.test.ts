@@ -78,6 +78,9 @@ test("CSV export writes labels so that an import restores them", () =>
 test("CSV export quotes fields and escapes formulas", () =>
   expect([...toCsv([response(series({ a: 'x,"y"', b: "=1+1" }, -1.5))])].join("")).toBe(`a,b,time,value\r\n"x,""y""",'=1+1,1970-01-01T00:00:00Z,-1.5\r\n`));
 
+test("CSV export gives each column a name of its own", () =>
+  expect([...toCsv([response(series({ time: "a", value: "b", value_: "c" }, 1))])][0]).toBe("time_,value__,value_,time,value\r\n"));
+
 test("JSON export uses the API format", () =>
   expect(JSON.parse([...toJson([response(series({ a: "b" }, NaN))])].join(""))).toEqual([{ query: "q", metric: { a: "b" }, values: [[0, "NaN"]] }]));
 

@@ -7,7 +7,7 @@ import { Form } from "../../../widgets/Form";
 import { Icon } from "../../../widgets/Icon";
 import { Menu } from "../../../widgets/Menu";
 import { submit } from "../model/drafts";
-import { refreshInterval } from "../model/runner";
+import { isLivePaused, refreshInterval } from "../model/runner";
 import { moveByHalf, zoomOut } from "../model/zoom";
 
 const presets = [5 * minute, 15 * minute, 30 * minute, hour, 3 * hour, 12 * hour, day, 2 * day, 7 * day, 30 * day, 90 * day, year];
@@ -24,7 +24,7 @@ export function TimeControls() {
 
   const apply = (input: HTMLInputElement) => {
     const period = input.value === text ? {} : parsePeriod(input.value, utc);
-    input.setCustomValidity(period ? "" : "Enter a time range, such as 1h, last 2 days, now-1d/d to now, or 2026-11-24 10:30 to 10:55.");
+    input.setCustomValidity(period ? "" : "Enter a time range, such as 1h, last 2 days, yesterday, 2026-11, or 2026-11-24 10:30 to 10:55.");
     if (!input.reportValidity()) return;
     submit(period);
     reset();
@@ -87,14 +87,15 @@ function Choices({ onDone }: { onDone: () => void }) {
 export function LiveMenu({ interval }: { interval?: number }) {
   const { live, end } = view.value;
   const isOn = live && end === undefined;
+  const isPaused = isOn && isLivePaused();
   return (
     <Menu
       class="quiet"
       title={view.value.page === "query" ? "Auto refresh, at most once per step" : "Auto refresh"}
       label={
         <>
-          <span class={isOn ? "indicator on" : "indicator"} />
-          {isOn ? `Live ${humanizeDuration(interval ?? refreshInterval())}` : "Live"}
+          <span class={isOn && !isPaused ? "indicator on" : "indicator"} />
+          {isPaused ? "Live paused" : isOn ? `Live ${humanizeDuration(interval ?? refreshInterval())}` : "Live"}
           <Icon name="down" />
         </>
       }

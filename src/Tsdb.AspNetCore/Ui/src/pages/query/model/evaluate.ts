@@ -12,6 +12,7 @@ import { type LineSet, linesOf, maxLines } from "../../../series/lines";
 import type { QueryTarget, TargetResponse } from "../../../series/response";
 import type { View } from "../../../state/view";
 import type { Period } from "../../../text/time";
+import { queryWithFigures, withSelectorFigures } from "./figures";
 
 export const maxRows = 5000;
 const typicalWidthPx = 1100;
@@ -60,11 +61,14 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
     Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
   const expanded = (query: string) => expandQuery(query, grid, signal, range);
+  const sendStatement = async (query: string, over: Grid) =>
+    sql
+      ? (await import("../../../api/sql")).querySql({ query, database: db, grid: over, variables, explains: display === "explain" }, signal)
+      : queryInflux(query, db, over, isConfirmed, signal);
   const fetchSeries = async ({ query }: QueryTarget) => {
-    if (sql) return (await import("../../../api/sql")).querySql({ query, database: db, grid, variables, explains: display === "explain" }, signal);
-    if (isInfluxQL(query)) return queryInflux(query, db, grid, isConfirmed, signal);
-    if (display === "chart") return queryGraph(await expanded(query), grid, signal);
+    if (sql || isInfluxQL(query)) return display === "chart" ? queryWithFigures(query, sql, grid, sendStatement, signal) : sendStatement(query, grid);
     const text = await expanded(query);
+    if (display === "chart") return withSelectorFigures(await queryGraph(text, grid, signal), text, grid, signal);
     if (instant === undefined) return queryRange(text, grid, { limit: maxLines }, signal);
     const plain = await queryInstant(text, instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
     return withLatest(plain, { query: text, time: instant, range, includes: "reporting" }, signal);

@@ -106,6 +106,7 @@ function abortRun() {
 function succeed(evaluated: Result) {
   if (JSON.stringify(evaluated.targets) !== JSON.stringify(result.value?.targets)) styleAssignments.value = [];
   if (evaluated.display === "chart") keepStyles(evaluated);
+  if (cursor.value && cursor.value.time < evaluated.grid.start) cursor.value = undefined; // a pinned one has scrolled out
   running.value = failure.value = undefined;
   result.value = evaluated;
   scheduleRefresh();
@@ -123,10 +124,21 @@ function keepStyles({ lines }: Result) {
 function fail(cause: QueryFailure, failures: number, canRetry: boolean) {
   abortRun();
   const { error } = cause;
-  const delay = error instanceof ApiError && canRetry ? (error.status === 0 ? retryDelay(failures) : error.retryAfter) : undefined;
+  const delay = error instanceof ApiError && canRetry ? delayAfter(error, failures) : undefined;
   failure.value = { cause, retryAt: delay && Date.now() + delay };
   if (delay) nextRun = setTimeout(() => run(failures + 1), delay);
 }
+
+/** Undefined if the query is not repeated. A live graph outlasts any outage, also one that a proxy reports without `Retry-After`. */
+function delayAfter({ status, retryAfter }: ApiError, failures: number): number | undefined {
+  if (status === 0) return retryDelay(failures);
+  return retryAfter ?? (isLive() && (status >= 500 || status === 429) ? retryDelay(failures) : undefined);
+}
+
+const isLive = () => live.value !== undefined && view.value.end === undefined && view.value.display !== "explain";
+
+/** True if the query page is not being refreshed, although that is turned on. */
+export const isLivePaused = () => view.value.page === "query" && (!isLive() || failure.value !== undefined);
 
 /** At least one step: a more frequent refresh would return no new step. */
 export const refreshInterval = () => Math.max(second, live.value ?? 0, stepOf(view.value));
@@ -134,8 +146,8 @@ export const refreshInterval = () => Math.max(second, live.value ?? 0, stepOf(vi
 function scheduleRefresh() {
   const due = Date.now() + refreshInterval();
   const tick = () => {
-    if (!live.value || view.value.end !== undefined || view.value.display === "explain") return;
-    if (Date.now() >= due && !document.hidden && !cursor.value?.isPinned) run();
+    if (!isLive()) return;
+    if (Date.now() >= due && !document.hidden) run();
     else nextRun = setTimeout(tick, second);
   };
   clearTimeout(nextRun);

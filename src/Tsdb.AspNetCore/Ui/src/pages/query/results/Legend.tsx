@@ -96,6 +96,8 @@ const keyCell = ({ line, style, title, isShown }: LegendRow) => (
 
 // Separate components, so that moving the cursor re-renders only these cells.
 const ValueTitle = () => <>{cursorTime.value === undefined ? "Last" : "At cursor"}</>;
-const Value = ({ line, grid }: { line: Line; grid: Grid }) => (
-  <>{formatValue(cursorTime.value === undefined ? line.last : line.values[indexAt(grid, cursorTime.value)], line.unit)}</>
-);
+function Value({ line, grid }: { line: Line; grid: Grid }) {
+  const index = cursorTime.value === undefined ? undefined : indexAt(grid, cursorTime.value);
+  const value = index === undefined ? line.last : (line.sampleAt?.(index, !view.value.stack)?.value ?? line.values[index]);
+  return <>{formatValue(value, line.unit)}</>;
+}

@@ -1,17 +1,16 @@
-import { createTimeSlicer } from "../../../api/pacing";
 import { isPhone } from "../../../state/preferences";
 import { replaceView, urlOf, view } from "../../../state/url";
 import { displays } from "../../../state/view";
 import { Button, CopyButton, Link } from "../../../widgets/Button";
 import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
-import { saveFile } from "../../../widgets/saveFile";
 import { CreateAlert } from "../../alerting/CreateAlert";
 import { AddToDashboard } from "../../dashboards/AddToDashboard";
 import type { Result } from "../model/evaluate";
 import { exemplars } from "../model/exemplars";
 import { asLines, distribution } from "../model/presentation";
 import { result } from "../model/runner";
+import { ExportMenu } from "./ExportMenu";
 
 const titles = { chart: "Graph", table: "Table", explain: "Explain" };
 const switches = [
@@ -32,10 +31,6 @@ const chartOf = ({ targets, db, sql, range, end, grid }: Result) => ({
 export function Toolbar() {
   const { display, end, db } = view.value;
   const hasAxis = display === "chart" && !distribution.value;
-  const responses = result.value?.responses ?? [];
-  const showsRows = display === "table" || !result.value?.lines.length;
-  const hasTables = view.value.sql || (showsRows && responses.every((response) => response.tables));
-  const writers = () => (hasTables ? import("../../../sql/export") : import("../../../series/export"));
   const link = () => urlOf({ end: end ?? result.value?.requested.end ?? Date.now(), db: db || (result.value?.db ?? ""), live: undefined });
   return (
     <div class="toolbar row tight wrapping">
@@ -62,28 +57,7 @@ export function Toolbar() {
           )}
         </Menu>
       )}
-      <Menu
-        class="quiet"
-        icon="download"
-        disabled={responses.every((response) => response.tables && !(hasTables ? response.tables : response.series).length)}
-        label={<span class="button-text">Export</span>}
-      >
-        {() => (
-          <>
-            <Button class="item" onClick={async () => download("query-result.csv", (await writers()).toCsv(responses))}>
-              CSV
-            </Button>
-            {hasTables && (
-              <Button class="item" onClick={async () => download("query-result.csv", (await import("../../../sql/export")).toSpreadsheet(responses))}>
-                For a spreadsheet
-              </Button>
-            )}
-            <Button class="item" onClick={async () => download("query-result.json", (await writers()).toJson(responses))}>
-              JSON
-            </Button>
-          </>
-        )}
-      </Menu>
+      <ExportMenu />
       <AddToDashboard />
       <CreateAlert class="quiet" title="Create alert" chart={result.value && chartOf(result.value)} />
       <CopyButton label="Copy link" text={link} />
@@ -140,14 +114,4 @@ function Limits({ onDone }: { onDone: () => void }) {
       <Field label="Min" name="min" placeholder="auto" defaultValue={view.value.min} />
     </Form>
   );
-}
-
-async function download(name: string, parts: Iterable<string>) {
-  const chunks: Blob[] = [];
-  const maybeYield = createTimeSlicer();
-  for (const chunk of parts) {
-    chunks.push(new Blob([chunk]));
-    await maybeYield();
-  }
-  saveFile(name, new Blob(chunks));
 }
