@@ -201,6 +201,7 @@ internal static class ServerApplication
         }
 
         HeaderTimeoutObserver.Subscribe(application.Services.GetRequiredService<DiagnosticListener>());
+        application.Use(BrowserDisconnects.ObserveAsync);
         application.UseMiddleware<CorsMiddleware>();
         application.UseResponseCompression();
         application.UseRouting();

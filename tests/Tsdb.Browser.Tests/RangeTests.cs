@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -151,6 +152,23 @@ public sealed class RangeTests : WebPageTest
         await ExpectTextAsync("Live 1 s");
     }
 
+    [Test]
+    public async Task Stop_EndsTheQueryInTheServer_WithoutTheGraceOfAHalfClosedConnection()
+    {
+        await OpenAsync($"{_server.Client.BaseAddress}?db=tsdb&sql=1&query=SELECT count(*) FROM air a, air b, air c WHERE a.v * b.v * c.v < 0");
+        await ExpectRunningAsync(true);
+        await Button("Stop").ClickAsync();
+        await Expect(Status).ToContainTextAsync("Stopped");
+        long stopped = Stopwatch.GetTimestamp();
+        await ExpectRunningAsync(false);
+        Assert.That(Stopwatch.GetElapsedTime(stopped), Is.LessThan(TimeSpan.FromSeconds(9))); // the grace period is 10 s
+
+        Task ExpectRunningAsync(bool isRunning) => Eventually.HoldsAsync(
+            async () => (await _server.Client.GetStringAsync("/api/v1/status/active_queries")).Contains("air c", StringComparison.Ordinal) == isRunning,
+            Eventually.MaxWait,
+            () => $"Expected the query to be running: {isRunning}");
+    }
+
     private static DateTimeOffset At(string time) => DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture);
 
     private static string Line(string row, DateTimeOffset time) => $"{row} {(time - DateTimeOffset.UnixEpoch).Ticks}00";
@@ -182,7 +200,8 @@ public sealed class RangeTests : WebPageTest
         {
             int[] values = ValuesOf(sensor);
             await NavigateAsync($"?db=tsdb&view=table&query=SELECT count(v), sum(v), min(v), max(v) FROM air WHERE sensor = '{sensor}' AND {filter}{range}");
-            await Expect(Rows.Locator("td:nth-last-child(-n+4)")).ToHaveTextAsync([$"{values.Length}", $"{values.Sum()}", $"{values.Min()}", $"{values.Max()}"]);
+            int[] figures = [values.Length, values.Sum(), values.Min(), values.Max()];
+            await Expect(Rows.Locator("td:nth-last-child(-n+4)")).ToHaveTextAsync(figures.Select(figure => $"{figure}"));
         }
 
         int[] ValuesOf(string sensor) => [.. _air.Where(row => row.Sensor == sensor && row.Time >= start && row.Time < end).Select(row => row.Value)];

@@ -14,8 +14,9 @@ export function withSampleTimes(response: QueryResponse, selector: string, grid:
   const loaded = createSignal<Map<string, Float64Array>[]>([]);
   const ofSteps = ["min", "ts_of_min", "max", "ts_of_max"].map((name) => `${name}_over_time(${selector}[${formatDuration(grid.step)}])`);
   const queries = [`timestamp(${selector})`, ...(response.series.some(({ peaks }) => peaks) ? ofSteps : [])];
-  let loading: Promise<unknown> | undefined;
+  let isRequested = false;
   const load = async () => {
+    isRequested = true;
     const lookback = withLookback(Math.max(day, grid.end - grid.start)); // a slow series is held for long
     const responses = await Promise.all(queries.map((query) => queryRange(query, grid, lookback, signal)));
     loaded.value = responses.map(({ series }) => new Map(series.map((one) => [keyOf(one), onGrid(one, grid)])));
@@ -23,7 +24,7 @@ export function withSampleTimes(response: QueryResponse, selector: string, grid:
   const finderOf =
     (one: Series): SampleFinder =>
     (index, withPeaks) => {
-      loading ??= load().catch(() => {});
+      if (!isRequested) load().catch(() => {});
       const [stamps, lows, lowStamps, highs, highStamps] = loaded.value.map((found) => found.get(keyOf(one)));
       const own = onGrid(one, grid)[index];
       const value = (withPeaks ? one.peaks?.[index] : undefined) ?? own;

@@ -58,7 +58,11 @@ test.each([false, true])("each unit has its own axis, which agrees with the tool
   const lines = [styled({ of: "bytes" }, 4 * 1024 ** 3), styled(plain, 3), styled({ of: "seconds" }, 0.5)];
   const scene = lineScene(lines, grid, { ...automatic, stack });
   expect([scene.axis, ...scene.rightAxes].map((axis) => texts(axis).at(-1))).toEqual(["4 GiB", "3", "500 ms"]);
-  expect(readingsAt(scene, 1000).map(({ height, trace }) => `${readOut(scene, trace, 1000).text} at ${height}`)).toEqual(["4 GiB at 1", "3 at 1", "500 ms at 1"]);
+  expect(readingsAt(scene, 1000).map(({ height, trace }) => `${readOut(scene, trace, 1000).text} at ${height}`)).toEqual([
+    "4 GiB at 1",
+    "3 at 1",
+    "500 ms at 1",
+  ]);
 });
 
 test("an exemplar is placed at its value on an axis of its unit, otherwise at the bottom, and is read out with its labels", () => {
