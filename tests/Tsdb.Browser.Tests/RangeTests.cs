@@ -130,6 +130,9 @@ public sealed class RangeTests : WebPageTest
 
         await NavigateAsync("?db=tsdb&query=SELECT v FROM fast");
         Assert.That(await ExportAsync("3 rows"), Is.EqualTo(Enumerable.Range(1, 3).Select(i => $"2025-10-01T00:00:00.000{i}Z,{i}").Prepend("time,v")));
+
+        await NavigateAsync("?db=tsdb&query=SELECT * FROM spiky WHERE $timeFilter ORDER BY time DESC LIMIT 100 OFFSET 100" + Day);
+        Assert.That(await ExportAsync("100 rows"), Has.Length.EqualTo(1 + 5760));
     }
 
     [Test]

@@ -5,6 +5,7 @@ import { expandQuery } from "../../../api/sampling";
 import * as samples from "../../../series/export";
 import { exactSamples, type QueryResponse, type Series, type Table, type TargetResponse } from "../../../series/response";
 import * as rows from "../../../sql/export";
+import { rowPageOf } from "../../../sql/recognition";
 import { isoTime } from "../../../text/time";
 import { saveFile } from "../../../widgets/saveFile";
 import type { Result } from "./evaluate";
@@ -28,7 +29,8 @@ export async function exportResult(shown: Result, format: Format, signal: AbortS
 
 async function complete(response: TargetResponse, shown: Result, signal: AbortSignal): Promise<Partial<QueryResponse>> {
   const { db, sql, variables, display, requested: grid, instant, range, isConfirmed } = shown;
-  const { query, tables } = response;
+  const { tables } = response;
+  const query = rowPageOf(response.query, sql) ? response.query.replace(/ LIMIT \d+( OFFSET \d+)?$/, "") : response.query; // all pages of a table
   if (isConfirmed || display === "explain") return response;
   if (sql) return (await import("../../../api/sql")).querySql({ query, database: db, grid, variables, isExport: true }, signal);
   if (tables) return { tables: await exportInflux(query, db, grid, signal) };
