@@ -173,6 +173,12 @@ public sealed class BrowsingTests : WebPageTest
         await Link("OpenTelemetry in .NET").ClickAsync();
         await Expect(Page.Locator(".ingest-status button")).ToHaveTextAsync(["Graph dotnet_pushed"]);
 
+        // Without the job of Prometheus, the series of vmagent must not count for it.
+        await PostAsync("/api/v1/admin/tsdb/delete_series?match[]={job='a'}", "");
+        IResponse found = await Page.RunAndWaitForResponseAsync(
+            () => Link("Prometheus").ClickAsync(), response => response.Url.Contains("__name__/values?match%5B%5D=up", StringComparison.Ordinal));
+        Assert.That(await found.TextAsync(), Does.Contain("\"data\":[]"));
+
         await Link(".NET client").ClickAsync();
         IEnumerable<string> commands = (await File.ReadAllLinesAsync(Path.Combine(RepositoryPaths.Root, "README.md")))
             .SkipWhile(line => !line.StartsWith("$ dotnet pack src/Tsdb.Embedded", StringComparison.Ordinal))
