@@ -29,8 +29,8 @@ export function Interrupted({ draft, replaced, error }: Extract<Transfer, { stat
       )}
       {replaced?.stored && (
         <Notice kind="warning" title="The replacement did not finish.">
-          It first deletes the {describeRows(replaced.stored)}. If it came that far, they are gone, and the rest of the file's {pluralize(replaced.rows, "row")}{" "}
-          is missing until you import it again and replace.
+          It first deletes the {describeRows(replaced.stored)}, and then writes {pluralize(replaced.rows, "row")}. If it came as far as deleting, rows are
+          missing until you replace again.
         </Notice>
       )}
       <p role="status">
