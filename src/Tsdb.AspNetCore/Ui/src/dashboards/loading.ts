@@ -176,7 +176,7 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
     if (!response.tables || (use === "cells" && !distributionsOf([response]).length)) return response;
     const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
     if (request.figures[response.position].length) return { ...response, series: response.series.map(named) };
-    const drawn = step ? resampled(response, grid) : newest(response);
+    const drawn = step ? resampled(response, grid, !request.hasBars) : newest(response);
     const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
     return { ...drawn, series: [...drawn.series, ...texts].map(named) };
   };

@@ -46,10 +46,12 @@ test("only instant selectors at the evaluation time are held", () => {
   expect(["(a{b='c'} - 32) / 1.8", "a > 1", "sum(a)", "a + b"].map(isPerSeries)).toEqual([true, false, false, false]);
 });
 
-test("a late row leaves no gap", () => {
+test("a late row leaves no gap in a line, and gets no second bar", () => {
   const response = { query: "", position: 0, tables: [], isTruncated: false, samplesRead: 0, warnings: [], infos: [] };
   const [{ values }] = resampled({ ...response, series: [seriesOf(every(11, 0, 99))] }, { start: 0, end: 100, step: 10 }).series;
   expect(values.filter(Number.isNaN)).toHaveLength(0);
+  const [bars] = resampled({ ...response, series: [seriesOf(every(11, 0, 99))] }, { start: 0, end: 100, step: 10 }, false).series;
+  expect(bars.values.filter(Number.isFinite)).toHaveLength(10);
 });
 
 test("the age of an aggregate comes from the rows of its field", () => {

@@ -60,12 +60,12 @@ function stepsThrough(anchors: number[], { start, end, step }: Grid): number[] {
   return steps;
 }
 
-/** Returns a response with one value per step for each numeric column. */
-export function resampled(response: TargetResponse, grid: Grid): TargetResponse {
+/** Returns a response with one value per step for each numeric column. @param connects False for bars, which would pass off a filled step as a row. */
+export function resampled(response: TargetResponse, grid: Grid, connects = true): TargetResponse {
   if (!response.tables) return response;
   const steps = Float64Array.from({ length: stepCount(grid) }, (_, index) => timeAt(grid, index));
   const numeric = response.series.filter(({ values }) => values.some(Number.isFinite));
-  const series = numeric.slice(0, maxLines).map((one) => onSteps(ascending(one), grid, steps));
+  const series = numeric.slice(0, maxLines).map((one) => onSteps(ascending(one), grid, steps, connects));
   return { ...response, series, isTruncated: numeric.length > maxLines };
 }
 
@@ -83,7 +83,7 @@ export function ascending(series: Series): Series {
 }
 
 /** Where several rows are nearest to a step, its value is their mean, and their extremes are kept beside it. */
-function onSteps(series: Series, grid: Grid, steps: Float64Array): Series {
+function onSteps(series: Series, grid: Grid, steps: Float64Array, connects: boolean): Series {
   const { times, values } = series;
   const [sums, counts, lows, highs, firsts, lasts] = [0, 0, NaN, NaN, NaN, NaN].map((initial) => new Float64Array(steps.length).fill(initial));
   for (let i = 0; i < times.length; i++) {
@@ -96,11 +96,8 @@ function onSteps(series: Series, grid: Grid, steps: Float64Array): Series {
     if (!(lows[index] <= values[i])) lows[index] = values[i];
     if (!(highs[index] >= values[i])) highs[index] = values[i];
   }
-  const means = bridged(
-    sums.map((sum, index) => sum / counts[index]),
-    firsts,
-    lasts,
-  );
+  const ofRows = sums.map((sum, index) => sum / counts[index]);
+  const means = connects ? bridged(ofRows, firsts, lasts) : ofRows;
   const peaks = peaksOf(means, lows, highs);
   const sampleAt = (index: number, withPeaks: boolean) =>
     Number.isNaN(means[index]) ? undefined : nearestRow(series, grid, index, withPeaks && peaks?.[index] !== means[index] ? peaks?.[index] : undefined);
