@@ -70,7 +70,7 @@ public sealed class DashboardEditingTests : DashboardServerTest
         await Button("Dashboard actions").ClickAsync();
         await Button("Save a copy").ClickAsync();
         await Button("Save copy").ClickAsync();
-        await Expect(Page.Locator(".dashboard-head h2")).ToContainTextAsync("(copy)");
+        await Expect(Page.Locator(".dashboard-head > h2")).ToContainTextAsync("(copy)");
         await Page.GoBackAsync();
         await Expect(Titles).ToHaveTextAsync(["D"]);
         await Expect(Button("Edit")).ToBeVisibleAsync();

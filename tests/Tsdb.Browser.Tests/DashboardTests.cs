@@ -96,7 +96,7 @@ public sealed class DashboardTests : WebPageTest
         await Expect(Notice).ToContainTextAsync("was changed after you loaded it");
         await Button("Discard").ClickAsync();
         await Button("Discard changes").ClickAsync();
-        await Expect(Page.Locator(".dashboard-head h2")).ToContainTextAsync("By another user");
+        await Expect(Page.Locator(".dashboard-head > h2")).ToContainTextAsync("By another user");
 
         await Button("Dashboard actions").ClickAsync();
         await Button("Delete").ClickAsync();
