@@ -108,6 +108,24 @@ public sealed class RangeTests : WebPageTest
     }
 
     [Test]
+    public async Task Dashboard_OfAMonthThatHasNotEnded_ShowsTheCurrentRate_AndReadingsWithTheirTimes()
+    {
+        using var body = new StringContent("""
+            {"formatVersion": 3, "title": "Month", "panels": [
+              {"type": "stat", "queries": [{"query": "rate(sold_total[5m])"}]}, {"type": "timeseries", "queries": [{"query": "spiky_v"}]}]}
+            """);
+        (await _server.Client.PutAsync("/api/v1/dashboards/month", body)).EnsureSuccessStatusCode();
+        await OpenAsync(
+            $"{_server.Client.BaseAddress}?page=dashboards&tab=month&range=30d&end=2025-12-01T00:00:00Z",
+            prepare: page => page.Clock.SetFixedTimeAsync(Now.UtcDateTime));
+        await Expect(Page.Locator(".stats strong")).ToHaveTextAsync("10/s");
+
+        await NavigateAsync("?page=dashboards&tab=month" + Day);
+        await HoverAsync(0.25f);
+        await Expect(Tooltip).ToContainTextAsync(new Regex(@"^2025-10-01 0[56]:\d\d:52 UTC.*20$"));
+    }
+
+    [Test]
     public async Task Export_HasEveryRowAndExactTimes_OrFails()
     {
         ExpectConsoleErrors("status of 422");

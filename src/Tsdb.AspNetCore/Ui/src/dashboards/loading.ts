@@ -12,7 +12,7 @@ import { isInfluxQL } from "../influxql/statements";
 import { isTimeless } from "../influxql/tables";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { selectorsOf } from "../promql/selectors";
-import { type Grid, gridFor, stepFor } from "../series/grid";
+import { type Grid, gridFor, lastTimeOf, stepFor } from "../series/grid";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { QueryResponse, Series, TargetResponse } from "../series/response";
@@ -157,7 +157,9 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const send = async (query: string, figures: FigureQuery[]) => {
     if (figures.length) return withFigures(query, figures, await Promise.all(figures.map(sendFigure)));
     if (sql || isInfluxQL(query)) return sendStatement(query);
-    if (!step) return withLatest(await queryInstant(query, time, { limit: maxLines }, signal), { query, time, range, includes }, signal);
+    const last = lastTimeOf(filter);
+    if (!step)
+      return withLatest(await queryInstant(query, last, { limit: maxLines }, signal), { query, time: last, range: last - filter.start, includes }, signal);
     if (countsSteps && use === "figures") return querySum(query, { start: time - range, end: time, step }, signal);
     if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
     return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);

@@ -1,6 +1,5 @@
 import { orPlain } from "../../../api/histories";
 import { queryInstant } from "../../../api/queries";
-import { withSampleTimes } from "../../../api/sampleTimes";
 import { withFigureColumns, withFiguresOfRows } from "../../../influxql/means";
 import { selectorsOf } from "../../../promql/selectors";
 import type { Grid, Interval } from "../../../series/grid";
@@ -17,7 +16,7 @@ export const plainSelectorOf = (query: string) => selectorsOf(query).find(({ tex
 /** A window of PromQL excludes its start and includes its end, and a time range does the opposite. */
 export const windowOf = (selector: string, { start, end }: Interval) => ({ samples: `${selector}[${formatDuration(end - start)}]`, time: end - 1 });
 
-/** Gives the graph of a selector the figures and the times of its samples. Any other expression has no samples but its values at the steps. */
+/** Gives the graph of a selector the figures of its samples. Any other expression has no samples but its values at the steps. */
 export async function withSelectorFigures(response: QueryResponse, query: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
   const selector = plainSelectorOf(query);
   if (!selector?.name || !response.series.some(({ values }) => values.length)) return response;
@@ -35,7 +34,7 @@ export async function withSelectorFigures(response: QueryResponse, query: string
       return one.histograms.length ? one : { ...one, summary: { ...drawn, min, max, mean, last } };
     }),
   }));
-  return withSampleTimes(await orPlain(figured, response, consequence, signal), selector.text, grid, signal);
+  return orPlain(figured, response, consequence, signal);
 }
 
 /** Runs a statement for a graph. If it takes the mean of each step, the figures are those of the rows behind the means. */
