@@ -44,4 +44,8 @@ public interface IClusterRole : IAsyncDisposable
 
     /// <summary>Starts replication from or to the open database.</summary>
     void Start(TimeSeriesDatabase database);
+
+    /// <summary>Completes when the in-sync replicas have confirmed that this node is still their primary; at once without automatic failover.</summary>
+    /// <exception cref="UnavailableException">It is not.</exception>
+    Task ConfirmPrimaryAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

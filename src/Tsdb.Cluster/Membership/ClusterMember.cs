@@ -182,8 +182,7 @@ public sealed partial class ClusterMember : IClusterRole
         Wake();
     }
 
-    /// <summary>Completes when the in-sync replicas have confirmed that this node is still their primary, and so has every acknowledged write.</summary>
-    /// <exception cref="UnavailableException">It is not.</exception>
+    /// <inheritdoc/>
     public Task ConfirmPrimaryAsync(CancellationToken cancellationToken) => _replica.ReplicateAsync(
         _replica.InSync ?? throw new UnavailableException("This node is no longer the primary.", RetrySoon) { IsFailover = true }, cancellationToken);
 

@@ -110,7 +110,7 @@ internal sealed class RequestProxy(NodeRuntime runtime, ServerOptions options, R
         {
             if (RouterOf(context) is null && MayChangeNothing(context))
             {
-                await runtime.Member.ConfirmPrimaryAsync(context.RequestAborted);
+                await runtime.Role.ConfirmPrimaryAsync(context.RequestAborted);
             }
 
             await local(context);
