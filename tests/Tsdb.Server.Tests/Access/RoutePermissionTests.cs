@@ -148,6 +148,6 @@ public sealed class RoutePermissionTests
         Assert.That(
             tenantScoped.Distinct(),
             Is.EquivalentTo(
-                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha"]));
+                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha", "labels"]));
     }
 }
