@@ -157,6 +157,7 @@ public sealed class QueryPageTests : WebPageTest
         (await SampleServer.Process.Client.PostAsync("/v1/metrics", content)).EnsureSuccessStatusCode();
 
         await OpenAsync("?" + HalfHour);
+        await Button("Metrics").ClickAsync(); // the sidebar starts with Databases once another test has created one
         await Field("Search metrics").FillAsync("SEC wait");
         await Expect(Page.Locator(".names button")).ToHaveCountAsync(1);
         await Page.Locator(".names button").ClickAsync();
