@@ -90,16 +90,16 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
     }
 
     // A column takes the type of the selected rows, which the query may not expect: avg(value) of a sensor that sent only 'unavailable' in the last hour.
-    // With the table's types, that is NULL with a warning, like an hour in which it sent some numbers too.
+    // With the table's types, that is NULL, like the mean of any hour without a number.
     private static Relation Bind(QueryNode query, BindingSession session)
     {
         try
         {
-            return new QueryBinder(session).Bind(query);
+            return new QueryBinder(session) { IsResult = true }.Bind(query);
         }
         catch (QuerySyntaxException) when (session.HasNarrowedTypes)
         {
-            return new QueryBinder(session.WithTypesOfTables()).Bind(query);
+            return new QueryBinder(session.WithTypesOfTables()) { IsResult = true }.Bind(query);
         }
     }
 

@@ -7,8 +7,8 @@ namespace Tsdb.Sql.Tests;
 public sealed class CatalogTests
 {
     [TestCase("m v=1i 1\nm v=2.5 2", "1, 2.5", null)]
-    [TestCase("m v=\"a\" 1\nm v=2i 2", "null, 2i", "its string values are NULL")]
-    [TestCase("m v=true 1\nm v=\"a\" 2", "null, a", "its boolean values are NULL")]
+    [TestCase("m v=\"a\" 1\nm v=2i 2", "a, 2", null)]
+    [TestCase("m v=true 1\nm v=\"a\" 2", "true, a", null)]
     [TestCase("m v=true 1\nm v=2i 2", "1i, 2i", "its boolean values are 0 and 1")]
     [TestCase("m,v=a w=1 1\nm v=2 2", "null, 2", "both a field and a tag")]
     public async Task Column_WithSeveralMeanings_HasOneAndKeepsAllRows(string lines, string expected, string? warning)
@@ -55,16 +55,18 @@ public sealed class CatalogTests
     }
 
     [Test]
-    public async Task Fraction_ThatAnotherProtocolWroteToIntegers_IsLeftOutWithAWarning()
+    public async Task Fraction_ThatAnotherProtocolWroteToIntegers_FailsUnlessAPartialResultIsAllowed()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m n=2i 1");
         test.Database.Write(LabelSet.OfMetric("m_n", ("db", "d")), 2, 0.5);
         await test.Database.CompactAsync();
+        const string Query = "SELECT sum(n), selector_last(n, time) FROM m";
 
-        Answer answer = test.Query("SELECT sum(n), selector_last(n, time) FROM m");
+        Answer answer = test.Query(Query, TestDatabase.Request with { AllowsPartial = true });
 
+        Assert.That(() => test.Query(Query), Throws.Exception.Message.Contains("cannot hold some of its values"));
         Assert.That(answer.ToString(), Is.EqualTo("2i 2i 1"));
-        Assert.That(answer.Warnings, Has.One.Contains("left out"));
+        Assert.That(answer.Warnings, Has.One.Contains("cannot hold some of its values"));
     }
 
     [Test]

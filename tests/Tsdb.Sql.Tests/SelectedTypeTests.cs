@@ -48,17 +48,41 @@ public sealed class SelectedTypeTests
         Assert.That(test.Query(query).ToString(), Is.EqualTo(rows));
     }
 
-    [TestCase("SELECT value FROM home WHERE entity = 'power' ORDER BY time", "840, null, 7")]
+    [TestCase("SELECT value FROM home WHERE entity = 'power' ORDER BY time", "840.0, unavailable, 7.0")]
+    [TestCase("WITH t AS (SELECT 1) SELECT * FROM home WHERE entity = 'power' AND time > to_timestamp(1)", "power 2 unavailable, power 3 7.0")]
+    [TestCase("SELECT count(value), count(DISTINCT value), count(*) FROM home WHERE entity = 'power'", "3i 3i 3i")]
+    [TestCase("SELECT count(*) FROM home WHERE value IS NULL", "0i")]
+    [TestCase("SELECT count(*) FROM home WHERE value IS NOT NULL", "5i")]
+    [TestCase("SELECT avg(value), max(value), sum(-value * 2), min(round(value)) FROM home", "423.5 840 -1694 7")]
+    [TestCase("SELECT time FROM home WHERE value > 100 OR value IN (7, 8) ORDER BY 1", "1, 3")]
+    [TestCase("SELECT sum(value) OVER (ORDER BY time) FROM home WHERE entity = 'power' ORDER BY time", "840, 840, 847")]
+    [TestCase("SELECT value || '!' FROM home WHERE entity = 'power' ORDER BY time", "840.0!, unavailable!, 7.0!")]
     [TestCase("SELECT avg(value) FROM home WHERE time = to_timestamp(2)", "null")]
-    [TestCase("SELECT sum(v) FROM (SELECT value AS v FROM home WHERE entity = 'mode')", "null")]
-    [TestCase("WITH t AS (SELECT * FROM home) SELECT (SELECT max(value) FROM t) FROM t WHERE entity = 'mode'", "840, 840")]
-    public async Task MixedField_WhoseNumbersAreSelectedOrNeeded_IsANumberWithAWarning(string query, string rows)
+    [TestCase("SELECT lit FROM lamp ORDER BY time", "unavailable, true, false")]
+    public async Task MixedField_WithSeveralTypesInTheSelectedRows_HasTheValuesThatItsUseMeans(string query, string rows)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(Lines);
 
         Answer answer = test.Query(query);
 
         Assert.That(answer.ToString(), Is.EqualTo(rows));
-        Assert.That(answer.Warnings, Has.One.Contain("its string values are NULL"));
+        Assert.That(answer.Warnings, Is.Empty);
+        Assert.That(TestDatabase.Modes.Select(mode => test.Query(query, mode).ToString()), Is.All.EqualTo(rows));
+    }
+
+    [TestCase("SELECT value, count(*) FROM home GROUP BY value")]
+    [TestCase("SELECT DISTINCT value FROM home")]
+    [TestCase("SELECT coalesce(value, 0) FROM home")]
+    [TestCase("SELECT time FROM home ORDER BY value DESC LIMIT 1")]
+    [TestCase("SELECT selector_last(value, time)['value'] FROM home WHERE time < to_timestamp(3)")]
+    [TestCase("SELECT lag(value) OVER (ORDER BY time) FROM home")]
+    [TestCase("SELECT count(v) FROM (SELECT value AS v FROM home)")]
+    [TestCase("SELECT value FROM home UNION ALL SELECT 1")]
+    public async Task MixedField_WhoseOtherValuesWouldPassForNull_FailsUnlessAPartialResultIsAllowed(string query)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(Lines);
+
+        Assert.That(() => test.Query(query), Throws.Exception.Message.Contains("string values would be NULL").And.Message.Contains("\"value\"::double"));
+        Assert.That(test.Query(query, TestDatabase.Request with { AllowsPartial = true }).Warnings, Has.One.Contain("string values would be NULL"));
     }
 }

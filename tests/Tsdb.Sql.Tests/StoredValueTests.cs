@@ -37,17 +37,6 @@ public sealed class StoredValueTests
     }
 
     [Test]
-    public async Task MixedField_AsAKey_IsANumberAndNamesTheCast()
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync(Valves);
-
-        Answer answer = test.Query("SELECT state::text IS NULL, count(*) FROM valve GROUP BY state ORDER BY 2");
-
-        Assert.That(answer.ToString(), Is.EqualTo("False 1i, True 3i"));
-        Assert.That(answer.Warnings, Has.One.Contain("\"state\"::text reads them"));
-    }
-
-    [Test]
     public async Task MixedField_WithANumberAndAStringInOneRow_ReadsTheStringWhereOneIsAskedFor()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m s=1 1\nm s=\"b\" 1");
@@ -57,13 +46,13 @@ public sealed class StoredValueTests
 
     [TestCase("v > '100'")]
     [TestCase("v BETWEEN '10' AND '99'")]
-    public async Task MixedField_OrderedAgainstAQuotedNumber_ComparesItsNumbersWithAWarning(string condition)
+    public async Task MixedField_OrderedAgainstAQuotedNumber_ComparesItsNumbers(string condition)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m v=9 1\nm v=\"50\" 2\nm v=\"err\" 3");
 
         Answer answer = test.Query($"SELECT time FROM m WHERE {condition}");
 
-        Assert.That((answer.Rows.Count, answer.Warnings.Count), Is.EqualTo((0, 1)));
+        Assert.That((answer.Rows.Count, answer.Warnings.Count), Is.EqualTo((0, 0)));
     }
 
     [TestCase("SELECT v::bigint FROM m WHERE time < '1970-01-01T00:00:00.000000004Z' ORDER BY time", "9007199254740993i, 2i, 9223372036854775807i")]

@@ -21,7 +21,9 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
     [
         .. from rows in BatchSizes
            from pushesDown in new[] { false, true }
-           select Request with { BatchRows = rows, PushesDown = pushesDown, HeldBytes = rows == 3 ? 0 : null }, // one mode streams whatever can
+           let allowsPartial = !pushesDown // such a plan also reads the columns that the query does not use
+           let heldBytes = rows == 3 ? 0 : (long?)null // one mode streams whatever can
+           select Request with { BatchRows = rows, PushesDown = pushesDown, HeldBytes = heldBytes, AllowsPartial = allowsPartial },
     ];
 
     public TimeSeriesDatabase Database => database;

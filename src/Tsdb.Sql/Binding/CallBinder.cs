@@ -74,7 +74,7 @@ internal static class CallBinder
 
         return isFill
             ? binder.Groups?.AddFill(node.At, arguments) ?? throw node.At.Error($"{node.Name} is not allowed here")
-            : ScalarFunctions.Bind(binder.Invoke(node.Name, arguments));
+            : ScalarFunctions.Bind(binder.Invoke(node.Name, ScalarFunctions.IsMath(node.Name) ? [.. arguments.Select(binder.Mixed.OwnValues)] : arguments));
     }
 
     private static bool IsMisspelling(string written, string name) =>
@@ -86,7 +86,12 @@ internal static class CallBinder
 
     private static AggregateCall Resolve(ExpressionBinder binder, FunctionNode node, bool isWindow)
     {
-        Expr[] arguments = ArgumentsOf(binder, node);
+        Expr[] arguments = Array.ConvertAll(ArgumentsOf(binder, node), argument => node.Name switch
+        {
+            "count" or "approx_distinct" or "string_agg" => binder.Mixed.AllValues(argument),
+            _ when isWindow || node.Name is "first_value" or "last_value" or "selector_first" or "selector_last" => argument, // these return any value
+            _ => binder.Mixed.OwnValues(argument),
+        });
         Signature signature = isWindow ? WindowFunctions.Resolve(node.Name, arguments) : AggregateFunctions.Resolve(node.Name, arguments);
         if (node.IgnoresNulls && signature.Name is not ("first_value" or "last_value" or "nth_value" or "lag" or "lead"))
         {

@@ -47,6 +47,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
     }
 
+    /// <summary>Returns a field for an operation that means only the values of its column's type, such as a sum. Any other value stays as it is.</summary>
+    public Expr OwnValues(Expr value) => value is ColumnRef { OwnValues: { } own } && !plain.Contains(value) ? own : value;
+
+    /// <summary>Returns a field as text if its column lacks some values, for an operation that means all, such as a count.</summary>
+    public Expr AllValues(Expr value) => value is ColumnRef { OwnValues: not null } ? Cast(value, SqlType.Text, isTry: false) ?? value : value;
+
     /// <summary>Binds an operator. A mixed field among operands that are all strings, or all Booleans, is read as that type.</summary>
     /// <param name="operands">The operands.</param>
     /// <param name="bind">Binds the operator to operands.</param>
@@ -69,12 +75,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || type == field.Type
             || VariantsOf(field).FirstOrDefault(variant => variant.Type == type) is not { } own)
         {
-            return bind(operands);
+            return bind(others is [] && operands.Length > 1 ? operands : Array.ConvertAll(operands, OwnValues));
         }
 
         return (kind, field.Type.IsNumber && others.All(IsNumberText)) switch
         {
-            (OperatorKind.Order, true) => bind(operands), // v > '100' is a threshold, which 'error' does not exceed
+            (OperatorKind.Order, true) => BindWith(OwnValues(field)), // v > '100' is a threshold, which 'error' does not exceed
             (OperatorKind.Equality, true) => new Coalesce([BindWith(own), BindWith(VariantsOf(field)[0])]), // state = '1' also matches 1.0
             _ => BindWith(Cast(field, type, isTry: true)!),
         };

@@ -18,6 +18,7 @@ internal static class OperatorBinder
         ("[", [var value, var member]) => Member(binder.BindItem(value), (binder.Bind(member) as Constant)?.Value.ToString()),
         ("at time zone", [var time, var zone]) => AtTimeZone.Bind(binder, time, zone),
         ("exists", [SubqueryNode query]) => Constant.Of(binder.Session.Run(new LimitPlan(binder.BindQuery(query), 0, 1)).Any()),
+        ("is null" or "||", _) => Apply(binder.Invoke(node.Name, [.. node.Operands.Select(binder.Bind).Select(binder.Mixed.AllValues)])),
         ("in", [var value, SubqueryNode query]) => InQuery(binder.Session, binder.Bind(value), binder.BindColumn(query)),
         ("in", [var value, .. var items]) =>
             binder.Mixed.Apply(

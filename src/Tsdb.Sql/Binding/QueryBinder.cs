@@ -21,6 +21,9 @@ internal sealed record QueryBinder(BindingSession Session)
     /// <summary>The tables that have the <see cref="SelectedTypes"/> of an enclosing <c>SELECT</c>, in place of those of the catalog.</summary>
     public IReadOnlyDictionary<TableNode, StoredTable> NarrowedTables { get; init; } = ReadOnlyDictionary<TableNode, StoredTable>.Empty;
 
+    /// <summary>True if the query's rows are the result, so that nothing depends on the types of its columns.</summary>
+    public bool IsResult { get; init; }
+
     private Definition? LastDefinition { get; init; }
 
     private int Depth { get; init; }
@@ -38,11 +41,11 @@ internal sealed record QueryBinder(BindingSession Session)
         node.At.RequireWithin(Depth - 1, Session.Limits.MaxNesting, "levels of nesting", nameof(SyntaxLimits.MaxNesting));
         return node switch
         {
-            SelectNode select => new SelectBinder(this with { Depth = Depth + 1 }, select).Bind(),
+            SelectNode select => new SelectBinder(this with { Depth = Depth + 1, IsResult = false }, select).Bind(IsResult),
             TableNode table => BindTable(table),
             AliasNode alias => Rename(Bind(alias.Query), alias),
             JoinNode join => JoinBinder.Bind(this, join, Bind(join.Left), Bind(join.Right)),
-            UnionNode union => BindUnion(union, Bind(union.Left), Bind(union.Right)),
+            UnionNode union => BindUnion(union, (this with { IsResult = false }).Bind(union.Left), (this with { IsResult = false }).Bind(union.Right)),
             ValuesNode values => BindValues(values),
             WithNode definitions => Define(definitions).Bind(definitions.Query),
             ExplainNode explain => Relation.Of(Explainer.Explain(Session.Optimize(Bind(explain.Query).Plan))),

@@ -28,7 +28,7 @@ internal sealed class SelectBinder
         _windows = new WindowBinder(select.Windows);
     }
 
-    public Relation Bind()
+    public Relation Bind(bool isResult)
     {
         Plan plan = _select.Where is null ? _rows.Input.Plan : new FilterPlan(_rows.Input.Plan, _rows.BindCondition(_select.Where));
         ExpressionBinder binder = _rows with { Groups = _groups, Windows = _windows, Mixed = new MixedFields(ColumnsThatAreKeys()) };
@@ -47,7 +47,8 @@ internal sealed class SelectBinder
 
         // Only now are all aggregates and windows known.
         plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);
-        NamedValue[] fields = [.. _items.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
+        IEnumerable<NamedValue> shown = isResult && !_groups.IsGrouped && !_select.IsDistinct ? _items.Select(WithAllValues) : _items;
+        NamedValue[] fields = [.. shown.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
         int selectedCount = _projections.Count;
         keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, key))];
         SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst))];
@@ -78,6 +79,17 @@ internal sealed class SelectBinder
         return item is { Alias: null, Value: NameNode name }
             ? new NamedValue(binder.Input.Find(name)?.Table, name.Name, value)
             : new NamedValue(null, item.Alias?.Text ?? new ExpressionNames(binder.Input).Of(item.Value), value);
+    }
+
+    // Only text can show both 840 and 'unavailable'. A subquery must not do this, or max(value) above it would compare the numbers as text.
+    private NamedValue WithAllValues(NamedValue item)
+    {
+        if (item.Value is ColumnRef { OwnValues: not null, Type.IsNumber: true, Name: var name })
+        {
+            _rows.Session.Context.Notes.Advise($"the field {name} has numbers and other values, and is shown as text: \"{name}\"::double reads the numbers");
+        }
+
+        return item with { Value = MixedFields.All.AllValues(item.Value) };
     }
 
     // Needed before the items are bound, so it looks at the syntax: a key is a name, or the position or alias of an item that is a name.

@@ -23,7 +23,11 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
             .. table.Columns.Select(column => new CatalogColumn(column.Name, StoredColumnOf(table, column))),
             .. table.EmptyFields.Select(field => new CatalogColumn(field.Name, new(field.Name, SqlType.Of(field.Type), ColumnRole.Field), IsHidden: true)),
         ];
-        ColumnRef[] scanned = [.. columns.SelectMany(column => column.Column.Variants.Prepend(column.Column))];
+        ColumnRef[] scanned =
+        [
+            .. columns.SelectMany(column => column.Column.Variants.Prepend(column.Column)),
+            .. columns.Select(column => column.Column.OwnValues).OfType<ColumnRef>(),
+        ];
         return new CatalogTable(new ScanPlan(new TableSelection(table, Model.Time.TimeRange.All), scanned), columns);
     }
 
@@ -34,6 +38,9 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
         return new ColumnRef(name, column.Type, column.Role)
         {
             Variants = [.. types.Select(type => new ColumnRef(name, type, ColumnRole.Field) { IsVariant = true })],
+            OwnValues = column.Role == ColumnRole.Field && table.Warnings[name].Any(warning => warning.HidesValues)
+                ? new ColumnRef(name, column.Type, column.Role)
+                : null,
         };
     }
 }

@@ -69,8 +69,12 @@ internal sealed class TableBuilder
             _hidden.AddRange(isConverted ? [] : [As(other)]);
             if (field.Selected.Contains(other))
             {
-                string effect = isConverted ? $"0 and 1: InfluxQL selects them with \"{name}\"::boolean" : $"NULL: \"{name}\"::text reads them";
-                _warnings.Add((name, new($"the field {name} is read as {type.Keyword}, so its {other.Keyword} values are {effect}", !isConverted)));
+                string readAs = $"the field {name} is read as {type.Keyword}, so its {other.Keyword} values";
+                string casts = $"\"{name}\"::text for all values{(type.IsNumber ? $", or \"{name}\"::double for the numbers" : "")}";
+                FieldWarning warning = isConverted
+                    ? new($"{readAs} are 0 and 1: InfluxQL selects them with \"{name}\"::boolean")
+                    : new($"{readAs} would be NULL: where its table is read, use {casts}", HidesValues: true);
+                _warnings.Add((name, warning));
             }
         }
 

@@ -53,8 +53,11 @@ internal sealed record ColumnRef(string Name, SqlType Type, ColumnRole Role = Co
     /// <summary>For a scan's field with several types: a further column of that scan for each type, this column's first.</summary>
     public IReadOnlyList<ColumnRef> Variants { get; init; } = [];
 
-    /// <summary>True for one of the <see cref="Variants"/>. The query has chosen its type, and needs no warning of the others.</summary>
+    /// <summary>True for one of the <see cref="Variants"/>. The query has chosen its type.</summary>
     public bool IsVariant { get; init; }
+
+    /// <summary>Set if the selected rows have values that lack this column's type: the same column, for an operation that means only that type.</summary>
+    public ColumnRef? OwnValues { get; init; }
 
     public bool Equals(ColumnRef? other) => ReferenceEquals(this, other);
 

@@ -33,6 +33,8 @@ internal static class ScalarFunctions
     public static IEnumerable<(string Kind, IEnumerable<string> Names)> Kinds =>
         ByKind.Select(kind => (kind.Key, kind.Value.SelectMany(function => function.Names.Split(' '))));
 
+    public static bool IsMath(string name) => MathFunctions.All.Contains(ByName[name]);
+
     public static Expr Bind(Invocation call)
     {
         ScalarFunction function = ByName[call.Name];

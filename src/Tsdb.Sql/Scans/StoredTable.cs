@@ -8,8 +8,8 @@ namespace Tsdb.Sql.Scans;
 
 /// <summary>What a reader of a field must be told.</summary>
 /// <param name="Text">The warning.</param>
-/// <param name="IsOfColumnType">True if it does not apply where the query has chosen one of the field's types.</param>
-internal sealed record FieldWarning(string Text, bool IsOfColumnType = false);
+/// <param name="HidesValues">True if the column is NULL where a row has a value. A query that would read that NULL fails with the text.</param>
+internal sealed record FieldWarning(string Text, bool HidesValues = false);
 
 /// <summary>What decides the type of a field's column.</summary>
 /// <param name="Entries">The field in each scope.</param>

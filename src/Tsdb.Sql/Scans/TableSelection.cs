@@ -8,6 +8,7 @@ using Tsdb.Tables.Measurements;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Scans;
 
@@ -71,9 +72,10 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
 
     private void AddNotes(ColumnRef[] columns, ReadingNotes notes)
     {
-        foreach (FieldWarning warning in columns.SelectMany(column => Table.Warnings[column.Name].Where(own => !(column.IsVariant && own.IsOfColumnType))))
+        foreach (FieldWarning warning in
+            from column in columns from own in Table.Warnings[column.Name] where !own.HidesValues || column.OwnValues is not null select own)
         {
-            notes.Warn(warning.Text);
+            notes.Warn(warning.HidesValues && !notes.AllowsPartial ? throw new StatementException(warning.Text) : warning.Text);
         }
 
         foreach (string field in columns.Select(column => column.Name).Intersect(Table.EmptyFields.Select(field => field.Name)))

@@ -100,7 +100,8 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
 
         if (field.Request.IsStrict && !Fits(number, wanted))
         {
-            context.Notes.Warn($"the field {field.Entry.Name} is read as {wanted.Keyword}, so its values of other types are left out");
+            string problem = $"the field {field.Entry.Name} is read as {wanted.Keyword}, which cannot hold some of its values: read them with PromQL";
+            context.Notes.Warn(context.Notes.AllowsPartial ? problem : throw new StatementException(problem));
             return default;
         }
 

@@ -134,12 +134,12 @@ public sealed class SqlContractTests(string implementation)
         Assert.ThatAsync(() => ReadAsync<int>(query), Throws.TypeOf<TsdbRecordException>().With.Message.Contain(word));
 
     [Test]
-    public async Task Warning_OfAFieldWithSeveralTypes_PrecedesTheRows()
+    public async Task Warning_OfBooleansAmongNumbers_PrecedesTheRows()
     {
         const string Query = "SELECT n FROM mixed WHERE n > 0";
         TsdbWriteOptions options = new() { Database = Database, Measurement = "mixed" };
         await _db.WriteRecordsAsync([new Tick(Time, 1)], options);
-        await _db.WriteRecordsAsync([new { Second.Time, N = "one" }], options);
+        await _db.WriteRecordsAsync([new { Second.Time, N = false }], options);
         List<string> warnings = [];
 
         await Assert.ThatAsync(() => _db.QuerySqlAsync<int>(Query, null, Database).FirstAsync().AsTask(), Throws.TypeOf<TsdbRecordException>());
