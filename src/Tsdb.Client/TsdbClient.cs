@@ -38,6 +38,7 @@ public sealed class TsdbClient : ITsdb, IDisposable
     private readonly BatchSender _sender;
     private readonly Notices _notices;
     private readonly DuplicateGuard _records = new();
+    private readonly StoredRows _stored;
     private readonly ExitSync _exitSync;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sending; // started by the constructor, awaited by CloseAsync
@@ -66,8 +67,9 @@ public sealed class TsdbClient : ITsdb, IDisposable
         _clock = new WriteClock(_options.TimeProvider);
         _telemetry = new ClientTelemetry(_options.TimeProvider);
         (_connection, _requests) = (new Connection(_options, _telemetry, _logger), new PromRequests(_options.Database));
-        _buffer = new SampleBuffer(_options, _connection);
-        _sender = new BatchSender(_options, _buffer, _records, _connection, _telemetry, _logger);
+        _stored = new StoredRows(new StoredTables(_options, _connection), _records, _options.TimeProvider);
+        _buffer = new SampleBuffer(_options, _connection, _stored);
+        _sender = new BatchSender(_options, _buffer, _records, _stored, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
         _exitSync = new ExitSync(_options.Endpoints[0].Authority, _buffer.DrainAtExitAsync);
@@ -109,7 +111,10 @@ public sealed class TsdbClient : ITsdb, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         string database = DatabaseOf(options?.Database);
         CancellationToken disposed = _stop.Token;
-        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), database, _clock, _records, _options.MaxBatchBytes, SendAsync);
+        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), database, _clock, _records, _stored, _options.MaxBatchBytes, SendAsync)
+        {
+            WaitAsync = ReportLongWaitAsync,
+        };
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disposed, cancellationToken);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);

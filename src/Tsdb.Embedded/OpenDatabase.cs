@@ -131,6 +131,9 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>The latest records of the tenant, through any of its handles.</summary>
     public DuplicateGuard Records => field ??= _guards.GetOrAdd(Tenant.Id, static _ => new DuplicateGuard());
 
+    /// <summary>The rows that earlier runs have stored, as far as records may change them.</summary>
+    public StoredRows StoredRows => field ??= new StoredRows(new StoredTables(this), Records, Options.TimeProvider);
+
     /// <summary>Null if forwarding is off, and in a view.</summary>
     public Forwarder? Forwarder { get; private set; }
 

@@ -4,6 +4,7 @@ using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 
@@ -15,6 +16,12 @@ internal static class RecordApi
         using RecordLine encoded = RecordEncoder<T>.Encode(record, state.Clock);
         open.Records.Write(encoded, ApiArguments.Database(database), open, static (target, name, line) =>
         {
+            if (target.StoredRows.MayChange(line, name)
+                && !target.StoredRows.TrySettleAsync(line, name, call: null, CancellationToken.None).AsTask().GetAwaiter().GetResult())
+            {
+                throw DuplicateGuard.Rejection(line, "The record was rejected.");
+            }
+
             WriteReport report = target.WriteRowsTo(name, line.Row);
             if (!report.IsComplete)
             {
@@ -40,6 +47,19 @@ internal static class RecordApi
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), WantsHints = true };
         IAsyncEnumerable<RecordPart> parts = StreamAsync(database, _ => InfluxScript.Of(selection), parameters, CancellationToken.None);
         return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
+    }
+
+    /// <summary>Runs a query on this thread.</summary>
+    /// <exception cref="StatementException">It fails.</exception>
+    public static List<RecordTable> ReadTables(OpenDatabase open, string database, string query, Dictionary<string, object> values, CancellationToken stop)
+    {
+        var parameters = new InfluxQueryParameters { Database = database, BoundValues = ParameterValues.Bind(values) };
+        return
+        [
+            .. from part in open.InfluxQL.Stream(open.InfluxQL.Parse(query, parameters.ValueOf), parameters, stop)
+               from series in part.Result.Error is { } error ? throw new StatementException(error) : part.Result.Series
+               select TableOf(series),
+        ];
     }
 
     // Not Select: the operators of System.Linq resume on the caller's context, which may be a UI thread that waits for them.

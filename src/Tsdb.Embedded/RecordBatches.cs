@@ -17,7 +17,8 @@ internal static class RecordBatches
         TimeSeriesDatabase database, IAsyncEnumerable<T> records, TsdbWriteOptions options, CancellationToken cancellationToken)
     {
         string name = ApiArguments.Database(options.Database);
-        var batcher = new RecordBatcher<T>(options, name, database.State.Clock, database.Open.Records, BatchBytes, StoreAsync) { SendsRows = true };
+        OpenDatabase open = database.Open;
+        var batcher = new RecordBatcher<T>(options, name, database.State.Clock, open.Records, open.StoredRows, BatchBytes, StoreAsync) { SendsRows = true };
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 

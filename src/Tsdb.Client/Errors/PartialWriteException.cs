@@ -3,7 +3,10 @@ using Tsdb.Model.Errors;
 namespace Tsdb.Client;
 
 /// <summary>The server rejected samples, which are not retried. All other samples were stored.</summary>
-/// <remarks>The inner exception is the <see cref="TsdbRequestException"/> of the first rejected request.</remarks>
+/// <remarks>
+/// The inner exception is the <see cref="TsdbRequestException"/> of the first rejected request, or the <see cref="TsdbRecordException"/> of
+/// a record that would have changed a stored row.
+/// </remarks>
 public sealed class PartialWriteException : TsdbException
 {
     private const int MaxErrors = 100;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Compression;
 using System.Net;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
@@ -13,7 +14,7 @@ namespace Tsdb.Client.Writing;
 
 /// <summary>Sends the buffered samples and records. One request is in flight at a time, so the last write to a timestamp wins.</summary>
 internal sealed class BatchSender(
-    TsdbClientOptions options, SampleBuffer buffer, DuplicateGuard guard, Connection connection, ClientTelemetry telemetry, ILogger logger)
+    TsdbClientOptions options, SampleBuffer buffer, DuplicateGuard guard, StoredRows stored, Connection connection, ClientTelemetry telemetry, ILogger logger)
 {
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
@@ -33,7 +34,12 @@ internal sealed class BatchSender(
             PartialWriteException? rejected = batch.Samples.Count > 0 ? await WriteSamplesAsync(batch.Samples, stop).ConfigureAwait(false) : null;
             foreach ((string database, RecordBatch lines) in batch.Lines)
             {
-                rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, lines, stop).ConfigureAwait(false));
+                (RecordBatch settled, PartialWriteException? refused) = await SettleAsync(database, lines, stop).ConfigureAwait(false);
+                rejected = PartialWriteException.Combine(rejected, refused);
+                if (settled.Count > 0)
+                {
+                    rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, settled, stop).ConfigureAwait(false));
+                }
             }
 
             buffer.Complete(batch, rejected);
@@ -72,6 +78,66 @@ internal sealed class BatchSender(
 
         return compressed.GetBuffer().AsMemory(0, (int)compressed.Length);
     }
+
+    // WriteRecord never waits for the server, so its records are compared with the stored rows here. Returns the batch without those that are rejected.
+    private async Task<(RecordBatch Lines, PartialWriteException? Rejected)> SettleAsync(string database, RecordBatch lines, CancellationToken stop)
+    {
+        Dictionary<int, RecordLine> moved = [];
+        Dictionary<int, (RecordLine Line, Exception Cause)> refused = [];
+        foreach ((int index, RecordLine line) in lines.Unsettled)
+        {
+            long claimedNs = line.TimestampNs;
+            if (await FindRejectionAsync(database, line, stop).ConfigureAwait(false) is { } cause)
+            {
+                guard.Withdraw([line.Claim]);
+                refused.Add(index, (line, cause));
+            }
+            else if (line.TimestampNs != claimedNs)
+            {
+                moved.Add(index, line);
+            }
+        }
+
+        RecordBatch settled = moved.Count + refused.Count == 0 ? lines : lines.Copy(index => !moved.ContainsKey(index) && !refused.ContainsKey(index));
+        foreach (RecordLine line in moved.Values)
+        {
+            settled.Add(line.Text, line);
+        }
+
+        if (refused.Count == 0)
+        {
+            return (settled, null);
+        }
+
+        IEnumerable<RejectedSeries> errors = refused.Values.Select(one => new RejectedSeries(Encoding.UTF8.GetString(one.Line.SeriesKey), one.Cause.Message));
+        var rejected = new PartialWriteException(refused.Count, errors, refused.Values.First().Cause);
+        telemetry.Written(refused.Count, refused.Count);
+        ReportLoss(rejected.Message);
+        return (settled, rejected);
+    }
+
+    private async Task<Exception?> FindRejectionAsync(string database, RecordLine line, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                bool isSettled = await stored.TrySettleAsync(line, database, call: null, stop).ConfigureAwait(false);
+                return isSettled ? null : DuplicateGuard.Rejection(line, "The record was rejected.");
+            }
+            catch (UnavailableException error)
+            {
+                await PauseAsync(error, stop).ConfigureAwait(false);
+            }
+            catch (Exception error) when (!stop.IsCancellationRequested)
+            {
+                return error; // such as a corrupt row, or an exception of the caller's handler
+            }
+        }
+    }
+
+    private Task PauseAsync(UnavailableException error, CancellationToken stop) =>
+        Task.Delay(TimeSpan.FromTicks(Math.Clamp(error.RetryAfter.Ticks, MinRetryDelay.Ticks, MaxRetryDelay.Ticks)), options.TimeProvider, stop);
 
     private ApiRequest Request(string path, string contentType, ReadOnlyMemory<byte> body) => new(path)
     {
@@ -166,8 +232,7 @@ internal sealed class BatchSender(
             }
             catch (UnavailableException error)
             {
-                var delay = TimeSpan.FromTicks(Math.Clamp(error.RetryAfter.Ticks, MinRetryDelay.Ticks, MaxRetryDelay.Ticks));
-                await Task.Delay(delay, options.TimeProvider, stop).ConfigureAwait(false);
+                await PauseAsync(error, stop).ConfigureAwait(false);
             }
         }
     }

@@ -8,7 +8,7 @@ internal delegate Task LineSink(RecordBatch batch, CancellationToken cancellatio
 
 /// <summary>Writes one sequence of records in batches. It fills a batch while the one before is stored, and reads no further ahead.</summary>
 internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-    TsdbWriteOptions options, string database, WriteClock clock, DuplicateGuard guard, int maxBatchBytes, LineSink sink)
+    TsdbWriteOptions options, string database, WriteClock clock, DuplicateGuard guard, StoredRows stored, int maxBatchBytes, LineSink sink)
 {
     // The source may be a channel, which cannot give the records back that were taken from it.
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
@@ -23,6 +23,9 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
 
     /// <summary>True if the sink takes <see cref="RecordRow"/>s, and not line protocol.</summary>
     public bool SendsRows { get; init; }
+
+    /// <summary>Awaits a read of stored rows. It may report that this takes long.</summary>
+    public Func<Task, Task> WaitAsync { get; init; } = reading => reading;
 
     /// <summary>Completes when all records are stored. If it fails or is canceled, the records that it has taken are stored first.</summary>
     public async Task WriteAsync(IAsyncEnumerable<T> records, CancellationToken cancellationToken)
@@ -59,7 +62,13 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
             {
                 for (long index = 0; await MoveNextAsync(source, stop).ConfigureAwait(false); index++)
                 {
-                    if (!TryAdd(source.Current, index))
+                    using RecordLine line = Encode(source.Current, index);
+                    if (stored.MayChange(line, database))
+                    {
+                        await SettleAsync(line, index).ConfigureAwait(false);
+                    }
+
+                    if (!TryAdd(line))
                     {
                         await StartBatchAsync(stop).ConfigureAwait(false);
                         _overflow.MoveTo(_open);
@@ -131,10 +140,30 @@ internal sealed class RecordBatcher<[DynamicallyAccessedMembers(ApiArguments.Rec
         }
     }
 
-    // Returns false if the line does not fit. It is then the only record of _overflow.
-    private bool TryAdd(T record, long index)
+    private async Task SettleAsync(RecordLine line, long index)
     {
-        using RecordLine line = Encode(record, index);
+        long claimedNs = line.TimestampNs;
+        try
+        {
+            Task<bool> settling = stored.TrySettleAsync(line, database, _call, _abandoned).AsTask();
+            await WaitAsync(settling).ConfigureAwait(false);
+            if (!await settling.ConfigureAwait(false))
+            {
+                throw DuplicateGuard.Rejection(line, StoppedAt(index));
+            }
+        }
+        catch
+        {
+            guard.Withdraw([line.Claim]);
+            throw;
+        }
+
+        _kept?.MoveLast(claimedNs, line.TimestampNs);
+    }
+
+    // Returns false if the line does not fit. It is then the only record of _overflow.
+    private bool TryAdd(RecordLine line)
+    {
         ReadOnlySpan<byte> bytes = SendsRows ? line.Row : line.Text;
         bool fits = bytes.Length <= maxBatchBytes - _open.Body.Length;
         (fits ? _open : _overflow).Add(bytes, line);

@@ -21,6 +21,15 @@ internal sealed class KeptRecords(ulong first)
         }
     }
 
+    /// <summary>Changes the time of the record that was added last, if it has the former one.</summary>
+    public void MoveLast(long fromNs, long toNs)
+    {
+        if (_placed is [.., var last] && last.TimeNs == fromNs)
+        {
+            _placed[^1] = (last.Record, toNs);
+        }
+    }
+
     /// <summary>Offers each time so far to one equal record.</summary>
     public void StartRepetition()
     {

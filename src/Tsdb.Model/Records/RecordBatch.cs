@@ -8,6 +8,7 @@ internal sealed class RecordBatch
     private readonly ArrayBufferWriter<byte> _body = new();
     private readonly List<Claim> _claims = [];
     private readonly List<int> _lastLines = []; // of each record, since a string may have line breaks
+    private readonly List<(int Index, RecordLine Line)> _unsettled = [];
 
     public ReadOnlyMemory<byte> Body => _body.WrittenMemory;
 
@@ -15,12 +16,18 @@ internal sealed class RecordBatch
 
     public IReadOnlyList<Claim> Claims => _claims;
 
+    /// <summary>The records that are still to be compared with the <see cref="StoredRows"/>.</summary>
+    public IReadOnlyList<(int Index, RecordLine Line)> Unsettled => _unsettled;
+
     private int LineCount => Count == 0 ? 0 : _lastLines[^1];
 
     /// <summary>Adds a record.</summary>
     /// <param name="bytes">Its row or its text.</param>
     /// <param name="line">The record.</param>
     public void Add(ReadOnlySpan<byte> bytes, RecordLine line) => Add(bytes, line.LineCount, line.Claim);
+
+    /// <summary>Lists the last record among the <see cref="Unsettled"/>.</summary>
+    public void MarkUnsettled(RecordLine copy) => _unsettled.Add((Count - 1, copy));
 
     /// <summary>Moves the only record to another batch.</summary>
     public void MoveTo(RecordBatch other)
@@ -30,9 +37,12 @@ internal sealed class RecordBatch
     }
 
     /// <summary>Returns the earlier and the later half of its records, which must be text.</summary>
-    public RecordBatch[] Halves()
+    public RecordBatch[] Halves() => [Copy(index => index < Count / 2), Copy(index => index >= Count / 2)];
+
+    /// <summary>Returns some of its records, which must be text.</summary>
+    public RecordBatch Copy(Predicate<int> includes)
     {
-        RecordBatch[] halves = [new(), new()];
+        var copy = new RecordBatch();
         ReadOnlySpan<byte> rest = _body.WrittenSpan;
         for (int i = 0; i < Count; i++)
         {
@@ -42,11 +52,15 @@ internal sealed class RecordBatch
                 length += rest[length..].IndexOf((byte)'\n') + 1;
             }
 
-            halves[i < Count / 2 ? 0 : 1].Add(rest[..length], lines, _claims[i]);
+            if (includes(i))
+            {
+                copy.Add(rest[..length], lines, _claims[i]);
+            }
+
             rest = rest[length..];
         }
 
-        return halves;
+        return copy;
     }
 
     public void Clear()
@@ -54,6 +68,7 @@ internal sealed class RecordBatch
         _body.ResetWrittenCount();
         _claims.Clear();
         _lastLines.Clear();
+        _unsettled.Clear();
     }
 
     /// <summary>Returns the claims of the records that are known to be rejected.</summary>

@@ -71,6 +71,19 @@ internal sealed class RecordLine : IDisposable
         ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(name)}=")
         : throw new ArgumentException($"The name of {subject} must not be empty, contain a control character, or end with a backslash.");
 
+    /// <summary>Returns a copy of a complete line, which needs no disposal.</summary>
+    public RecordLine Copy() => new()
+    {
+        _bytes = Row.ToArray(),
+        _length = _length,
+        _seriesKeyLength = _seriesKeyLength,
+        TimestampNs = TimestampNs,
+        Duplicates = Duplicates,
+        AddsFields = AddsFields,
+        LineCount = LineCount,
+        Claim = Claim,
+    };
+
     public void Dispose() => _idle = _bytes.Length <= MaxKeptBytes ? this : null;
 
     /// <summary>Ends the measurement and the tags.</summary>
