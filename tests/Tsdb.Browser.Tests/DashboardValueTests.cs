@@ -12,6 +12,7 @@ public sealed class DashboardValueTests : DashboardServerTest
     [
         .. Enumerable.Range(1, 2000).Select(i => Line($"power,room=a watts={(i == 777 ? 3000 : 100)}", i * 40)),
         .. Enumerable.Range(0, 30).Select(i => Line($"shop level={10 + i},sales=10", (30 - i) * 60)),
+        .. Enumerable.Range(1, 2000).Select(i => Line($"mixed v={(i == 1 ? "\"unavailable\"" : i == 777 ? "840" : "7")},n={2 * i}i", i * 40)),
         Line("edge value=1", 3600), Line("edge value=2", 60), Line("edge value=4", 0),
         .. Hosts.Concat(["web eu", "a-b", "$__interval"]).Select((host, i) =>
             Line($"load,site={(i < 2 ? "north" : "south")},host={host.Replace(" ", "\\ ", StringComparison.Ordinal)} value={1 << i}", 30)),
@@ -41,6 +42,34 @@ public sealed class DashboardValueTests : DashboardServerTest
         await OpenAsync(UrlOf("sums"));
         await Expect(Values).ToHaveTextAsync(["3"]); // with the sample at the start, and without that at the end
         await Expect(Page.Locator(".panel").Last).ToContainTextAsync("would count a sample at each step");
+    }
+
+    [Test]
+    public async Task Figures_OfImportedAndHandWrittenMeans_AreThoseOfTheNumbers_UnlessAnIntervalIsStated()
+    {
+        const string means = "SELECT mean(v), mean(n) FROM mixed WHERE $timeFilter GROUP BY time($__interval) fill(none)";
+        const string sql = "SELECT $__dateBin(time) AS time, avg(v) AS v FROM mixed WHERE $__timeFilter(time) GROUP BY 1 ORDER BY 1";
+        const string mean = "7.417"; // of 840 and 1,998 times 7
+        await PutAsync("mixed",
+        [
+            Stat(means, "max"), Stat(means, "mean"), Stat(means), Stat(sql, "max", language: "sql"), Stat(sql, "mean", language: "sql"),
+            Stat(sql, "difference", language: "sql"), Stat(sql, language: "sql"), new { type = "gauge", reduce = "max", queries = Queries() },
+            new { type = "table", reduce = "max", queries = Queries() },
+        ]);
+        await OpenAsync(UrlOf("mixed", "7d"));
+        await Expect(Values).ToHaveTextAsync(["840", "4000", mean, "2001", "7", "2", "840", mean, "0", "7"]);
+        await Expect(Page.Locator(".panel").Nth(7)).ToContainTextAsync(new Regex("840.*4000"));
+        await Expect(Page.Locator(".panel").Nth(8)).ToContainTextAsync(new Regex("840.*4000"));
+
+        const string stat = "'type': 'stat', 'maxDataPoints': 100, 'options': {'reduceOptions': {'calcs': ['max']}}, "
+            + "'targets': [{'measurement': 'power', 'select': [[{'type': 'field', 'params': ['watts']}, {'type': 'mean'}]]}]";
+        string grafana = $"{{'schemaVersion': 39, 'title': 'Peak', 'panels': [{{{stat}}}, {{{stat}, 'interval': '1h'}}]}}";
+        using var body = new StringContent(grafana.Replace('\'', '"'));
+        (await Client.PostAsync("/api/v1/dashboards", body)).EnsureSuccessStatusCode();
+        await NavigateAsync(UrlOf("peak", "1d"));
+        await Expect(Values).ToHaveTextAsync(["3000", "132.2"]); // the hour has 3,000 and 89 times 100
+
+        static object[] Queries() => [new { query = means }];
     }
 
     [Test]

@@ -1,4 +1,4 @@
-import { selectorsOf } from "../promql/selectors";
+import { plainSelectorOf } from "../promql/selectors";
 import type { Grid } from "../series/grid";
 import { maxLines, onGrid } from "../series/lines";
 import { keyOf, type QueryResponse, type Series } from "../series/response";
@@ -16,8 +16,8 @@ const limit = { limit: maxLines };
  */
 export async function queryGraph(query: string, grid: Grid, signal: AbortSignal): Promise<QueryResponse> {
   const response = await queryConnected(query, grid, signal);
-  const selector = selectorsOf(query).find(({ name, text }) => name && text === query.trim());
-  if (!selector || !response.series.some(({ values }) => values.length)) return response;
+  const selector = plainSelectorOf(query);
+  if (!selector?.name || !response.series.some(({ values }) => values.length)) return response;
 
   // The limit cuts only the response: these requests would read all series.
   const consequence = "Only the last sample of each step is shown, without the extremes";

@@ -1,23 +1,19 @@
 import { expect, test } from "vitest";
 import type { Panel } from "../api/dashboards";
 import * as influxql from "../influxql/browsing";
+import { withFigureColumns } from "../influxql/means";
+import { repeatsSamples } from "../promql/lookback";
 import * as sql from "../sql/browsing";
-import { day, hour } from "../text/duration";
-import { figureQueries, repeatsSamples } from "./figures";
+import { hour } from "../text/duration";
 import { panelStep } from "./steps";
 
-const textsOf = (...parameters: Parameters<typeof figureQueries>) => figureQueries(...parameters).map(({ query }) => query.replace(/\s+/g, " "));
-
-test("the means that the field picker writes become a figure of the samples", () => {
-  expect(textsOf(influxql.fieldQuery("a b", "c,d", true, ["e", "f g"]), "range", false, day)).toEqual(
-    ["min", "max"].map((name) => `SELECT ${name}("c,d") AS "c,d" FROM "a b" WHERE $timeFilter GROUP BY e, "f g"`),
+test("the means that the field picker writes get the figures of their numbers", () => {
+  expect(withFigureColumns(influxql.fieldQuery("a b", "c,d", true, ["e"]), false, ["mean"])).toContain(
+    'mean("c,d") * count("c,d") AS "total 0", count("c,d") AS "count 0" FROM "a b"',
   );
-  expect(textsOf(sql.fieldQuery("t", "v", true, ["e", "f g"]), "mean", true, day)).toEqual([
-    'SELECT e, "f g", avg(v) AS v FROM t WHERE $__timeFilter(time) GROUP BY e, "f g"',
-  ]);
-  expect(textsOf(sql.fieldQuery("t", "v", true, []), "last", true, day)).toEqual([
-    "SELECT selector_last(v, time)['value'] AS v FROM t WHERE $__timeFilter(time)",
-  ]);
+  expect(withFigureColumns(sql.fieldQuery("t", "v", true, ["e"]), true, ["max", "last"])).toContain(
+    `max(v::double) AS "max 2", selector_last(v::double, time)['value'] AS "last 2" FROM t`,
+  );
 });
 
 test.each([
@@ -25,10 +21,7 @@ test.each([
   "SELECT mean(v) * 2 FROM t WHERE $timeFilter GROUP BY time($__interval)",
   "SELECT mean(v) FROM t WHERE $timeFilter GROUP BY time($__interval) fill(0)",
   "SELECT mean(v) FROM  (SELECT max(v) AS v FROM t GROUP BY time($__interval)) GROUP BY time($__interval)",
-  "rate(a[5m])",
-  "a offset 1h",
-  "{job='a'}",
-])("%s keeps its own values", (query) => expect(textsOf(query, "max", false, day)).toEqual([]));
+])("%s keeps its own values", (query) => expect(withFigureColumns(query, false, ["max"])).toBeUndefined());
 
 test("only windows can be added up", () =>
   expect(["sum(a)", "a * 2", "sum(increase(a[1m]))", "increase(a[1m]) * b"].map(repeatsSamples)).toEqual([true, true, false, false]));

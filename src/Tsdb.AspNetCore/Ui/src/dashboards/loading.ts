@@ -1,5 +1,6 @@
 import { ApiError } from "../api/client";
 import type { Panel } from "../api/dashboards";
+import { querySelectorFigures, withRowFigures } from "../api/figures";
 import { queryGraph } from "../api/graphs";
 import { orPlain, queryConnected } from "../api/histories";
 import { queryInflux, withRowAges } from "../api/influx";
@@ -10,25 +11,28 @@ import { findDatabase } from "../api/schema";
 import { gridOf, newest, resampled } from "../influxql/drawing";
 import { isInfluxQL } from "../influxql/statements";
 import { isTimeless } from "../influxql/tables";
+import { repeatsSamples } from "../promql/lookback";
 import { expandMacros, usesRateInterval } from "../promql/macros";
-import { selectorsOf } from "../promql/selectors";
+import { plainSelectorOf, selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, lastTimeOf, stepFor } from "../series/grid";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { QueryResponse, Series, TargetResponse } from "../series/response";
-import { summarize } from "../series/thinning";
+import { type Figure, summarize } from "../series/thinning";
 import type { Selections } from "../sql/selections";
 import { hour, minute, parseDuration, second } from "../text/duration";
 import type { Period } from "../text/time";
 import { aliasOf } from "./aliases";
 import { createLimiter } from "./createLimiter";
-import { type FigureQuery, figureQueries, repeatsSamples, withFigures } from "./figures";
 import { type Bindings, interpolateQuery, interpolateText, selectionsFor } from "./variables";
 
 /** Assumed until it is measured, and the least that is used. */
 export const minSampleInterval = 15 * second;
 
 const minSearchStep = 5 * second;
+
+/** The minimum interval that the import from Grafana gives a statement whose author has stated none. */
+const importedInterval = 10 * second;
 
 /** Browsers open 6 connections to a server. One is left for what the user does meanwhile. */
 const limited = createLimiter(5);
@@ -47,8 +51,10 @@ export interface Scope extends Period {
 
 export interface PanelRequest extends Period {
   queries: string[];
-  /** For each query, those that are sent in its place to compute the panel's value from the samples. Empty if its own results are reduced. */
-  figures: FigureQuery[][];
+  /** What the server computes from the samples for the panel's value, where a query allows it. Empty if the panel shows lines or rows. */
+  figures: Figure[];
+  /** True if the author has stated an interval. A statement then means its bins, as a sum of hourly means does. */
+  keepsBins: boolean;
   sql: boolean;
   /** For SQL. The other languages have the values in their text. */
   variables: Selections;
@@ -91,6 +97,12 @@ function includedBy({ type, reduce }: Panel): PanelRequest["includes"] {
   return type === "table" ? "reporting" : "silent";
 }
 
+function figuresOf({ type, reduce }: Panel): Figure[] {
+  if (!reduce) return type === "table" ? [] : ["last"]; // such a table lists rows
+  if (reduce === "difference") return ["first", "last"];
+  return reduce === "range" ? ["min", "max"] : [reduce];
+}
+
 /** @param drawnStep The step that suits the panel's width. */
 export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, database }: Scope, drawnStep: number): PanelRequest {
   const { reduce, steps, queries = [] } = panel;
@@ -110,15 +122,11 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
   // An expression has values only at the steps, so its extremes are searched at more of them.
   const searchStep = reduce === "min" || reduce === "max" || reduce === "range" ? Math.max(minStep, minSearchStep, stepFor(range / 10, Infinity)) : step;
 
-  // A table without a reduction lists rows. A statement with a step of its own means that step, as a sum of hourly means does.
-  const figuresOf = (query: string) => {
-    const keepsSteps = (sql || isInfluxQL(query)) && (steps || panel.interval);
-    return use !== "figures" || keepsSteps || (panel.type === "table" && !reduce) ? [] : figureQueries(query, reduce ?? "last", sql, range);
-  };
   const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
   return {
     queries: expanded,
-    figures: expanded.map(figuresOf),
+    figures: use === "figures" ? figuresOf(panel) : [],
+    keepsBins: minStep > 0 && minStep !== importedInterval,
     sql,
     variables: sql ? selectionsFor(expanded, bindings) : [],
     aliases,
@@ -135,7 +143,7 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
 }
 
 export async function loadPanel(request: PanelRequest, signal: AbortSignal): Promise<PanelData> {
-  const { queries, sql, variables, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
+  const { queries, figures, sql, variables, aliases, database, range, end, step, interval, use, countsSteps, includes } = request;
   const time = end ?? Date.now();
 
   // The window of a shorter last step would count samples twice.
@@ -145,18 +153,20 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const withAges = !step && includes !== "reporting";
   const sendStatement = async (query: string) => {
     const db = database || (await findDatabase([query], signal));
-    if (sql) return (await import("../api/sql")).querySql({ query, database: db, grid: filter, variables, withAges }, signal);
-    const response = await queryInflux(query, db, filter, false, signal);
-    if (!withAges) return response;
-    return orPlain(withRowAges(response, query, db, filter, signal), response, "The age of the values is unknown", signal);
+    const run = async (text: string, grid: Grid) =>
+      sql
+        ? (await import("../api/sql")).querySql({ query: text, database: db, grid, variables, withAges }, signal)
+        : queryInflux(text, db, grid, false, signal);
+    const plain = await run(query, filter);
+    const aged = withAges && !sql ? await orPlain(withRowAges(plain, query, db, filter, signal), plain, "The age of the values is unknown", signal) : plain;
+    return request.keepsBins ? aged : withRowFigures(aged, query, sql, figures, filter, run);
   };
-
-  // The window of PromQL includes its end but not its start, and a fixed time range does the opposite.
-  const sendFigure = ({ query }: FigureQuery) =>
-    sql || isInfluxQL(query) ? sendStatement(query) : queryInstant(query, end === undefined ? time : end - 1, { limit: maxLines }, signal);
-  const send = async (query: string, figures: FigureQuery[]) => {
-    if (figures.length) return withFigures(query, figures, await Promise.all(figures.map(sendFigure)));
+  const send = async (query: string): Promise<QueryResponse> => {
     if (sql || isInfluxQL(query)) return sendStatement(query);
+
+    // The last value of a selector is that of an instant query, which respects staleness markers.
+    const selector = step && figures.length ? plainSelectorOf(query) : undefined;
+    if (selector?.name) return querySelectorFigures(selector.text, selector.name, figures, filter, maxLines, signal);
     const last = lastTimeOf(filter);
     if (!step)
       return withLatest(await queryInstant(query, last, { limit: maxLines }, signal), { query, time: last, range: last - filter.start, includes }, signal);
@@ -164,9 +174,7 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
     if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
     return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);
   };
-  const responses = await Promise.all(
-    queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query, request.figures[position]))) })),
-  );
+  const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
   if (use !== "figures" && responses.some(({ tables }) => tables?.some(isTimeless)))
     throw new Error("A graph needs a column of times. Select one, or make this panel a table, a stat or a gauge.");
 
@@ -177,7 +185,6 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   const fitted = (response: TargetResponse): TargetResponse => {
     if (!response.tables || (use === "cells" && !distributionsOf([response]).length)) return response;
     const named = (one: Series) => ({ ...one, alias: aliasOf(one, aliases[response.position]), peaks: use === "sums" ? undefined : one.peaks });
-    if (request.figures[response.position].length) return { ...response, series: response.series.map(named) };
     const drawn = step ? resampled(response, grid, !request.hasBars) : newest(response);
     const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
     return { ...drawn, series: [...drawn.series, ...texts].map(named) };

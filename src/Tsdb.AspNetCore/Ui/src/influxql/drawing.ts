@@ -74,7 +74,7 @@ export function newest(response: TargetResponse): TargetResponse {
   if (!response.tables) return response;
   const series = response.series.filter(({ times }) => times.length).map(ascending);
   const last = (one: Series) => ({ ...one, times: one.times.slice(-1), values: one.values.slice(-1), texts: one.texts?.slice(-1) });
-  return { ...response, series: series.map((one) => ({ ...last(one), summary: summarize(one.values) })) };
+  return { ...response, series: series.map((one) => ({ ...last(one), summary: one.summary ?? summarize(one.values) })) };
 }
 
 export function ascending(series: Series): Series {

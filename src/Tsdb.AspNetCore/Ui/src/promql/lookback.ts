@@ -22,3 +22,6 @@ export function isPerSeries(query: string): boolean {
   const selectors = selectorsOf(query);
   return selectors.length === 1 && /^[\s\d.e+\-*/^%()]*$/.test(replaced(query, selectors[0], ""));
 }
+
+/** True if a query yields the newest sample again at each step, so that the sum of its steps means nothing. */
+export const repeatsSamples = (query: string) => instantSelectorsOf(query).length > 0 && !selectorsOf(query).some(({ to }) => /^\s*\[/.test(query.slice(to)));

@@ -49,6 +49,9 @@ export function selectorsOf(query: string): Selector[] {
   return selectors;
 }
 
+/** The selector that a query consists of, if it does. */
+export const plainSelectorOf = (query: string) => selectorsOf(query).find(({ text }) => text === query.trim());
+
 export function readSelector(query: string, node: SyntaxNode): Selector {
   const inBraces = (type: string) => node.getChild("LabelMatchers")?.getChildren(type) ?? [];
   const matchers = [...node.getChildren("Identifier"), ...inBraces("QuotedLabelName")].map((name): Matcher => {

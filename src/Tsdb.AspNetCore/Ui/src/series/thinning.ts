@@ -8,6 +8,8 @@ export interface Summary {
   sum: number;
 }
 
+export type Figure = keyof Summary;
+
 export function summarize(values: Float64Array): Summary {
   let min = Infinity;
   let max = -Infinity;

@@ -1,7 +1,9 @@
+import { windowOf } from "../../../api/figures";
 import { exportInflux } from "../../../api/influx";
 import { createTimeSlicer } from "../../../api/pacing";
 import { lookbackOf, queryInstant, queryRange } from "../../../api/queries";
 import { expandQuery } from "../../../api/sampling";
+import { plainSelectorOf } from "../../../promql/selectors";
 import * as samples from "../../../series/export";
 import { exactSamples, type QueryResponse, type Series, type Table, type TargetResponse } from "../../../series/response";
 import * as rows from "../../../sql/export";
@@ -9,7 +11,6 @@ import { rowPageOf } from "../../../sql/recognition";
 import { isoTime } from "../../../text/time";
 import { saveFile } from "../../../widgets/saveFile";
 import type { Result } from "./evaluate";
-import { plainSelectorOf, windowOf } from "./figures";
 
 export type Format = "csv" | "spreadsheet" | "json";
 
