@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 
 namespace Tsdb.Browser.Tests;
 
@@ -112,6 +113,33 @@ public sealed class DashboardEditingTests : DashboardServerTest
         await WaitUntilAsync(FillsThePlot);
         JsonNode stored = (await ReadAsync(size))["dashboard"]!;
         Assert.That($"{stored["formatVersion"]} {stored["panels"]![0]!["title"]} {stored["panels"]![0]!["bars"]}", Is.EqualTo("4 Daily energy true"));
+    }
+
+    [Test]
+    public async Task Back_WithAChangedDialog_AsksAndKeepsTheWork()
+    {
+        await PutAsync("back", []);
+        await OpenAsync($"{Client.BaseAddress}?page=dashboards");
+        await Link("back").ClickAsync();
+        await Button("Edit").ClickAsync();
+        await Button("Add panel").ClickAsync();
+        await Field("Title").FillAsync("Unsaved");
+        foreach (string answer in (string[])["Keep editing", "Discard changes"])
+        {
+            await Page.EvaluateAsync("history.back()");
+            await Expect(Button(answer)).ToBeVisibleAsync();
+            await Expect(Field("Title")).ToHaveValueAsync("Unsaved");
+            await Expect(Page).ToHaveURLAsync(new Regex("tab=back"));
+            await Button(answer).ClickAsync();
+            await Expect(Button(answer)).ToHaveCountAsync(0);
+        }
+
+        await Page.GoBackAsync();
+        await Button("Import").ClickAsync();
+        await Dialog.Locator("textarea").FillAsync("{}");
+        await Page.EvaluateAsync("history.forward()");
+        await Button("Keep editing").ClickAsync();
+        await Expect(Dialog.Locator("textarea")).ToHaveValueAsync("{}");
     }
 
     private async Task ActAsync(string panel, string action)

@@ -28,9 +28,17 @@ export const tenant = computed(() => view.value.tenant);
 
 const leavesTenant = ({ tenant: next = tenant.peek() }: Partial<View>) => (next || defaultTenant.peek()) !== (tenant.peek() || defaultTenant.peek());
 
+const pushEntry = (url: string) => history.pushState({ hasPreviousView: true, user: user.peek() }, "", url);
+
+/** Precedes Back and Forward within the page, as `beforeunload` does for other pages. A listener cancels it to keep unsaved work. */
+export const beforeTraversal = "beforetraversal";
+
 addEventListener("popstate", () => {
   dropForeignEntry();
   claimEntry();
+
+  // The browser has already moved, so the view gets a new entry.
+  if (!dispatchEvent(new Event(beforeTraversal, { cancelable: true }))) return pushEntry(urlOf({}));
   const [previous, next] = [current.value, parseView(location.search)];
   if (leavesTenant(next)) return location.reload();
   const isZoom = hasSameQueries(previous, next) && (previous.range !== next.range || previous.end !== next.end);
@@ -53,7 +61,7 @@ export const urlOf = (change: Partial<View>) => location.origin + location.pathn
 /** Navigates to another view and adds a browser history entry. Another tenant gets a new page load, and keeps only the page and the time range. */
 export function navigate(change: Partial<View>) {
   if (leavesTenant(change)) return location.assign(urlOf(change));
-  if (urlOf(change) !== urlOf({})) history.pushState({ hasPreviousView: true, user: user.peek() }, "", urlOf(change));
+  if (urlOf(change) !== urlOf({})) pushEntry(urlOf(change));
   current.value = changed(change);
 }
 

@@ -1,10 +1,11 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { beforeTraversal } from "../state/url";
 import { Button } from "./Button";
 
 interface Props {
   title: string;
-  /** True to ask before the dialog is closed or the page is left. */
+  /** True to ask before the dialog is closed or the page is left. If undefined, only leaving asks, once the user has typed into a form. */
   hasChanges?: boolean;
   onClose: () => void;
   children: ComponentChildren;
@@ -13,15 +14,21 @@ interface Props {
 export function Dialog({ title, hasChanges, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [isAsking, setAsking] = useState(false);
+  const [typedForm, setTypedForm] = useState<HTMLFormElement>();
   useLayoutEffect(() => {
     dialog.current?.showModal();
     dialog.current?.querySelector("input")?.focus();
   }, []);
-  useEffect(() => {
-    const ask = (event: Event) => event.preventDefault();
-    if (hasChanges) addEventListener("beforeunload", ask);
-    return () => removeEventListener("beforeunload", ask);
-  }, [hasChanges]);
+  useLayoutEffect(() => {
+    const ask = (event: Event) => {
+      if (!(hasChanges ?? typedForm?.isConnected)) return;
+      event.preventDefault();
+      if (event.type === beforeTraversal) setAsking(true); // for another page, the browser asks
+    };
+    const listening = new AbortController();
+    for (const type of ["beforeunload", beforeTraversal]) addEventListener(type, ask, { signal: listening.signal });
+    return () => listening.abort();
+  }, [hasChanges, typedForm]);
 
   // A browser lets a page cancel only the first Escape, so the dialog is opened again.
   const closed = () => {
@@ -30,7 +37,7 @@ export function Dialog({ title, hasChanges, onClose, children }: Props) {
     setAsking(true);
   };
   return (
-    <dialog ref={dialog} aria-label={title} onClose={closed}>
+    <dialog ref={dialog} aria-label={title} onClose={closed} onInput={({ target }) => setTypedForm((target as Element).closest("form") ?? typedForm)}>
       <div class="stack">
         <div class="row">
           <h2 class="grow">{title}</h2>
