@@ -72,6 +72,38 @@ public sealed class BrowsingTests : WebPageTest
     }
 
     [Test]
+    public async Task FieldWithNumbersAndStrings_IsListedGraphedTranslatedAndCounted()
+    {
+        string[] values = ["840", "\"unavailable\"", "7", "\"unavailable\""];
+        await StoreAsync(values.Select((value, i) => $"plug,room=a watts={value} {Start + (3600 * i)}"));
+        await OpenAsync(Address("?db=home&sql=1"));
+        await Button("plug").ClickAsync();
+        await Expect(Rows).ToContainTextAsync(["unavailable", "7", "unavailable", "840"]);
+        await Button("Delete from plug").ClickAsync();
+        await Expect(Button("Delete 4 rows")).ToBeVisibleAsync();
+        await Button("Close").ClickAsync();
+        await Button("watts float").ClickAsync();
+        await Expect(Page.Locator(".legend tbody td:nth-last-child(-n+4)")).ToHaveTextAsync(["7", "423.5", "840", "7"]);
+
+        const string means = "SELECT mean(watts), last(watts) FROM plug WHERE room =~ /a/ AND site != 'x' AND $timeFilter GROUP BY time(1d), room fill(none)";
+        await StoreAsync([$"plug,room=a,site=x watts=1000 {Start}"]);
+        await NavigateAsync($"?db=home&view=table&range=1d&end=2020-01-02T00:00:00Z&query={Uri.EscapeDataString(means)}");
+        await Expect(Rows).ToContainTextAsync(["423.5"]);
+        await Button("SQL").ClickAsync();
+        await Expect(Editor).ToContainTextAsync("date_bin");
+        await Expect(FirstRow).ToHaveTextAsync([new Regex("^2020-01-01"), new Regex("^a$"), new Regex(@"^423\.5$"), new Regex("^7$")]);
+
+        await NavigateAsync("?db=home&query=SELECT spread(watts) FROM plug WHERE $timeFilter GROUP BY time(1d)");
+        await Expect(Editor).ToContainTextAsync("spread");
+        await Button("SQL").ClickAsync();
+        await Expect(Button("SQL")).ToHaveAttributeAsync("aria-pressed", "true");
+        await Expect(Editor).Not.ToContainTextAsync("spread");
+        await Button("SQL").ClickAsync();
+        await Button("History").ClickAsync();
+        await Expect(Page.GetByText("SELECT spread(watts)")).ToBeVisibleAsync();
+    }
+
+    [Test]
     public async Task Phone_RowsInSql_HaveNoCoveredColumnAndOneRowOfTools()
     {
         await OpenAsync(Address("?sql=1"), Phone);

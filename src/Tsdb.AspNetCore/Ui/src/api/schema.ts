@@ -1,4 +1,5 @@
 import { identifier, measurementsOf, regexOf } from "../influxql/text";
+import { groupBy } from "../series/groupBy";
 import { defaultDatabase, listDatabases, readTables } from "./influx";
 
 const maxSearchedDatabases = 50;
@@ -19,9 +20,11 @@ export async function listMeasurements(database: string, search: string, limit: 
   return rows.flatMap(([name]) => (ruleState.includes(name) ? [] : [name])).slice(0, limit);
 }
 
-export const listFields = async (database: string, measurements: string[], signal?: AbortSignal) => [
-  ...new Map((await rowsOf(`SHOW FIELD KEYS${from(measurements)}`, database, signal)).map(([name, type]) => [name, { name, type }])).values(),
-];
+/** A field with several types has the first, as in InfluxQL: it is numeric if it has numbers beside an "unavailable". */
+export async function listFields(database: string, measurements: string[], signal?: AbortSignal) {
+  const rows = await rowsOf(`SHOW FIELD KEYS${from(measurements)}`, database, signal);
+  return [...groupBy(rows, ([name]) => name).values()].map(([[name, type]]) => ({ name, type }));
+}
 
 export const listTagKeys = async (database: string, measurements: string[], signal?: AbortSignal) => [
   ...new Set((await rowsOf(`SHOW TAG KEYS${from(measurements)}`, database, signal)).map(([name]) => name)),

@@ -31,3 +31,47 @@ test("another query keeps its text, except for the macro", () => {
   expect(translated(query, true)).toBe("SELECT count(t) FROM air WHERE note = '$timeFilter' AND $__timeFilter(time)");
   expect(translated(translated(query, true), false)).toBe(query);
 });
+
+const fields = new Map(Object.entries({ v: "float", id: "integer", State: "string" }));
+
+test.each([
+  [
+    'select mean(v), MEAN(id) from "autogen"."Air" where ("site"::tag = \'O\\\'Neil\' or v > -1.5) and $timeFilter group by time($interval), "site" fill(null)',
+    'SELECT $__dateBin(time) AS time, site, avg(v) AS mean, avg(id) AS mean_1 FROM autogen."Air" ' +
+      "WHERE (site = 'O''Neil' OR v > -1.5) AND $__timeFilter(time) GROUP BY 1, site ORDER BY 1",
+  ],
+  [
+    "SELECT max(v) AS \"Peak\" FROM m WHERE time > now() - 7d AND time < '2026-01-01' GROUP BY time(1h) fill(none) ORDER BY time DESC;",
+    "SELECT date_bin(INTERVAL '1 hour', time) AS time, max(v) AS \"Peak\" FROM m " +
+      "WHERE time > now() - INTERVAL '7 days' AND time < '2026-01-01' GROUP BY 1 ORDER BY 1 DESC",
+  ],
+  [
+    "SELECT last(v), first(id), last(State) FROM m",
+    "SELECT selector_last(v::double, time)['value'] AS last, selector_first(id::bigint, time)['value'] AS first, " +
+      "selector_last(\"State\", time)['value'] AS last_1 FROM m",
+  ],
+  [
+    "SELECT sum(v) FROM m WHERE a != 'x' AND b =~ /^(x|y)\\/ or z/ AND State != 'off' GROUP BY a",
+    "SELECT a, sum(v) AS sum FROM m WHERE coalesce(a, '') != 'x' AND coalesce(b, '') ~ '^(x|y)/ or z' AND \"State\" != 'off' GROUP BY a",
+  ],
+])("%s is translated", (query, expected) => expect(translated(query, true, fields)).toBe(expected));
+
+test.each([
+  "SELECT mean(v) FROM m GROUP BY time(1h) fill(0)",
+  "SELECT mean(v) FROM m GROUP BY time(1d, 6h)",
+  "SELECT mean(v) FROM m GROUP BY time(1d) tz('Europe/Oslo')",
+  "SELECT mean(v) FROM m GROUP BY time(1h), *",
+  "SELECT mean(v) FROM m GROUP BY time(1h) LIMIT 3",
+  "SELECT mean(v) FROM m WHERE time > 1700000000s GROUP BY time(1h)",
+  "SELECT mean(v) FROM m, n GROUP BY time(1h)",
+  "SELECT derivative(mean(v)) FROM m GROUP BY time(1h)",
+  "SELECT mean(v) FROM (SELECT v FROM m) GROUP BY time(1h)",
+  "SELECT mean(v) FROM m GROUP BY time(1h); SELECT mean(w) FROM m GROUP BY time(1h)",
+  "SHOW MEASUREMENTS",
+])("%s is cleared", (query) => expect(translated(query, true, fields)).toBe(""));
+
+test("SQL that was typed before the switch stays, and does not run as InfluxQL", () => {
+  const query = "SELECT date_bin(INTERVAL '1h', time), a, avg(v) FROM m GROUP BY 1, a";
+  expect([query, "SHOW TABLES"].map((text) => translated(text, true))).toEqual([query, "SHOW TABLES"]);
+  expect(translated(query, false)).toBe("");
+});

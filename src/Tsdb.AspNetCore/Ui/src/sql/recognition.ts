@@ -1,6 +1,8 @@
+import { masked } from "../influxql/ages";
 import type { RowPage, TagFilter } from "../influxql/browsing";
 import * as influxqlQueries from "../influxql/browsing";
 import * as influxqlText from "../influxql/text";
+import { aggregatesInSql, type FieldTypes } from "./aggregates";
 import * as sqlQueries from "./browsing";
 import * as sqlText from "./text";
 
@@ -9,6 +11,13 @@ import * as sqlText from "./text";
 const languageOf = (isSql: boolean) => (isSql ? { ...sqlQueries, ...sqlText } : { ...influxqlQueries, ...influxqlText });
 
 const aggregate = /^(SELECT .*?)\b(min|max|sum|count|median)\(/;
+
+// What only one language has. Without any of it, a query may already be meant for the other.
+const onlyInfluxQL = [
+  /\b(time|fill|first|last|spread|percentile|difference|moving_average|cumulative_sum|\w*derivative)\s*\(/i,
+  /=~|!~\s*\/|::(tag|field)\b|\b\d+(ns|u|ms|[smhdw])\b|\bs(limit|offset)\b|\bby\s+\*|^\s*show\s+(?!tables|columns)\w/i,
+];
+const onlySql = /\$__(dateBin|timeGroup)|\b(date_bin\w*|selector_\w+|avg)\s*\(/i;
 
 function read(query: string, isSql: boolean) {
   const { tokensOf, unquoted } = languageOf(isSql);
@@ -44,13 +53,21 @@ function translatedGraph(query: string, toSql: boolean): string | undefined {
   return graphIn(!toSql) === query ? graphIn(toSql) : undefined;
 }
 
-/** Translates from InfluxQL to SQL, or back. Of a query that the UI did not write, only the macro of the time range is translated. */
-export function translated(query: string, toSql: boolean): string {
+/**
+ * Translates from InfluxQL to SQL, or back. Returns an empty text for a query that has no translation and would fail. Any other keeps its text, except for
+ * the macro of the time range.
+ */
+export function translated(query: string, toSql: boolean, fields: FieldTypes = new Map()): string {
   const page = rowPageOf(query, !toSql);
   if (page) return languageOf(toSql).rowsQuery(page);
-  const withMacro = query.replace(/'[^']*'|"[^"]*"|\$timeFilter\b|\$__timeFilter\(time\)/g, (text) => {
+
+  const syntax = masked(query);
+  const wouldFail = toSql ? onlyInfluxQL.some((pattern) => pattern.test(syntax)) : onlySql.test(syntax);
+  const isRewritten = toSql && (wouldFail || /\bgroup\s+by\b/i.test(syntax)); // SQL does not select the tags of its groups by itself
+  const rewritten = translatedGraph(query, toSql) ?? (isRewritten ? aggregatesInSql(query, fields) : undefined);
+  if (rewritten || wouldFail) return rewritten ?? "";
+  return query.replace(/'[^']*'|"[^"]*"|\$timeFilter\b|\$__timeFilter\(time\)/g, (text) => {
     if (!text.startsWith("$")) return text;
     return toSql ? "$__timeFilter(time)" : "$timeFilter";
   });
-  return translatedGraph(query, toSql) ?? withMacro;
 }

@@ -1,3 +1,4 @@
+import { countRows } from "../../../api/rows";
 import { timeAtEnd } from "../../../api/schema";
 import * as influxql from "../../../influxql/browsing";
 import { viewOf } from "../../../series/extent";
@@ -31,7 +32,11 @@ export function openRows(source: Source, tag?: [key: string, value: string]) {
 
 /** Sets the time range to that of all rows, or of those that have a field. */
 async function viewOfRows({ database, measurement }: Source, display: View["display"], field?: string): Promise<Partial<View>> {
-  const [first, last] = await Promise.all([timeAtEnd("ASC", database, measurement, field), timeAtEnd("DESC", database, measurement, field)]);
+  // InfluxQL does not see a row that has only a string in a numeric field.
+  const [first, last] =
+    view.value.sql && !field
+      ? await countRows({ database, measurement }).then(({ minTimeMs, maxTimeMs }) => [minTimeMs, maxTimeMs])
+      : await Promise.all([timeAtEnd("ASC", database, measurement, field), timeAtEnd("DESC", database, measurement, field)]);
   return { display, ...(first !== undefined && last !== undefined && viewOf(first, last)) };
 }
 
