@@ -44,6 +44,33 @@ public sealed class TableDeletionTests : WebPageTest
         await Expect(Page.GetByText("2 rows from")).ToHaveCountAsync(0);
     }
 
+    [Test]
+    public async Task Row_ThatIsWrittenAfterTheRecount_Stays()
+    {
+        await StoreAsync("live v=1 1577836800\nlive v=2 1577923200");
+        await OpenAsync(new Uri(_server.Client.BaseAddress!, "?db=home").AbsoluteUri);
+        await Button("Databases").ClickAsync();
+        await Button("Columns of live").ClickAsync();
+        await Button("Delete from live").ClickAsync();
+        await Page.RouteAsync("**/query", async route =>
+        {
+            if (route.Request.PostData!.Contains("q=DELETE", StringComparison.Ordinal) || route.Request.PostData.Contains("q=DROP", StringComparison.Ordinal))
+            {
+                await StoreAsync("live v=3 1578009600");
+            }
+
+            await route.ContinueAsync();
+        });
+
+        await Button("Delete 2 rows").ClickAsync();
+
+        await Expect(Dialog).ToHaveCountAsync(0);
+        Assert.That(await _server.Client.GetStringAsync("/api/v3/query_sql?db=home&q=SELECT v FROM live"), Is.EqualTo("""[{"v":3.0}]"""));
+    }
+
+    private async Task StoreAsync(string lines) =>
+        (await _server.Client.PostAsync("/write?db=home&precision=s", new StringContent(lines))).EnsureSuccessStatusCode();
+
     /// <summary>Deletes a table of two rows, which gets a row with another field before the page reloads its list.</summary>
     private async Task DeleteAsync(string table, Func<Task>? afterDeleting = null)
     {
@@ -67,8 +94,5 @@ public sealed class TableDeletionTests : WebPageTest
 
             await route.ContinueAsync();
         }
-
-        async Task StoreAsync(string lines) =>
-            (await _server.Client.PostAsync("/write?db=home&precision=s", new StringContent(lines))).EnsureSuccessStatusCode();
     }
 }

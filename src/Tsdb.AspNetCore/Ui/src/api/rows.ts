@@ -48,18 +48,19 @@ export async function countRows(rows: Rows, signal?: AbortSignal, bounds = bound
 }
 
 /**
- * Deletes from the first to the last of the counted rows, so that newer ones stay. A whole table without newer rows is dropped, with its columns and mapping.
+ * Deletes from the first to the last of the counted rows, so that newer ones stay. A whole table is then dropped, with its columns and mapping, if it is empty.
  * Returns false, and deletes nothing, if the number of rows in that place has changed.
  */
 export async function deleteCounted(rows: Rows, counted: Count): Promise<boolean> {
   const { database, measurement, filter = [], times } = rows;
-  const isUnchanged = async (bounds: string[]) => JSON.stringify(await countRows(rows, undefined, bounds)) === JSON.stringify(counted);
-  const dropsTable = !times && !filter.length && (await isUnchanged([]));
-  if (!dropsTable && !(counted.rows && (await isUnchanged(counted.bounds)))) return false;
+  const run = async (q: string) => {
+    const { results } = await (await send("POST", "query", { q, db: database })).json();
+    if (results[0]?.error) throw new Error(results[0].error);
+  };
+  if (JSON.stringify(await countRows(rows, undefined, counted.bounds)) !== JSON.stringify(counted)) return false;
 
   const conditions = [...counted.bounds, ...filter.map(([tag, value]) => `${identifier(tag)}::tag = ${literal(value)}`)];
-  const q = dropsTable ? `DROP MEASUREMENT ${identifier(measurement)}` : `DELETE FROM ${identifier(measurement)}${where(conditions)}`;
-  const { results } = await (await send("POST", "query", { q, db: database })).json();
-  if (results[0]?.error) throw new Error(results[0].error);
+  if (counted.rows) await run(`DELETE FROM ${identifier(measurement)}${where(conditions)}`);
+  if (!times && !filter.length && !(await countRows(rows)).rows) await run(`DROP MEASUREMENT ${identifier(measurement)}`);
   return true;
 }
