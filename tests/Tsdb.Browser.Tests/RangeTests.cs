@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -176,18 +176,42 @@ public sealed class RangeTests : WebPageTest
     [Test]
     public async Task Stop_EndsTheQueryInTheServer_WithoutTheGraceOfAHalfClosedConnection()
     {
-        await OpenAsync($"{_server.Client.BaseAddress}?db=tsdb&sql=1&query=SELECT count(*) FROM air a, air b, air c WHERE a.v * b.v * c.v < 0");
-        await ExpectRunningAsync(true);
-        await Button("Stop").ClickAsync();
-        await Expect(Status).ToContainTextAsync("Stopped");
-        long stopped = Stopwatch.GetTimestamp();
-        await ExpectRunningAsync(false);
-        Assert.That(Stopwatch.GetElapsedTime(stopped), Is.LessThan(TimeSpan.FromSeconds(9))); // the grace period is 10 s
+        // Another client half-closes first, so with a grace period for both, its query would end first. If a slow machine uses up that period, this repeats.
+        int attempt = 0;
+        await Eventually.HoldsAsync(EndsFirstAsync, Eventually.MaxWait, () => "The stopped query never ended before that of a half-closed connection.");
 
-        Task ExpectRunningAsync(bool isRunning) => Eventually.HoldsAsync(
-            async () => (await _server.Client.GetStringAsync("/api/v1/status/active_queries")).Contains("air c", StringComparison.Ordinal) == isRunning,
-            Eventually.MaxWait,
-            () => $"Expected the query to be running: {isRunning}");
+        async Task<bool> EndsFirstAsync()
+        {
+            (string stopped, string halfClosed) = ($"stopped{++attempt}", $"closed{attempt}");
+            Uri address = _server.Client.BaseAddress!;
+            await OpenAsync($"{address}?db=tsdb&sql=1&query={Endless(stopped)}");
+            await ActiveQueriesAsync(stopped, isRunning: true);
+            using var other = new TcpClient();
+            await other.ConnectAsync(address.Host, address.Port);
+            await other.Client.SendAsync(
+                System.Text.Encoding.ASCII.GetBytes($"GET /api/v3/query_sql?db=tsdb&q={Endless(halfClosed)} HTTP/1.1\r\nHost: {address.Authority}\r\n\r\n"));
+            await ActiveQueriesAsync(halfClosed, isRunning: true);
+            other.Client.Shutdown(SocketShutdown.Send);
+
+            await Button("Stop").ClickAsync();
+            await Expect(Status).ToContainTextAsync("Stopped");
+            string remaining = await ActiveQueriesAsync(stopped, isRunning: false);
+            await ActiveQueriesAsync(halfClosed, isRunning: false);
+            return remaining.Contains(halfClosed, StringComparison.Ordinal);
+        }
+
+        static string Endless(string name) => Uri.EscapeDataString($"SELECT count(*) AS {name} FROM air a, air b, air c WHERE a.v * b.v * c.v < 0");
+
+        async Task<string> ActiveQueriesAsync(string name, bool isRunning)
+        {
+            const string path = "/api/v1/status/active_queries";
+            string active = "";
+            await Eventually.HoldsAsync(
+                async () => (active = await _server.Client.GetStringAsync(path)).Contains(name, StringComparison.Ordinal) == isRunning,
+                Eventually.MaxWait,
+                () => $"Expected {name} to be running: {isRunning}");
+            return active;
+        }
     }
 
     private static DateTimeOffset At(string time) => DateTimeOffset.Parse(time, System.Globalization.CultureInfo.InvariantCulture);
