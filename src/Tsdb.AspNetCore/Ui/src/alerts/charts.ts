@@ -13,7 +13,7 @@ export interface PanelContext {
   bindings: Bindings;
 }
 
-/** A dashboard lists the values of All anew at each visit, but a rule is written once. */
+/** A dashboard lists the values of All again at each visit, but a rule is written once. */
 const withOpenAll = (bindings: Bindings): Bindings =>
   new Map([...bindings].map(([name, binding]) => [name, binding.isAll ? { ...binding, pattern: binding.pattern ?? ".+" } : binding]));
 
