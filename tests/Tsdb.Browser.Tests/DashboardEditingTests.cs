@@ -139,6 +139,8 @@ public sealed class DashboardEditingTests : DashboardServerTest
         await Dialog.Locator("textarea").FillAsync("{}");
         await Page.EvaluateAsync("history.forward()");
         await Button("Keep editing").ClickAsync();
+        await Dialog.Locator("textarea").PressAsync("Escape");
+        await Button("Keep editing").ClickAsync();
         await Expect(Dialog.Locator("textarea")).ToHaveValueAsync("{}");
     }
 

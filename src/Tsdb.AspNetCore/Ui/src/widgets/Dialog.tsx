@@ -5,11 +5,13 @@ import { Button } from "./Button";
 
 interface Props {
   title: string;
-  /** True to ask before the dialog is closed or the page is left. If undefined, only leaving asks, once the user has typed into a form. */
+  /** True to ask before the dialog is closed or the page is left. If undefined, Escape and leaving ask once the user has typed into a form. */
   hasChanges?: boolean;
   onClose: () => void;
   children: ComponentChildren;
 }
+
+const byButton = "button";
 
 export function Dialog({ title, hasChanges, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
@@ -32,7 +34,7 @@ export function Dialog({ title, hasChanges, onClose, children }: Props) {
 
   // A browser lets a page cancel only the first Escape, so the dialog is opened again.
   const closed = () => {
-    if (!hasChanges) return onClose();
+    if (!(hasChanges ?? (typedForm?.isConnected && dialog.current?.returnValue !== byButton))) return onClose();
     dialog.current?.showModal();
     setAsking(true);
   };
@@ -41,7 +43,7 @@ export function Dialog({ title, hasChanges, onClose, children }: Props) {
       <div class="stack">
         <div class="row">
           <h2 class="grow">{title}</h2>
-          <Button class="quiet" icon="close" title="Close" onClick={() => dialog.current?.close()} />
+          <Button class="quiet" icon="close" title="Close" onClick={() => dialog.current?.close(byButton)} />
         </div>
         {isAsking && (
           <div class="notice warning row wrapping" role="alert">
