@@ -73,6 +73,21 @@ public sealed class DashboardValueTests : DashboardServerTest
     }
 
     [Test]
+    public async Task Windows_OfPromQl_CoverExactlyTheRange()
+    {
+        const string Count = "count_over_time(power_watts[$__interval])";
+        await PutAsync("edges", [Stat("sum_over_time(edge[$__interval])", "sum"), Stat("sum_over_time(edge[$__range])"), Stat("edge")]);
+        await PutAsync("counts", [Stat(Count, "sum"), Every("7m"), Every("1d")]);
+
+        await OpenAsync(UrlOf("edges"));
+        await Expect(Values).ToHaveTextAsync(["3", "3", "2"]);
+        await NavigateAsync(UrlOf("counts", "10h7m41s"));
+        await Expect(Values).ToHaveTextAsync(["911", "911", "911"]); // 36,461 s with a sample every 40 s
+
+        static object Every(string interval) => new { type = "stat", reduce = "sum", interval, queries = new[] { new { query = Count } } };
+    }
+
+    [Test]
     public async Task Variables_WithPatternsAndMacrosAsValues_SelectExactlyThose()
     {
         await PutAsync(

@@ -1,6 +1,6 @@
 import { labelsText } from "../promql/labels";
 import { instantSelectorsOf, isPerSeries } from "../promql/lookback";
-import { stepFor } from "../series/grid";
+import { gridFor, stepFor } from "../series/grid";
 import { longestDistance, sharedLookback } from "../series/holding";
 import { maxLines } from "../series/lines";
 import { keyOf, type QueryResponse, type Series } from "../series/response";
@@ -87,8 +87,7 @@ async function ofExpression(plain: QueryResponse, { query, time, range, includes
 
 async function withEnded(response: QueryResponse, { query, time, range }: LatestRequest, selectors: string[], signal: AbortSignal): Promise<QueryResponse> {
   if (response.isTruncated) return response;
-  const step = stepFor(range, 0);
-  const earlier = await queryConnected(query, { start: Math.ceil((time - range) / step) * step, end: Math.floor(time / step) * step, step }, signal);
+  const earlier = await queryConnected(query, gridFor({ range, end: time }, stepFor(range, 0)), signal);
   const present = response.series.filter(hasValue);
   const keys = new Set(present.map(({ labels }) => labelsText(labels)));
   const isNumber = (value: number) => !Number.isNaN(value);

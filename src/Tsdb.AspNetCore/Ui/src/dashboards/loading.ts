@@ -11,10 +11,12 @@ import { findDatabase } from "../api/schema";
 import { gridOf, newest, resampled } from "../influxql/drawing";
 import { isInfluxQL } from "../influxql/statements";
 import { isTimeless } from "../influxql/tables";
+import { labelsText } from "../promql/labels";
 import { repeatsSamples } from "../promql/lookback";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { plainSelectorOf, selectorsOf } from "../promql/selectors";
 import { type Grid, gridFor, lastTimeOf, stepFor } from "../series/grid";
+import { groupBy } from "../series/groupBy";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { QueryResponse, Series, TargetResponse } from "../series/response";
@@ -51,6 +53,8 @@ export interface Scope extends Period {
 
 export interface PanelRequest extends Period {
   queries: string[];
+  /** For a sum: each query with `$__interval` as the part of the range that whole steps leave over. */
+  remainders: string[];
   /** What the server computes from the samples for the panel's value, where a query allows it. Empty if the panel shows lines or rows. */
   figures: Figure[];
   /** True if the author has stated an interval. A statement then means its bins, as a sum of hourly means does. */
@@ -113,11 +117,13 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
   // A figure over the range must not depend on the width of its panel.
   const minStep = parseDuration(expandMacros(interpolateText(panel.interval ?? "", bindings), { step: 0, range, sampleInterval })) ?? 0;
   const step = Math.max(minStep, use === "figures" && !isInstant && !steps ? stepFor(range, Infinity) : drawnStep);
-  const expanded = queries.map(({ query }) => {
-    if (sql) return query;
-    const text = interpolateQuery(query, bindings);
-    return isInfluxQL(text) ? text : expandMacros(text, { step, range, sampleInterval });
-  });
+  const expand = (interval: number) =>
+    queries.map(({ query }) => {
+      if (sql) return query;
+      const text = interpolateQuery(query, bindings);
+      return isInfluxQL(text) ? text : expandMacros(text, { step: interval, range, sampleInterval });
+    });
+  const expanded = expand(step);
 
   // An expression has values only at the steps, so its extremes are searched at more of them.
   const searchStep = reduce === "min" || reduce === "max" || reduce === "range" ? Math.max(minStep, minSearchStep, stepFor(range / 10, Infinity)) : step;
@@ -125,6 +131,7 @@ export function requestOf(panel: Panel, { bindings, range, end, sampleInterval, 
   const aliases = queries.map(({ legend = "" }) => interpolateText(legend, bindings));
   return {
     queries: expanded,
+    remainders: reduce === "sum" ? expand(range % step || step) : [],
     figures: use === "figures" ? figuresOf(panel) : [],
     keepsBins: minStep > 0 && minStep !== importedInterval,
     sql,
@@ -161,20 +168,22 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
     const aged = withAges && !sql ? await orPlain(withRowAges(plain, query, db, filter, signal), plain, "The age of the values is unknown", signal) : plain;
     return request.keepsBins ? aged : withRowFigures(aged, query, sql, figures, filter, run);
   };
-  const send = async (query: string): Promise<QueryResponse> => {
+  const send = async (query: string, position: number): Promise<QueryResponse> => {
     if (sql || isInfluxQL(query)) return sendStatement(query);
 
     // The last value of a selector is that of an instant query, which respects staleness markers.
     const selector = step && figures.length ? plainSelectorOf(query) : undefined;
     if (selector?.name) return querySelectorFigures(selector.text, selector.name, figures, filter, maxLines, signal);
-    const last = lastTimeOf(filter);
+
+    // A window of PromQL includes its end, which the range excludes: a day would have the sample of the next midnight in place of its own.
+    const last = end === undefined ? time : lastTimeOf({ ...filter, end: end - 1 });
     if (!step)
       return withLatest(await queryInstant(query, last, { limit: maxLines }, signal), { query, time: last, range: last - filter.start, includes }, signal);
-    if (countsSteps && use === "figures") return querySum(query, { start: time - range, end: time, step }, signal);
+    if (countsSteps && use === "figures") return querySum(query, request.remainders[position], { start: time - range, end: time, step }, signal);
     if (countsSteps) return queryRange(query, requested, { limit: maxLines }, signal);
     return use === "sums" ? queryConnected(query, requested, signal) : queryGraph(query, requested, signal);
   };
-  const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query))) })));
+  const responses = await Promise.all(queries.map(async (query, position) => ({ query, position, ...(await limited(() => send(query, position))) })));
   if (use !== "figures" && responses.some(({ tables }) => tables?.some(isTimeless)))
     throw new Error("A graph needs a column of times. Select one, or make this panel a table, a stat or a gauge.");
 
@@ -192,12 +201,27 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
   return { grid, responses: responses.map(fitted), end, interval };
 }
 
-/** Adds up an expression such as `increase(x[$__interval])`. Each step covers the time before it, so the last is at the end, and none at the start. */
-async function querySum(query: string, { start, end, step }: Grid, signal: AbortSignal): Promise<QueryResponse> {
+/**
+ * Adds up an expression such as `increase(x[$__interval])`. Each step covers the time before it, so the last is at the end, and none at the start.
+ * @param remainder The expression for the start of the range, where that is shorter than a step. A window of a fixed length cannot be shortened.
+ */
+async function querySum(query: string, remainder: string, { start, end, step }: Grid, signal: AbortSignal): Promise<QueryResponse> {
   if (repeatsSamples(query)) throw new Error("This sum would count a sample at each step. Use a plain selector, or sum_over_time(…[$__interval]).");
-  const count = Math.max(1, Math.floor((end - start) / step));
-  const response = await queryRange(query, { start: end - (count - 1) * step, end, step }, { limit: maxLines }, signal);
-  return { ...response, series: response.series.map((one) => ({ ...one, summary: summarize(one.values) })) };
+  const count = Math.max(remainder === query ? 1 : 0, Math.floor((end - start) / step));
+  const last = end - 1;
+  const parts = await Promise.all([
+    ...(remainder === query ? [] : [queryInstant(remainder, last - count * step, { limit: maxLines }, signal)]),
+    ...(count ? [queryRange(query, { start: last - (count - 1) * step, end: last, step }, { limit: maxLines }, signal)] : []),
+  ]);
+  const pieces = groupBy(
+    parts.flatMap(({ series }) => series),
+    ({ labels }) => labelsText(labels),
+  );
+  const series = [...pieces.values()].map((own) => ({
+    ...own[own.length - 1],
+    summary: summarize(Float64Array.from(own.flatMap(({ values }) => [...values]))),
+  }));
+  return { ...parts[parts.length - 1], series, isTruncated: parts.some(({ isTruncated }) => isTruncated) };
 }
 
 /** The selectors whose samples determine `$__rate_interval`: those of the first query that uses it. One measurement serves all panels. */
