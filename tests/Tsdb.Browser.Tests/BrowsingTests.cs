@@ -170,7 +170,7 @@ public sealed class BrowsingTests : WebPageTest
             await Button($"Delete {rows}").ClickAsync();
             await Expect(Dialog).ToHaveCountAsync(0);
             await Expect(Status).ToContainTextAsync(new Regex($"^{left} row"));
-            await Expect(Page.Locator(".names")).ToContainTextAsync(new Regex($"door{left} rows? from"));
+            await Expect(Page.Locator(".names")).ToContainTextAsync(new Regex($"door{left} (rows from|row on)"));
             string count = await _server.Client.GetStringAsync("/api/v3/query_sql?db=home&q=SELECT count(*) AS n FROM door");
             Assert.That((int)JsonNode.Parse(count)![0]!["n"]!, Is.EqualTo(left));
         }

@@ -28,7 +28,7 @@ public sealed class TableDeletionTests : WebPageTest
     {
         await DeleteAsync("meter");
 
-        await Expect(Page.GetByText("1 row from 2020-01-03")).ToBeVisibleAsync();
+        await Expect(Page.GetByText("1 row on 2020-01-03")).ToBeVisibleAsync();
         await Expect(Button("later float")).ToBeVisibleAsync();
         await Expect(Button("earlier float")).ToHaveCountAsync(0);
     }

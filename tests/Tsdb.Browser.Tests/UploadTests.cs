@@ -129,7 +129,7 @@ public sealed class UploadTests : WebPageTest
         await Page.RouteAsync("**/import/table?*replace=true*", InterruptAsync, new() { Times = 1 });
         await Button("Replace 3 rows").ClickAsync();
         await ExpectTextAsync("It first deletes the 3 rows");
-        await ExpectTextAsync("tank now holds 1 row from");
+        await ExpectTextAsync("tank now holds 1 row at");
         await CheckAppearanceAsync("upload-interrupted");
         await Button("Import again").ClickAsync();
         await Button("Replace 1 row").ClickAsync();

@@ -13,6 +13,8 @@ import { Tooltip } from "./Tooltip";
 interface Props {
   scene: Scene;
   interval: Interval;
+  /** Dates are in UTC also beside other times. */
+  areDates?: boolean;
   onZoom: (interval: Interval) => void;
   onBack: () => void;
 }
@@ -20,7 +22,7 @@ interface Props {
 /** The chart that the pointer or the keyboard was last in. */
 const activeChart = signal<object | undefined>(undefined);
 
-export function Chart({ scene, interval, onZoom, onBack }: Props) {
+export function Chart({ scene, interval, areDates, onZoom, onBack }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const overlay = useRef<HTMLCanvasElement>(null);
   const plot = useRef<Plot>(null);
@@ -33,7 +35,7 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
     if (event.type !== "pointermove" || !cursor.value?.isPinned) activeChart.value = gestures;
   };
 
-  const plotState = { scene, interval: gestures.preview.value ?? interval, utc: utc.value };
+  const plotState = { scene, interval: gestures.preview.value ?? interval, utc: areDates || utc.value };
   const selection = gestures.selection.value;
   const highlightedTrace = scene.traces.find((trace) => trace.line.id === highlightedLineId.value);
 
@@ -58,7 +60,7 @@ export function Chart({ scene, interval, onZoom, onBack }: Props) {
     const anchor = cursor.value && (cursor.value.time - interval.start) / (interval.end - interval.start);
     if (moved) {
       cursor.value = moved;
-      announce(describe(scene, moved, utc.value));
+      announce(describe(scene, moved, plotState.utc));
     } else if (event.key === "+" || event.key === "=") onZoom(transformed(interval, 0.5, anchor));
     else if (event.key === "-") onZoom(transformed(interval, 2, anchor));
     else if (event.key === "Backspace") onBack();

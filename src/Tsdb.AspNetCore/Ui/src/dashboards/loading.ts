@@ -15,6 +15,7 @@ import { labelsText } from "../promql/labels";
 import { repeatsSamples } from "../promql/lookback";
 import { expandMacros, usesRateInterval } from "../promql/macros";
 import { plainSelectorOf, selectorsOf } from "../promql/selectors";
+import { hasOnlyDates } from "../series/dates";
 import { type Grid, gridFor, lastTimeOf, stepFor } from "../series/grid";
 import { groupBy } from "../series/groupBy";
 import { distributionsOf } from "../series/heatmap";
@@ -81,6 +82,7 @@ export interface PanelRequest extends Period {
 export interface PanelData {
   grid: Grid;
   responses: TargetResponse[];
+  areDates?: boolean;
   /** Defined if the time range is fixed. */
   end?: number;
   /** The value of `$__interval`. */
@@ -198,7 +200,7 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
     const texts = step && use === "figures" ? newest(response).series.filter(({ summary }) => Number.isNaN(summary?.last)) : [];
     return { ...drawn, series: [...drawn.series, ...texts].map(named) };
   };
-  return { grid, responses: responses.map(fitted), end, interval };
+  return { grid, responses: responses.map(fitted), areDates: hasOnlyDates(responses, interval), end, interval };
 }
 
 /**

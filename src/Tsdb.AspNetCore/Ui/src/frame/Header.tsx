@@ -4,7 +4,7 @@ import { sidebarIsOpen } from "../pages/query/controls/Sidebar";
 import { isApplication } from "../state/host";
 import { fitsFullHeader, isDark, isWide, switchTheme } from "../state/preferences";
 import { mayChangeUser, signInRequest, token } from "../state/session";
-import { navigate, replaceView, view } from "../state/url";
+import { navigate, replaceView, showsOnlyDates, utc, view } from "../state/url";
 import { newQueryView, offeredPages } from "../state/view";
 import { zoneName } from "../text/time";
 import { Button, Link } from "../widgets/Button";
@@ -15,7 +15,7 @@ import { routes } from "./routes";
 const tabs = offeredPages.filter((page) => page !== "upload");
 
 export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
-  const { page, utc, end = Date.now() } = view.value;
+  const { page, end = Date.now() } = view.value;
   const links = (
     <nav class="tabs" aria-label="Pages">
       {tabs.map((to) => (
@@ -49,8 +49,14 @@ export function Header({ onShowShortcuts }: { onShowShortcuts: () => void }) {
           )}
         </>
       )}
-      <Button class="quiet" icon="swap" title={utc ? "Show local time" : "Show UTC"} onClick={() => replaceView({ utc: !utc })}>
-        {zoneName(end, utc)}
+      <Button
+        class="quiet"
+        icon="swap"
+        title={showsOnlyDates.value ? "Dates are shown in UTC" : utc.value ? "Show local time" : "Show UTC"}
+        disabled={showsOnlyDates.value}
+        onClick={() => replaceView({ utc: !utc.value })}
+      >
+        {zoneName(end, utc.value)}
       </Button>
       <Button class="quiet" icon={isDark.value ? "sun" : "moon"} title={isDark.value ? "Light theme" : "Dark theme"} onClick={switchTheme} />
       {fitsFullHeader.value ? (

@@ -18,6 +18,8 @@ export const firstPageOf = (table: string): RowPage => ({ table, columns: [], fi
 
 export const pageClauses = (offset: number) => `ORDER BY time DESC LIMIT ${pageSize}${offset ? ` OFFSET ${offset}` : ""}`;
 
+export const isPaged = (query: string) => query.replace(/ OFFSET \d+$/, "").endsWith(pageClauses(0));
+
 /** Graphs a numeric field with a line per series, or lists the newest values of another. */
 export function fieldQuery(measurement: string, field: string, isNumeric: boolean, tags: string[]): string {
   const column = identifier(field);
@@ -26,6 +28,10 @@ export function fieldQuery(measurement: string, field: string, isNumeric: boolea
     ? `SELECT mean(${column}) AS ${column} ${source} GROUP BY ${["time($__interval)", ...tags.map(identifier)].join(", ")}`
     : `SELECT ${column} ${source} ${pageClauses(0)}`;
 }
+
+/** Graphs each row of a numeric field, with a line per series. */
+export const readingsQuery = (measurement: string, field: string, tags: string[]) =>
+  `SELECT ${identifier(field)} FROM ${identifier(measurement)} WHERE $timeFilter${tags.length ? ` GROUP BY ${tags.map(identifier).join(", ")}` : ""}`;
 
 export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
   const conditions = [...filter.map(([tag, value]) => `${identifier(tag)} = ${literal(value)}`), "$timeFilter"];

@@ -10,6 +10,12 @@ export function fieldQuery(table: string, field: string, isNumeric: boolean, tag
     : `SELECT time, ${column} ${source} AND ${column} IS NOT NULL ${pageClauses(0)}`;
 }
 
+/** The cast leaves out the strings of a field that also has numbers. */
+export function readingsQuery(table: string, field: string, tags: string[]): string {
+  const columns = ["time", ...tags.map(identifier), `${identifier(field)}::double AS ${identifier(field)}`];
+  return `SELECT ${columns.join(", ")} FROM ${identifier(table)} WHERE $__timeFilter(time) ORDER BY 1`;
+}
+
 export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
   const names = columns.map(identifier);
   const hasField = names.slice(-1).map((field) => `${field} IS NOT NULL`);

@@ -24,6 +24,12 @@ test.each([[[]], [["site", "Pipe 1"]]])("the graph of a field by %j is translate
   expect(translated(after.replace("avg", "max"), false)).toBe(before.replace("mean", "max"));
 });
 
+test.each([[[]], [["site", "Pipe 1"]]])("the graph of the rows of a field by %j is translated", (tags: string[]) => {
+  const [before, after] = [influxql, sql].map((language) => language.readingsQuery("Pump", "flow rate", tags));
+  expect(translated(before, true)).toBe(after);
+  expect(translated(after, false)).toBe(before);
+});
+
 test("another query keeps its text, except for the macro", () => {
   const query = "SELECT count(t) FROM air WHERE note = '$timeFilter' AND $timeFilter";
   expect(rowPageOf(query, false)).toBeUndefined();

@@ -53,6 +53,15 @@ function translatedGraph(query: string, toSql: boolean): string | undefined {
   return graphIn(!toSql) === query ? graphIn(toSql) : undefined;
 }
 
+function translatedReadings(query: string, toSql: boolean): string | undefined {
+  const { table, columns, groups } = read(query, !toSql);
+
+  // In SQL, the tags are followed by the field, its cast and its alias.
+  const tags = toSql ? (query.includes(" GROUP BY ") ? groups : []) : columns.slice(0, columns.lastIndexOf("double", -2) - 1);
+  const readingsIn = (isSql: boolean) => languageOf(isSql).readingsQuery(table, columns.at(-1) ?? "", tags);
+  return readingsIn(!toSql) === query ? readingsIn(toSql) : undefined;
+}
+
 /**
  * Translates from InfluxQL to SQL, or back. Returns an empty text for a query that has no translation and would fail. Any other keeps its text, except for
  * the macro of the time range.
@@ -64,7 +73,7 @@ export function translated(query: string, toSql: boolean, fields: FieldTypes = n
   const syntax = masked(query);
   const wouldFail = toSql ? onlyInfluxQL.some((pattern) => pattern.test(syntax)) : onlySql.test(syntax);
   const isRewritten = toSql && (wouldFail || /\bgroup\s+by\b/i.test(syntax)); // SQL does not select the tags of its groups by itself
-  const rewritten = translatedGraph(query, toSql) ?? (isRewritten ? aggregatesInSql(query, fields) : undefined);
+  const rewritten = translatedGraph(query, toSql) ?? translatedReadings(query, toSql) ?? (isRewritten ? aggregatesInSql(query, fields) : undefined);
   if (rewritten || wouldFail) return rewritten ?? "";
   return query.replace(/'[^']*'|"[^"]*"|\$timeFilter\b|\$__timeFilter\(time\)/g, (text) => {
     if (!text.startsWith("$")) return text;

@@ -23,8 +23,14 @@ export const defaultTenant = signal("default");
 
 /** The URL holds the page's state, so every view can be linked, reloaded and revisited. */
 export const view = computed(() => current.value);
-export const utc = computed(() => view.value.utc);
 export const tenant = computed(() => view.value.tenant);
+
+/** For each result on the page that has times, whether they are all dates. */
+export const shownTimes = signal<{ areDates: boolean }[]>([]);
+export const showsOnlyDates = computed(() => shownTimes.value.length > 0 && shownTimes.value.every(({ areDates }) => areDates));
+
+/** Whether times are shown and entered in UTC: by the user's choice, or because dates are midnight UTC. */
+export const utc = computed(() => view.value.utc || showsOnlyDates.value);
 
 const leavesTenant = ({ tenant: next = tenant.peek() }: Partial<View>) => (next || defaultTenant.peek()) !== (tenant.peek() || defaultTenant.peek());
 

@@ -69,8 +69,11 @@ export function VirtualTable<Row>({ label, rows, columns, defaultSort, rowProps 
       )}
     </th>
   );
+
+  // Without a button in a header, the keyboard could not reach the area to scroll it.
+  const tabIndex = columns.some((column) => column.sortBy) ? undefined : 0;
   return (
-    <div class="virtual-table" ref={area} onScroll={(event) => setScrolled(event.currentTarget.scrollTop)}>
+    <div class="virtual-table" tabIndex={tabIndex} ref={area} onScroll={(event) => setScrolled(event.currentTarget.scrollTop)}>
       <div style={{ height: `${(rows.length + 1) * rowPx}px`, paddingTop: `${first * rowPx}px` }}>
         <table
           aria-label={label}

@@ -4,7 +4,7 @@ import { defaultDatabase, listDatabases } from "../../api/influx";
 import { panelStatements, statementsOf } from "../../dashboards/statementsOf";
 import { groupBy } from "../../series/groupBy";
 import { allValues, usedBy } from "../../sql/selections";
-import { navigate, view } from "../../state/url";
+import { navigate, utc, view } from "../../state/url";
 import { minute } from "../../text/duration";
 import { formatPeriod } from "../../text/time";
 import { Button } from "../../widgets/Button";
@@ -67,7 +67,7 @@ function AddDialog({ onClose }: { onClose: () => void }) {
   const { data, error } = useRequest(listDashboards, []);
   const [id, setId] = useState<string>();
   const stored = data?.data.filter(isStored).map(({ id, title }): [string, string] => [id, title]) ?? [];
-  const { range, end, utc } = view.value;
+  const { range, end } = view.value;
   const selected = data?.data.find((summary) => summary.id === id);
   const before = selected && periodOf(selected);
   const periods = periodsAfterAdding({ range, end }, before, Math.ceil(Date.now() / minute) * minute);
@@ -95,7 +95,7 @@ function AddDialog({ onClose }: { onClose: () => void }) {
               {mustChoose && <option value="">Choose a time range</option>}
               {periods.map((period, index) => (
                 <option key={index} value={index}>
-                  {formatPeriod(period, utc)}
+                  {formatPeriod(period, utc.value)}
                   {before && (period === before ? " (unchanged)" : " (includes this graph)")}
                 </option>
               ))}

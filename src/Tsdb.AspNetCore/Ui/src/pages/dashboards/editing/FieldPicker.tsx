@@ -1,9 +1,10 @@
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { defaultDatabase, listDatabases } from "../../../api/influx";
 import { listFields, listMeasurements, listTagKeys } from "../../../api/schema";
 import * as influxql from "../../../influxql/browsing";
 import * as sql from "../../../sql/browsing";
 import { useRequest } from "../../../widgets/hooks";
+import { graphQuery } from "../../query/model/openMeasurement";
 import { Select } from "./inputs";
 
 const maxMeasurements = 1000;
@@ -29,11 +30,20 @@ export function FieldPicker({ database: initial, isSql, onPick }: Props) {
     [database, measurement],
   );
   const [fields = [], tags = []] = columns ?? [];
-  const pick = (name?: string) => {
-    setChosen({ database, measurement, field: name });
+
+  // While the query is being chosen, the panel may be edited, or another field picked.
+  const latest = useRef({ onPick, chosen });
+  latest.current = { onPick, chosen };
+  const pick = async (name?: string) => {
+    const choice = { database, measurement, field: name };
+    latest.current.chosen = choice;
+    setChosen(choice);
     const type = fields.find((one) => one.name === name)?.type;
-    if (database && measurement && name && type)
-      onPick({ database, field: name, query: (isSql ? sql : influxql).fieldQuery(measurement, name, influxql.isNumericType(type), tags) });
+    if (!database || !measurement || !name || !type) return;
+    const query = influxql.isNumericType(type)
+      ? await graphQuery({ database, measurement }, name, tags, isSql)
+      : (isSql ? sql : influxql).fieldQuery(measurement, name, false, tags);
+    if (latest.current.chosen === choice) latest.current.onPick({ database, field: name, query });
   };
   return (
     <div class="fields">

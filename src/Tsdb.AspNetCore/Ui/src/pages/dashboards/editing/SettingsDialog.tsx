@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Dashboard, Variable } from "../../../api/dashboards";
-import { view } from "../../../state/url";
+import { utc, view } from "../../../state/url";
 import { formatDuration, parseDuration } from "../../../text/duration";
 import { formatPeriod, parsePeriod } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
@@ -19,8 +19,7 @@ function normalizedRefresh(text: string | undefined): string | undefined {
 
 export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Dashboard; onApply: (changed: Dashboard) => void; onClose: () => void }) {
   const [settings, setSettings] = useState(dashboard);
-  const { utc } = view.value;
-  const [periodText, setPeriodText] = useState(formatPeriod(periodOf(dashboard), utc));
+  const [periodText, setPeriodText] = useState(formatPeriod(periodOf(dashboard), utc.value));
 
   // The inputs keep their own text, so they are recreated when the positions shift.
   const [removals, setRemovals] = useState(0);
@@ -29,7 +28,8 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
   const apply = () => {
     if (new Set(variables.map(({ name }) => name)).size < variables.length) throw new Error("Each variable needs a name of its own.");
     // A text is parsed only if it was typed: a local time can be ambiguous when clocks change.
-    const period = [periodOf(dashboard), view.value].find((known) => formatPeriod(known, utc) === periodText) ?? parsePeriod(periodText || "1h", utc);
+    const period =
+      [periodOf(dashboard), view.value].find((known) => formatPeriod(known, utc.value) === periodText) ?? parsePeriod(periodText || "1h", utc.value);
     if (!period) throw new Error("Enter a time range, such as 1h or 2026-11-01 to 2026-11-08.");
     onApply({
       ...settings,
@@ -50,7 +50,7 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
     setRemovals(removals + 1);
   };
   return (
-    <Dialog title="Dashboard settings" hasChanges={settings !== dashboard || periodText !== formatPeriod(periodOf(dashboard), utc)} onClose={onClose}>
+    <Dialog title="Dashboard settings" hasChanges={settings !== dashboard || periodText !== formatPeriod(periodOf(dashboard), utc.value)} onClose={onClose}>
       <Form action="Apply" onSubmit={apply}>
         <div class="fields">
           <TextInput label="Title" required value={settings.title} onChange={(title = "") => set({ title })} />
@@ -68,7 +68,7 @@ export function SettingsDialog({ dashboard, onApply, onClose }: { dashboard: Das
               onInput={(event) => setPeriodText(event.currentTarget.value)}
             />
           </label>
-          <Button icon="clock" onClick={() => setPeriodText(formatPeriod(view.value, utc))}>
+          <Button icon="clock" onClick={() => setPeriodText(formatPeriod(view.value, utc.value))}>
             Use the current time range
           </Button>
         </div>

@@ -24,7 +24,7 @@ export function HeatmapPanel({ panel, data }: BodyProps) {
   if (!scene?.heatmap) return <p class="panel-message muted">A heatmap needs numbers or histograms.</p>;
   return (
     <>
-      <Chart scene={scene} interval={data.grid} onZoom={zoomTo} onBack={zoomBack} />
+      <Chart scene={scene} interval={data.grid} areDates={data.areDates} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend muted">
         0
         <span class="shades">

@@ -16,6 +16,7 @@ import { formatTime } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
 import { useRequest } from "../../../widgets/hooks";
 import { Menu } from "../../../widgets/Menu";
+import { useZoneOf } from "../../../widgets/useZoneOf";
 import { CreateAlert } from "../../alerting/CreateAlert";
 import { BarGaugePanel, GaugePanel } from "./GaugePanel";
 import { HeatmapPanel } from "./HeatmapPanel";
@@ -47,6 +48,7 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const key = JSON.stringify(request);
   const load = async (signal: AbortSignal) => ({ ...(await loadPanel(request, signal)), key, round, loadedAt: Date.now() });
   const { data: last, error } = useRequest(load, [key, live, round], { every: live });
+  useZoneOf(last);
   const isLoading = !error && (last?.key !== key || last.round !== round);
 
   // The last values are still of use during an outage, but only under the title that they belong to.

@@ -27,8 +27,8 @@ export function RowsPanel({ panel, bindings, data }: BodyProps) {
       const display = (row: Row) => {
         const cell = cellOf(row);
         if (cell === null) return { text: field.noValue ?? "" };
-        if (key === timeKey) return { text: formatTime(Number(cell), utc.value) };
-        if (type === "timestamp") return { text: formatTime(Date.parse(String(cell)), utc.value) };
+        if (key === timeKey) return { text: formatTime(Number(cell), data.areDates || utc.value) };
+        if (type === "timestamp") return { text: formatTime(Date.parse(String(cell)), data.areDates || utc.value) };
 
         // Without a unit, a number may be an identifier, so it is not rounded.
         if (typeof cell !== "number") return displayOfLabel(String(cell), field);

@@ -64,7 +64,7 @@ export function TimeSeriesPanel(props: BodyProps) {
   if (entries.length > colorCount) entries.sort((a, b) => b.line.prominence - a.line.prominence);
   return (
     <>
-      <Chart scene={scene} interval={interval} onZoom={zoomTo} onBack={zoomBack} />
+      <Chart scene={scene} interval={interval} areDates={data.areDates} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
         {addsUpSteps(panel) && <span class="muted">Per {humanizeDuration(data.interval)}:</span>}
         {entries.map(({ line, name, style, color, isHidden, isNegative }) => (

@@ -5,7 +5,7 @@ import { countRows } from "../../../api/rows";
 import { listFields, listMeasurements, listTagKeys, listTagValues } from "../../../api/schema";
 import { isAdmin } from "../../../api/status";
 import { describeExtent } from "../../../series/extent";
-import { utc, view } from "../../../state/url";
+import { view } from "../../../state/url";
 import { second } from "../../../text/duration";
 import { Button } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
@@ -122,7 +122,7 @@ function Summary({ source, deletions }: TableProps) {
   const { data: extent, error } = useRequest((signal) => countRows(source, signal), [deletions]);
   return (
     <div class="row tight">
-      <p class="muted grow">{error?.message ?? (extent && describeExtent(extent, utc.value))}</p>
+      <p class="muted grow">{error?.message ?? (extent && describeExtent(extent, view.value.utc))}</p>
       {isAdmin() && <Button class="quiet" icon="trash" title={`Delete from ${source.measurement}`} onClick={() => setDeleting(true)} />}
       {isDeleting && <DeleteRows table={source} onClose={() => setDeleting(false)} />}
     </div>

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { navigate, view } from "../../../state/url";
+import { navigate, utc, view } from "../../../state/url";
 import { day, hour, humanizeDuration, minute, second, year } from "../../../text/duration";
 import { formatPeriod, parsePeriod, wallClock, zoneName } from "../../../text/time";
 import { Button } from "../../../widgets/Button";
@@ -14,16 +14,16 @@ const presets = [5 * minute, 15 * minute, 30 * minute, hour, 3 * hour, 12 * hour
 
 export function TimeControls() {
   const field = useRef<HTMLInputElement>(null);
-  const { end, utc } = view.value;
-  const text = formatPeriod(view.value, utc);
+  const { end } = view.value;
+  const text = formatPeriod(view.value, utc.value);
   const reset = () => {
-    if (field.current) field.current.value = formatPeriod(view.value, utc);
+    if (field.current) field.current.value = formatPeriod(view.value, utc.value);
     field.current?.setCustomValidity("");
   };
   useLayoutEffect(reset, [text]);
 
   const apply = (input: HTMLInputElement) => {
-    const period = input.value === text ? {} : parsePeriod(input.value, utc);
+    const period = input.value === text ? {} : parsePeriod(input.value, utc.value);
     input.setCustomValidity(period ? "" : "Enter a time range, such as 1h, last 2 days, yesterday, 2026-11, or 2026-11-24 10:30 to 10:55.");
     if (!input.reportValidity()) return;
     submit(period);
@@ -39,10 +39,10 @@ export function TimeControls() {
         spellcheck={false}
         style={{ "--letters": text.length }}
         onInput={(event) => event.currentTarget.setCustomValidity("")}
-        onBlur={({ currentTarget }) => (currentTarget.value !== text && parsePeriod(currentTarget.value, utc) ? apply(currentTarget) : reset())}
+        onBlur={({ currentTarget }) => (currentTarget.value !== text && parsePeriod(currentTarget.value, utc.value) ? apply(currentTarget) : reset())}
         onKeyDown={(event) => event.key === "Enter" && apply(event.currentTarget)}
       />
-      {end !== undefined && <span class="muted hide-on-phone">{zoneName(end, utc)}</span>}
+      {end !== undefined && <span class="muted hide-on-phone">{zoneName(end, utc.value)}</span>}
       <Menu class="quiet" icon="down" title="Select time range">
         {(close) => <Choices onDone={close} />}
       </Menu>
@@ -53,9 +53,9 @@ export function TimeControls() {
 }
 
 function Choices({ onDone }: { onDone: () => void }) {
-  const { range, end = Date.now(), utc } = view.peek();
+  const { range, end = Date.now() } = view.peek();
   const apply = ({ From, To }: Record<string, string>) => {
-    const period = parsePeriod(`${From} to ${To}`, utc);
+    const period = parsePeriod(`${From} to ${To}`, utc.value);
     if (!period) throw new Error("The end must be after the start.");
     submit(period);
     onDone();
@@ -74,7 +74,7 @@ function Choices({ onDone }: { onDone: () => void }) {
           {Object.entries({ From: end - range, To: end - 1 }).map(([name, time]) => (
             <label key={name} class="field grow">
               {name}
-              <input type="date" name={name} required defaultValue={wallClock(time, utc).slice(0, 10)} />
+              <input type="date" name={name} required defaultValue={wallClock(time, utc.value).slice(0, 10)} />
             </label>
           ))}
         </div>

@@ -6,6 +6,7 @@ import { expandQuery } from "../../../api/sampling";
 import { gridOf, resampled } from "../../../influxql/drawing";
 import { isInfluxQL } from "../../../influxql/statements";
 import { isTimeless } from "../../../influxql/tables";
+import { hasOnlyDates } from "../../../series/dates";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
 import { type LineSet, linesOf, maxLines } from "../../../series/lines";
@@ -34,6 +35,7 @@ export interface Result extends Request, LineSet {
   requested: Grid;
   responses: TargetResponse[];
   distributions: Distribution[];
+  areDates: boolean | undefined;
   plans: PlanNode[];
   elapsedMs: number;
 }
@@ -84,5 +86,16 @@ export async function evaluate(request: Request, signal: AbortSignal): Promise<R
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
   const lacksTime = responses.some((response) => response.tables?.some(isTimeless));
   const drawn = display === "chart" && !areSingleRows && !lacksTime ? responses.map((response) => resampled(response, drawnGrid)) : [];
-  return { ...request, db, requested: grid, grid: drawnGrid, responses, plans, elapsedMs, distributions: distributionsOf(drawn), ...linesOf(drawn, drawnGrid) };
+  return {
+    ...request,
+    db,
+    requested: grid,
+    grid: drawnGrid,
+    responses,
+    areDates: hasOnlyDates(responses, grid.step),
+    plans,
+    elapsedMs,
+    distributions: distributionsOf(drawn),
+    ...linesOf(drawn, drawnGrid),
+  };
 }

@@ -1,4 +1,4 @@
-import { countRows } from "../../../api/rows";
+import { countRows, drawsRows } from "../../../api/rows";
 import { timeAtEnd } from "../../../api/schema";
 import * as influxql from "../../../influxql/browsing";
 import { viewOf } from "../../../series/extent";
@@ -16,10 +16,16 @@ let lastOpening = 0;
 
 const language = () => (view.value.sql ? sql : influxql);
 
+export async function graphQuery(source: Source, field: string, tags: string[], isSql: boolean): Promise<string> {
+  const { readingsQuery, fieldQuery } = isSql ? sql : influxql;
+  const asRows = await drawsRows(source, tags).catch(() => false); // running the query reports the error
+  return asRows ? readingsQuery(source.measurement, field, tags) : fieldQuery(source.measurement, field, true, tags);
+}
+
 /** Graphs a numeric field, or lists the values of another with their tags. */
 export function openField(source: Source, field: string, type: string, tags: string[]) {
   const { measurement } = source;
-  if (influxql.isNumericType(type)) return open(source, language().fieldQuery(measurement, field, true, tags), viewOfRows(source, "chart", field));
+  if (influxql.isNumericType(type)) return open(source, graphQuery(source, field, tags, view.value.sql), viewOfRows(source, "chart", field));
   const columns = [...tags.filter((tag) => tag !== field && tag !== "time"), field];
   return open(source, language().rowsQuery({ ...influxql.firstPageOf(measurement), columns }), viewOfRows(source, "table", field));
 }
@@ -41,9 +47,10 @@ async function viewOfRows({ database, measurement }: Source, display: View["disp
 }
 
 /** Runs a query in the most recently used field. */
-async function open({ database }: Source, query: string, change: Promise<Partial<View>>) {
+async function open({ database }: Source, query: string | Promise<string>, change: Promise<Partial<View>>) {
   const opening = ++lastOpening;
   const { sql } = view.value;
   const found = await change.catch(() => ({})); // running the query reports the error
-  if (opening === lastOpening) submitAt(currentField.value, query, { ...newQueryView, sql, db: database, ...found });
+  const text = await query;
+  if (opening === lastOpening) submitAt(currentField.value, text, { ...newQueryView, sql, db: database, ...found });
 }

@@ -21,11 +21,12 @@ const labelsOf = ({ name, tags }: Table) => new Map([...(name ? [[nameLabel, nam
 function columnOf(key: string, title: string, rows: Row[], cellOf: (row: Row) => Cell): Column<Row> {
   const textOf = (row: Row) => String(cellOf(row) ?? "");
   const isNumeric = rows.every((row) => cellOf(row) === null || isNumber(cellOf(row)));
+  const hasNumbers = rows.at(0)?.cells.slice(1).some(isNumber); // on a phone, text leaves room for them
   const length = rows.reduce((longest, row) => Math.max(longest, textOf(row).length), title.length + 2);
   return {
     key,
     title,
-    widthPx: clamp(24 + 8 * length, 60, isPhone.value ? 170 : 640),
+    widthPx: clamp(24 + 8 * length, 60, isPhone.value ? (isNumeric || !hasNumbers ? 170 : 110) : 640),
     isNumber: isNumeric,
     sortBy: isNumeric ? (row) => Number(cellOf(row) ?? NaN) : textOf,
     cell: (row) => <bdi title={textOf(row)}>{textOf(row)}</bdi>,
@@ -40,7 +41,7 @@ function fieldOf({ columns, types }: Table, index: number, rows: Row[]): Column<
   return { ...column, key, cell: (row) => hasValue(row) && <span title={String(row.cells[index])}>{column.cell(row)}</span> };
 }
 
-function layoutOf(tables: Table[]) {
+function layoutOf(tables: Table[], isPage: boolean) {
   const all = tables.flatMap((table) => table.rows.map((cells) => ({ table, cells })));
   const rows = all.slice(0, maxRows);
   const { common, differing } = splitLabels(tables.map(labelsOf));
@@ -48,14 +49,17 @@ function layoutOf(tables: Table[]) {
   const fields = tables[0].columns.map((_, i) => fieldOf(tables[0], i, rows)).slice(Number(hasTime(tables[0])));
   const time = hasTime(tables[0]) ? [timeColumn(tables[0].columns[0], rows, (row) => Number(row.cells[0]))] : [];
   const columns = isPhone.value ? [...time, ...tags, ...fields] : [...tags, ...time, ...fields];
-  return { common, columns, rows, isCut: all.length > rows.length };
+  const isCut = all.length > rows.length;
+
+  // Sorting a part of the rows would pass off its largest value as that of all.
+  return { common, columns: isPage || isCut ? columns.map((column) => ({ ...column, sortBy: undefined })) : columns, rows, isCut };
 }
 
 /** The rows of an InfluxQL or SQL response. The series of a statement share a table if they have the same columns. */
-export function InfluxTables({ tables }: { tables: Table[] }) {
+export function InfluxTables({ tables, isPage }: { tables: Table[]; isPage: boolean }) {
   const layouts = useMemo(
-    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),
-    [tables, isPhone.value, utc.value],
+    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map((group) => layoutOf(group, isPage)),
+    [tables, isPage, isPhone.value, utc.value],
   );
   return (
     <>

@@ -1,8 +1,9 @@
 import { useMemo } from "preact/hooks";
 import { Chart } from "../../../chart/Chart";
-import { pageClauses } from "../../../influxql/browsing";
+import { isPaged } from "../../../influxql/browsing";
 import { view } from "../../../state/url";
 import { lazy } from "../../../widgets/lazy";
+import { useZoneOf } from "../../../widgets/useZoneOf";
 import type { Result } from "../model/evaluate";
 import { scene } from "../model/presentation";
 import { failure, result, running, wasStopped } from "../model/runner";
@@ -28,6 +29,7 @@ export function Results() {
   const hasFailed = failure.value || wasStopped.value;
   const shown = result.value?.display === view.value.display && !(hasFailed && isEmpty(result.value)) ? result.value : undefined;
   const isStale = shown && hasFailed;
+  useZoneOf(result.value);
   const heatmap = scene.value?.heatmap;
   return (
     <section class={isStale ? "card results stale" : "card results"} aria-label="Query results" aria-busy={running.value !== undefined}>
@@ -36,7 +38,7 @@ export function Results() {
         {running.value && <div class="progress" />}
         {isStale && <span class="badge">Showing previous results</span>}
       </div>
-      {view.value.display !== "explain" && view.value.queries.some((query) => query.includes(pageClauses(0))) && <RowPager />}
+      {view.value.display !== "explain" && view.value.queries.some(isPaged) && <RowPager />}
       {shown ? <Body shown={shown} /> : <div class="chart" />}
       <StatusLine shown={shown} />
       {shown?.lines.length ? (
@@ -55,7 +57,7 @@ function Tables({ responses }: Pick<Result, "responses">) {
   return (
     <>
       {samples.length > 0 && <SampleTable responses={samples} />}
-      {responses.map(({ position, tables }) => tables && <InfluxTables key={position} tables={tables} />)}
+      {responses.map(({ position, query, tables }) => tables && <InfluxTables key={position} tables={tables} isPage={isPaged(query)} />)}
     </>
   );
 }
