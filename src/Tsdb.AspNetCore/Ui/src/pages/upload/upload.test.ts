@@ -56,5 +56,8 @@ test.each([
   const { range = NaN, end = NaN, queries } = graphOf(report, report.columns[1]);
   expect(end - range).toBeLessThanOrEqual(minTimeMs);
   expect(end).toBeGreaterThan(maxTimeMs);
-  expect(queries).toEqual(['SELECT mean("°C") AS "°C" FROM "my room" WHERE $timeFilter GROUP BY time($__interval), "from"']);
+
+  // The time 0 is a date, so its row is drawn itself.
+  const means = 'SELECT mean("°C") AS "°C" FROM "my room" WHERE $timeFilter GROUP BY time($__interval), "from"';
+  expect(queries).toEqual([maxTimeMs ? means : 'SELECT "°C" FROM "my room" WHERE $timeFilter GROUP BY "from"']);
 });

@@ -42,6 +42,7 @@ export function DeleteRows({ table, onClose }: { table: Source; onClose: () => v
   const { data, error = tableError, reload } = useRequest(load, [choice], { after: 250 });
   const { data: tags = [] } = useRequest((signal) => listFilterTags(table.database, table.measurement, signal), []);
   const counted = data?.choice === choice && !error ? data : undefined;
+  const extent = counted && describeExtent({ ...counted.count, areDates }, utc);
   const isTable = !period.trim() && !filter.length;
   const confirm = async () => {
     if (!counted) throw new Error("Wait until the rows are counted.");
@@ -70,7 +71,7 @@ export function DeleteRows({ table, onClose }: { table: Source; onClose: () => v
         <ErrorNotice error={error} />
         <p role="status">
           {counted
-            ? `This deletes ${isTable ? "the table with " : ""}${describeExtent({ ...counted.count, areDates }, utc)}, and cannot be undone. Rows that arrive later stay.`
+            ? `This deletes ${isTable ? "the table with " : ""}${extent}, and cannot be undone. Rows that arrive later stay.`
             : !error && "Counting the rows…"}
         </p>
       </Form>
