@@ -185,10 +185,36 @@ public sealed class BrowsingTests : WebPageTest
         await Expect(Field("app").Locator("li")).ToHaveTextAsync(["billing10,00080.0 %", "web2,50020.0 %"]);
         await Expect(Field("request_id")).ToContainTextAsync("2,500 values");
         await Expect(Page.Locator("h2 a")).ToHaveTextAsync("Cardinality");
+    }
 
-        string overlapping = await _server.Client.GetStringAsync("/api/v1/status/labels?match[]=hits_n&match[]={app='web'}&limit=1");
-        Assert.That(overlapping, Does.Contain("\"numSeries\":12500"));
-        Assert.That(overlapping, Does.Contain("\"numValues\":2,\"seriesCountByValue\":[{\"name\":\"billing\",\"value\":10000}]"));
+    [Test]
+    public async Task Cardinality_OfAJobOnADay_IsComparedWithTheDayBefore()
+    {
+        IEnumerable<string> Lines(string metric, string job, int count, long time) =>
+            Enumerable.Range(0, count).Select(i => $"{metric}{{job=\"{job}\",session=\"{i}\"}} 1 {time}000");
+        string[] lines =
+        [
+            .. Lines("carts", "shop", 5, Start), .. Lines("carts", "shop", 30, Start + Day), .. Lines("orders", "shop", 12, Start),
+            .. Lines("orders", "shop", 10, Start + Day), .. Lines("queue", "mail", 50, Start + Day),
+        ];
+        await PostAsync("/api/v1/import/prometheus", string.Join('\n', lines));
+        await OpenAsync(Address("?page=cardinality"), new() { ViewportSize = new() { Width = 1366, Height = 800 } });
+
+        await Field("Job").SelectOptionAsync("shop");
+        await Expect(Field("Selector")).ToHaveValueAsync("{job=\"shop\"}");
+        await Field("Day (UTC)").FillAsync("2020-01-02");
+        await ExpectTextAsync("40 series on 2020-01-02, and 17 on the day before (+23)");
+        await Expect(Field("metric").Locator("li")).ToHaveTextAsync(["carts30+2575.0 %", "orders10−225.0 %"]);
+        await Expect(Field("session")).ToContainTextAsync("30 values (+18)");
+        await CheckAppearanceAsync("cardinality-day");
+
+        await OpenAsync(Page.Url, Phone);
+        await Field("Selector").FillAsync("queue");
+        await Field("Selector").PressAsync("Enter");
+        await ExpectTextAsync("50 series on 2020-01-02, and 0 on the day before (+50)");
+        await CheckAppearanceAsync("cardinality-day-phone");
+        await Button("Graph these series").ClickAsync();
+        await Expect(Page).ToHaveURLAsync(new Regex("queue.*&range=1d&end=2020-01-02T00:00:00Z")); // the graph ends at the last sample
     }
 
     [Test]

@@ -147,6 +147,8 @@ public sealed partial class ShardedReadsTests
     }
 
     [TestCase("/api/v1/series?" + Mixed)]
+    [TestCase("/api/v1/status/tsdb?date=2023-11-14&topN=5")]
+    [TestCase("/api/v1/status/tsdb?date=0&match[]=many_total&match[]=flapping")]
     [TestCase("/api/v1/series?match[]=many_total&limit=7")]
     [TestCase("/api/v1/series?match[]=flapping&start=1700001000&end=1700001010")]
     [TestCase("/api/v1/labels")]

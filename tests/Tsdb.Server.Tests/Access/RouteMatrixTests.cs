@@ -57,8 +57,7 @@ public sealed partial class RouteMatrixTests
         // The same requests return the data to its owner, despite the deletions by the other tenants.
         foreach (string path in (string[])[
             "/api/v1/query", "/api/v1/query_range", "/api/v1/series", "/api/v1/labels", "/api/v1/label/{name}/values", "/api/v1/metadata",
-            "/api/v1/query_exemplars", "/api/v1/export", "/api/v1/export/csv", "/api/v1/status/tsdb", "/api/v2/buckets", "/federate", "/query",
-            "/api/v1/status/labels"])
+            "/api/v1/query_exemplars", "/api/v1/export", "/api/v1/export/csv", "/api/v1/status/tsdb", "/api/v2/buckets", "/federate", "/query"])
         {
             Assert.That((await CallAsync(harness, owner, "GET", path)).Text, Does.Contain(Hidden), path);
         }

@@ -17,14 +17,14 @@ internal sealed class LabelLookup
     private readonly TimeRange _range;
     private readonly DatabaseScope? _scope;
 
-    private LabelLookup(HttpContext context, RequestParameters parameters, DatabaseScope? scope, ReadingNotes notes)
+    private LabelLookup(HttpContext context, RequestParameters parameters, DatabaseScope? scope, ReadingNotes notes, TimeRange? range)
     {
         Notes = notes;
         _scope = scope;
         _context = context;
         _parameters = parameters;
         Limit = parameters.Limit();
-        _range = MetadataRange.Read(parameters);
+        _range = range ?? MetadataRange.Read(parameters);
     }
 
     /// <summary>The most results to send.</summary>
@@ -50,22 +50,22 @@ internal sealed class LabelLookup
         }
     }
 
-    /// <summary>Reads the parameters, except the selectors.</summary>
+    /// <summary>Reads the parameters, except the selectors. A <paramref name="range"/> takes the place of <c>start</c> and <c>end</c>.</summary>
     /// <exception cref="RequestException">A parameter is invalid.</exception>
-    public static async ValueTask<LabelLookup> ReadAsync(HttpContext context, IDatabaseHost host) =>
+    public static async ValueTask<LabelLookup> ReadAsync(HttpContext context, IDatabaseHost host, TimeRange? range = null) =>
         new(context, await RequestParameters.ReadAsync(context),
-            await DatabaseScope.ReadAsync(context, host), ReadingNotes.OfQuery(host.AllowsPartial(context)));
+            await DatabaseScope.ReadAsync(context, host), ReadingNotes.OfQuery(host.AllowsPartial(context)), range);
 
     /// <summary>Returns one selection per selector. Call during the evaluation, so that the time of parsing is part of the query's.</summary>
     /// <exception cref="RequestException">A selector is invalid, or a required one is missing.</exception>
-    public IReadOnlyList<SeriesSelection> Selections(RunningQuery running, bool requiresSelector)
+    public IReadOnlyList<SeriesSelection> Selections(RunningQuery running, bool requiresSelector, bool mayMatchAll = false)
     {
         // One more than the limit shows that the response is truncated.
         int limit = Limit == int.MaxValue ? Limit : Limit + 1;
         Action<CancellationToken> giveWay = running.CreateGiveWay();
         TenantId? tenant = running.Description.Tenant?.Id;
         IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors =
-            requiresSelector ? SelectorParameter.ReadRequired(_parameters, tenant: tenant) : SelectorParameter.Read(_parameters, tenant: tenant);
+            requiresSelector ? SelectorParameter.ReadRequired(_parameters, mayMatchAll, tenant) : SelectorParameter.Read(_parameters, mayMatchAll, tenant);
         return
         [
             .. MetadataRange.Selections(selectors, _range, Notes)

@@ -9,7 +9,6 @@ namespace Tsdb.AspNetCore.Endpoints.Status;
 [JsonSerializable(typeof(BuildInfo))]
 [JsonSerializable(typeof(Cardinality))]
 [JsonSerializable(typeof(ForwardingProgress), TypeInfoPropertyName = "Forwarding")]
-[JsonSerializable(typeof(LabelCounts))]
 [JsonSerializable(typeof(NameCount[]), TypeInfoPropertyName = "Counts")]
 [JsonSerializable(typeof(StorageStatus), TypeInfoPropertyName = "Storage")]
 internal sealed partial class DatabaseStatusJson : JsonSerializerContext;

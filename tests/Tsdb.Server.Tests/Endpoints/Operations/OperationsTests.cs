@@ -99,7 +99,7 @@ public sealed class OperationsTests
         [
             "/write", "/api/v2/write", "/api/v1/write", "/query", "/ping", "/health", "/api/v1/query", "/api/v1/query_range", "/api/v1/explain",
             "/v1/metrics", "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics", "/api/v1/series", "/api/v1/labels",
-            "/api/v1/label/{name}/values", "/api/v1/status/buildinfo", "/api/v1/status/tsdb", "/api/v1/status/labels",
+            "/api/v1/label/{name}/values", "/api/v1/status/buildinfo", "/api/v1/status/tsdb",
             "/api/v1/status/unread_metrics", "/api/v1/status/reads", "/api/v1/status/config", "/api/v1/status/flags",
             "/api/v1/status/storage", "/api/v1/status/settings", "/api/v1/status/tier", "/api/v1/admin/tier/sync", "/api/v1/admin/tier/forget",
             "/api/v1/admin/tier/recover", "/api/v3/query_influxql", "/api/v3/query_sql",

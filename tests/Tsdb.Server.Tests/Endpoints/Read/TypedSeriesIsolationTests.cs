@@ -33,6 +33,7 @@ public sealed class TypedSeriesIsolationTests
     [TestCase("/api/v1/label/__name__/values")]
     [TestCase("/api/v1/labels")]
     [TestCase("/api/v1/status/tsdb")]
+    [TestCase("/api/v1/status/tsdb?date=0")]
     [TestCase($"/api/v1/export?match[]={All}")]
     [TestCase($"/api/v1/export/csv?match[]={All}&format=__name__,host,__value__")]
     [TestCase($"/federate?match[]={All}")]

@@ -61,8 +61,8 @@ export interface Cardinality {
   seriesCountByLabelValuePair: NamedCount[];
 }
 
-export interface LabelCounts {
-  numSeries: number;
+export interface DayCardinality extends Cardinality {
+  totalSeries: number;
   labels: { name: string; numValues: number; seriesCountByValue: NamedCount[] }[];
 }
 
@@ -114,7 +114,9 @@ export const activeQueries = (signal: AbortSignal) => get<ActiveQuery[]>("status
 
 export const cardinality = (limit: number, signal: AbortSignal) => get<Cardinality>("status/tsdb", signal, { limit });
 
-export const labelCounts = (match: string, limit: number, signal: AbortSignal) => get<LabelCounts>("status/labels", signal, { "match[]": match, limit });
+/** An empty selector counts all series, and an empty date all time. */
+export const dayCardinality = (match: string, date: string, topN: number, signal: AbortSignal) =>
+  getEnvelope<DayCardinality>("status/tsdb", signal, { "match[]": match || undefined, date: date || "0", topN });
 
 export const unreadMetrics = (limit: number, start: number | undefined, signal: AbortSignal) =>
   getEnvelope<UnreadMetrics>("status/unread_metrics", signal, { limit, start });

@@ -8,7 +8,9 @@ import { Link } from "../../widgets/Button";
 import { Tile } from "../../widgets/Card";
 import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 import { ErrorNotice } from "../../widgets/Notice";
+import { isDate } from "./days";
 import { maxEntries, Ranking } from "./Ranking";
+import { Scope } from "./Scope";
 import { Selection } from "./Selection";
 import { Unread } from "./Unread";
 
@@ -17,8 +19,14 @@ const withLabel = (name: string) => `{${matcherText(name, "!=", "")}}`;
 const withPair = (pair: string) => `{${matcherText(pair.slice(0, pair.indexOf("=")), "=", pair.slice(pair.indexOf("=") + 1))}}`;
 
 export function CardinalityPage() {
-  const { match } = view.value;
-  return match ? <Selection key={match} match={match} /> : <Overview />;
+  const { match, tab } = view.value;
+  const date = isDate(tab) ? tab : "";
+  return (
+    <>
+      <Scope match={match} date={date} />
+      {match || date ? <Selection key={`${date} ${match}`} match={match} date={date} /> : <Overview />}
+    </>
+  );
 }
 
 function Overview() {

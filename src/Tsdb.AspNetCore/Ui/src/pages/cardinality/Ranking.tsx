@@ -14,9 +14,11 @@ interface Props {
   /** Returns the selector that an entry links to. */
   matchOf: (name: string) => string;
   format?: (value: number) => string;
+  /** Returns the change of an entry from the day before. */
+  changeOf?: (count: NamedCount) => string;
 }
 
-export const Ranking = ({ title, description, counts, total, matchOf, format = formatCount }: Props) => (
+export const Ranking = ({ title, description, counts, total, matchOf, format = formatCount, changeOf }: Props) => (
   <Card title={title} description={description}>
     <ol class="ranking">
       {counts.slice(0, maxEntries).map(({ name, value }) => (
@@ -26,6 +28,11 @@ export const Ranking = ({ title, description, counts, total, matchOf, format = f
               <bdi>{name}</bdi>
             </span>
             <span>{format(value)}</span>
+            {changeOf && (
+              <span class="change" title="Change from the day before">
+                {changeOf({ name, value })}
+              </span>
+            )}
             <span class="muted">{((100 * value) / total).toFixed(1)} %</span>
           </Link>
         </li>
