@@ -268,7 +268,7 @@ internal static class ServerApplication
         services.AddSingleton<IHomeState>(provider => provider.GetRequiredService<GroupUpgradeService>());
         services.AddHostedService(provider => provider.GetRequiredService<GroupUpgradeService>());
         services.AddSingleton<PushGateway>();
-        services.AddSingleton<RuleStore>();
+        services.AddSingleton<RuleStore>().AddSingleton<SilenceStore>();
         services.AddHostedService<PushRepeater>();
         services.AddSingleton<ContinuousQueryService>();
         services.AddHostedService(provider => provider.GetRequiredService<ContinuousQueryService>());
@@ -303,7 +303,7 @@ internal static class ServerApplication
             .AddEndpoint<ClusterVerifyEndpoint>().AddEndpoint<RetentionEndpoints>().AddEndpoint<TokenEndpoints>().AddEndpoint<PushEndpoints>()
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
-            .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttEndpoints>()
+            .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttEndpoints>().AddEndpoint<SilenceEndpoints>().AddEndpoint<FiringAlertsEndpoint>()
             .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>();
         services.AddSingleton(ArrowFormats.Stream);
         if (options.Monitoring.HasRulesApi)

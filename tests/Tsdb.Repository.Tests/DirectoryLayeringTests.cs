@@ -65,8 +65,8 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =
         [
-            "Sources", "Relabeling", "Http", "Discovery/Docker", "Discovery/Kubernetes", "Discovery", "Webhooks", "Notifying", "Ledger", "RemoteWrite",
-            "Configuration", "Scraping",
+            "Sources", "Relabeling", "Http", "Discovery/Docker", "Discovery/Kubernetes", "Discovery", "Silences", "Webhooks", "Notifying", "Ledger",
+            "RemoteWrite", "Configuration", "Scraping",
         ],
         ["Tsdb.Cluster"] = ["Placement", "Consensus", "Discovery", "Security", "Transport", "Joining", "Nodes",
             "Forwarding", TypeUse.Root, "Repair", "Upgrade", "Following", "Groups", "Catalogs", "Routing", "Reading", "Moves", "Sharding", "Membership"],

@@ -61,12 +61,15 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
         }
     }
 
-    /// <summary>Takes those of the alerts that belong to its tenants.</summary>
+    /// <summary>Returns true if an alert is meant for this webhook.</summary>
+    public bool Takes(QueuedAlert alert) => options.Tenants.Contains(alert.Tenant);
+
+    /// <summary>Queues the news among the alerts that it takes.</summary>
     public void Add(QueuedAlert[] alerts)
     {
         lock (_gate)
         {
-            telemetry.Drop(_queue.Add(alerts.Where(alert => options.Tenants.Contains(alert.Tenant)), services.Time.GetUtcNow()), Name, "its queue is full");
+            telemetry.Drop(_queue.Add(alerts.Where(Takes), services.Time.GetUtcNow()), Name, "its queue is full");
             _loop ??= _queue.Count > 0 ? Task.Run(RunAsync) : null;
         }
     }

@@ -29,4 +29,7 @@ public sealed class Alert
 
     /// <summary>The first evaluation without its condition, while <c>keep_firing_for</c> keeps it firing; otherwise null.</summary>
     public DateTimeOffset? KeepFiringSince { get; }
+
+    /// <summary>When it began to fire; null while it is pending.</summary>
+    internal DateTimeOffset? FiredAt { get; init; }
 }

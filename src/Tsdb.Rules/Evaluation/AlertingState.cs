@@ -121,7 +121,10 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     public Alert[] ActiveAlerts() => _alerts.Count == 0 ? [] :
     [
         .. Active().Select(alert =>
-            new Alert(alert.Instance.Labels, alert.Instance.Annotations, alert.State, alert.Instance.Value, alert.ActiveAtMs, alert.KeepFiringSinceMs)),
+            new Alert(alert.Instance.Labels, alert.Instance.Annotations, alert.State, alert.Instance.Value, alert.ActiveAtMs, alert.KeepFiringSinceMs)
+            {
+                FiredAt = alert.FiredAtMs is { } firedAtMs ? DateTimeOffset.FromUnixTimeMilliseconds(firedAtMs) : null,
+            }),
     ];
 
     /// <summary>Sends the alerts that have changed or are due for a repeat. If the sink fails, they are due again at the next evaluation.</summary>

@@ -41,6 +41,7 @@ internal static class MonitoringSetup
         AddPart<AlertingService>(services);
         AddPart<ScrapeService>(services);
         AddPart<RuleService>(services);
+        services.AddSingleton<FiringAlertListing>();
         services.AddSingleton<MonitoringHost>();
         services.AddSingleton<ExternalLabels.Source>(provider => provider.GetRequiredService<MonitoringHost>().ExternalLabelsOf);
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());

@@ -52,6 +52,9 @@ internal enum StateKind : byte
     /// <summary>The client ID and the subscriptions of the session at the MQTT broker.</summary>
     MqttSession = 23,
 
+    /// <summary>A silence of alerts.</summary>
+    Silence = 24,
+
     /// <summary>The duration of a retention policy that applies by default.</summary>
     ConfirmedDuration = 30,
 }

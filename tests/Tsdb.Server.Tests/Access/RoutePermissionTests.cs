@@ -114,6 +114,8 @@ public sealed class RoutePermissionTests
             POST /api/v1/write write
             POST /api/v2/buckets write
             POST /api/v2/delete admin
+            DELETE /api/v2/silence/{silenceID} rules
+            POST /api/v2/silences rules
             POST /api/v2/write write
             POST /api/v3/write_lp write
             GET /docs/favicon.svg

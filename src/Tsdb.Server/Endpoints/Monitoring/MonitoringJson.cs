@@ -15,6 +15,11 @@ namespace Tsdb.Server.Endpoints.Monitoring;
 [JsonSerializable(typeof(WebhookList), TypeInfoPropertyName = "Webhooks")]
 [JsonSerializable(typeof(RuleList), TypeInfoPropertyName = "Rules")]
 [JsonSerializable(typeof(AlertList), TypeInfoPropertyName = "Alerts")]
+[JsonSerializable(typeof(FiringAlert[]), TypeInfoPropertyName = "FiringAlerts")]
+[JsonSerializable(typeof(ListedSilence[]), TypeInfoPropertyName = "Silences")]
+[JsonSerializable(typeof(ListedSilence), TypeInfoPropertyName = "Silence")]
+[JsonSerializable(typeof(PostedSilence))]
+[JsonSerializable(typeof(SavedSilence))]
 internal sealed partial class MonitoringJson : JsonSerializerContext
 {
     /// <summary>The context for <see cref="Envelope.StreamAsync"/>.</summary>

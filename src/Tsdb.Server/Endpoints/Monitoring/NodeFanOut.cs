@@ -35,7 +35,10 @@ internal sealed class NodeFanOut(IClusterHost cluster, ServerOptions options)
 
         (byte[]? Body, string? Failure)[] replies = await cluster.GetFromPrimariesAsync(context, QueryString.Create(query));
         return (
-            [.. replies.Select(reply => reply.Body).OfType<byte[]>().Select(body => JsonElement.Parse(body).GetProperty("data").Deserialize(type)!)],
+            [.. replies.Select(reply => reply.Body).OfType<byte[]>().Select(body => DataOf(JsonElement.Parse(body)).Deserialize(type)!)],
             [.. replies.Select(reply => reply.Failure).OfType<string>().Select(failure => $"The list is incomplete: {failure}.")]);
     }
+
+    // Alertmanager's API has lists without an envelope.
+    private static JsonElement DataOf(JsonElement body) => body.ValueKind == JsonValueKind.Array ? body : body.GetProperty("data");
 }

@@ -54,12 +54,16 @@ public sealed class ApiExampleTests
         string wide = string.Join(" or ", Enumerable.Range(0, 50).Select(i => $"label_replace(vector(time() / 7), 'n', '{i}', '', '')"));
         using HttpResponseMessage unread = await Client.GetAsync($"/api/v1/query?query=({wide})[3h:1s]", HttpCompletionOption.ResponseHeadersRead);
         string running = JsonNode.Parse(await Client.GetStringAsync("/api/v1/status/active_queries"))!["data"]![0]!["id"]!.ToString();
+        using var silence = new StringContent($"{Document.Root["components"]!["schemas"]!["PostedSilence"]!["examples"]![0]}");
+        using HttpResponseMessage saved = await Client.PostAsync("/api/v2/silences", silence);
+        string silenceId = $"{JsonNode.Parse(await saved.Content.ReadAsStringAsync())!["silenceID"]}";
 
         foreach ((string method, string path, _) in Document.Operations.Where(entry => !entry.Path.EndsWith("/leave", StringComparison.Ordinal)))
         {
             bool isDashboard = path.StartsWith("/api/v1/dashboards", StringComparison.Ordinal);
             await CheckAsync(
-                method, path, succeeds: !ExpectedToFail.Contains($"{method} {path}"), (name, example) => name == "id" && !isDashboard ? running : example);
+                method, path, succeeds: !ExpectedToFail.Contains($"{method} {path}"),
+                (name, example) => name switch { "id" when !isDashboard => running, "silenceID" => silenceId, _ => example });
             await CheckAsync(method, path, succeeds: null, (name, example) => name is "body" or "query" or "match[]" or "q" or "limit" ? "non{sense" : example);
         }
 

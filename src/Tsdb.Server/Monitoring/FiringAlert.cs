@@ -1,0 +1,18 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
+using System.Text.Json.Serialization;
+using Tsdb.AspNetCore.Json;
+
+namespace Tsdb.Server.Monitoring;
+
+[Description("A firing alert, with the labels that webhooks get.")]
+internal sealed record FiringAlert(
+    Dictionary<string, string> Labels, Dictionary<string, string> Annotations, string Fingerprint, Rfc3339Time StartsAt, Rfc3339Time UpdatedAt,
+    Rfc3339Time EndsAt, [property: JsonPropertyName("generatorURL")] string GeneratorUrl, AlertReceiver[] Receivers, FiringStatus Status);
+
+[Description("A webhook that gets the alert.")]
+internal sealed record AlertReceiver(string Name);
+
+internal sealed record FiringStatus(
+    [property: AllowedValues("active", "suppressed")] string State, [property: Description("The IDs of the silences that mute it.")] string[] SilencedBy,
+    [property: Description("Always empty.")] string[] InhibitedBy, [property: Description("Always empty.")] string[] MutedBy);
