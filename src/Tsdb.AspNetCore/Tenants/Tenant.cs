@@ -18,6 +18,8 @@ namespace Tsdb.AspNetCore.Tenants;
 /// <param name="time">The clock.</param>
 internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory, TimeProvider time)
 {
+    private const int ExcessResultsPerSecond = 100;
+
     private static readonly TimeSpan RetryWhenFull = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new(); // guards the usage
@@ -26,6 +28,7 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
     private volatile SampleRate? _rate;
     private long _maxBytes = long.MaxValue;
     private long _rejectedWrites;
+    private long _excessResults; // the samples of rules beyond the rate or storage limit
 
     public string Name => name;
 
@@ -82,6 +85,8 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
 
     /// <summary>Its size in all shard groups, at their last measurements.</summary>
     public TenantSize Size => _store?.Usage.Total ?? default;
+
+    private SampleRate ExcessRate => field ??= new SampleRate(ExcessResultsPerSecond, () => Interlocked.Read(ref _excessResults), time);
 
     private long WrittenSamples => _store is { } store ? store.WrittenSamples + store.Usage.OtherSamples : 0;
 
@@ -156,6 +161,23 @@ internal sealed class Tenant(string name, int queueLength, QueryMemory allMemory
         }
 
         return rejection;
+    }
+
+    /// <summary>Like <see cref="CheckWriteLimits"/>, for a rule with few series. Alerts read those, so they may exceed the limits at a low rate.</summary>
+    public Exception? CheckSmallResult(int samples)
+    {
+        if ((CheckStorageLimit() ?? CheckRateLimit()) is null)
+        {
+            return null;
+        }
+
+        if (ExcessRate.TimeToWait() is not null)
+        {
+            return CheckWriteLimits();
+        }
+
+        Interlocked.Add(ref _excessResults, samples);
+        return null;
     }
 
     // Treated like a full disk: a retryable error, so that senders keep their samples.

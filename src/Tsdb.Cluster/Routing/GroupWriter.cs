@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Google.Protobuf;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
@@ -44,10 +43,10 @@ internal sealed class GroupWriter(GroupContext context)
         return reply;
     }
 
-    private static SeriesHandle?[] Resolve(StorageEngine storage, Samples samples, ShardWriteReply reply, HashSet<uint> colocated)
+    private static SeriesHandle?[] Resolve(StorageEngine storage, ShardWrite request, ShardWriteReply reply, HashSet<uint> colocated)
     {
         List<SeriesHandle?> handles = [];
-        foreach (ReadOnlyMemory<byte> next in PackedLabels.Read(samples.Series))
+        foreach (ReadOnlyMemory<byte> next in PackedLabels.Read(request.Samples.Series))
         {
             ReadOnlySpan<byte> stored = next.Span;
             ReadOnlySpan<byte> labels = SeriesNamespace.AsWritten(stored);
@@ -61,7 +60,11 @@ internal sealed class GroupWriter(GroupContext context)
             }
 
             IAppender appender = tenant.TypedLabels.Contains(stored) ? tenant.TypedAppender : tenant.Appender;
-            handles.Add(appender.TryResolve(labels, out SeriesHandle series, out string? reason) ? series : null);
+            SeriesPriority priority = request.Priorities.IsEmpty ? SeriesPriority.Ordinary : (SeriesPriority)request.Priorities[handles.Count];
+            bool isAdmitted = request.IsNeverRetried
+                ? appender.TryAdmit(labels, priority, out SeriesHandle series, out string? reason)
+                : appender.TryResolve(labels, out series, out reason);
+            handles.Add(isAdmitted ? series : null);
             if (reason is not null && reply.RejectedSeries++ < MaxErrors)
             {
                 string text = LabelSet.FromTrusted(labels).ToString();
@@ -144,7 +147,7 @@ internal sealed class GroupWriter(GroupContext context)
 
         EngineAppender appender = storage.Stored.Appender;
         SampleDecoder decoder = _decoders.TryRent() ?? new SampleDecoder(appender.ShardCount);
-        SeriesHandle?[] series = Resolve(storage, request.Samples, reply, colocated: decoder.Uncounted); // no client has sent those
+        SeriesHandle?[] series = Resolve(storage, request, reply, colocated: decoder.Uncounted); // no client has sent those
         (reply.RejectedFloats, reply.RejectedHistograms) = decoder.Read(request.Samples, series);
         try
         {
@@ -171,9 +174,9 @@ internal sealed class GroupWriter(GroupContext context)
 
     private async Task ApplyOtherAsync(StorageEngine storage, ShardWrite request, ShardSet shards, ShardWriteReply reply, CancellationToken cancellationToken)
     {
-        if (request.Samples is { } samples)
+        if (request.Samples is not null)
         {
-            ApplyOperations(storage, samples, request.Operations, reply);
+            ApplyOperations(storage, request, reply);
         }
 
         foreach (Family family in request.Extras?.Families ?? [])
@@ -197,16 +200,16 @@ internal sealed class GroupWriter(GroupContext context)
         }
     }
 
-    private void ApplyOperations(StorageEngine storage, Samples samples, IList<ByteString> operations, ShardWriteReply reply)
+    private void ApplyOperations(StorageEngine storage, ShardWrite request, ShardWriteReply reply)
     {
-        SeriesHandle?[] series = Resolve(storage, samples, reply, colocated: []);
-        byte[][] stored = [.. PackedLabels.Read(samples.Series).Select(labels => labels.ToArray())];
+        SeriesHandle?[] series = Resolve(storage, request, reply, colocated: []);
+        byte[][] stored = [.. PackedLabels.Read(request.Samples.Series).Select(labels => labels.ToArray())];
         TenantStore tenant = storage.Tenant(SeriesNamespace.OwnerOf(stored[0])); // an OTLP request has one
         RoutedWrite report = context.Replica.Source.Database.Open.Otlp.Apply(
             new OwnerAppender(tenant.Appender, storage.Stored.Appender),
             from i in Enumerable.Range(0, series.Length)
             where series[i] is not null
-            select (series[i]!.Value, LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored[i])), operations[i].ToByteArray()));
+            select (series[i]!.Value, LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored[i])), request.Operations[i].ToByteArray()));
         (reply.RejectedDeferred, reply.DeferredSamples) = (reply.RejectedSeries + report.RejectedDeferred, report.DeferredSamples);
         reply.RejectedSeries += report.RejectedSeries;
         reply.Errors.Add(report.Errors.Select(error => new RejectedSeries { Series = error.Series, Reason = error.Reason }));

@@ -120,6 +120,21 @@ internal sealed class PendingWrite : RoutedWrite
         return scratch.WrittenSpan;
     }
 
+    /// <summary>Returns the <see cref="SeriesPriority"/> of each of some pending series; empty if all are ordinary.</summary>
+    public byte[] PrioritiesOf(uint[] series)
+    {
+        byte[]? priorities = null;
+        for (int i = 0; i < series.Length; i++)
+        {
+            if (GenerationOf(series[i]).PriorityOf(series[i]) is not SeriesPriority.Ordinary and var priority)
+            {
+                (priorities ??= new byte[series.Length])[i] = (byte)priority;
+            }
+        }
+
+        return priorities ?? [];
+    }
+
     /// <summary>Records the slot that an owner has reported for a pending series.</summary>
     public void Remember(uint series, KnownOwner owner, uint slot)
     {

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Writing;
 using Tsdb.Storage.Head.Series;
 
 namespace Tsdb.Cluster.Routing;
@@ -22,6 +23,7 @@ internal sealed class RouteGeneration
     private readonly PagedArray<ulong> _routes = new();
     private readonly PagedArray<(uint First, uint Others)> _labels = new();
     private readonly ConcurrentDictionary<uint, uint> _colocated = []; // the series of copies, by those of their floats
+    private readonly ConcurrentDictionary<uint, SeriesPriority> _priorities = []; // without the ordinary ones
     private uint _count;
     private uint _restCount;
 
@@ -45,6 +47,17 @@ internal sealed class RouteGeneration
     }
 
     public bool Contains(uint series) => IndexOf(series) < Count;
+
+    public SeriesPriority PriorityOf(uint series) => _priorities.TryGetValue(series, out SeriesPriority priority) ? priority : SeriesPriority.Ordinary;
+
+    /// <summary>Records the priority that is sent with the labels of a series.</summary>
+    public void SetPriority(uint series, SeriesPriority priority)
+    {
+        if (PriorityOf(series) != priority)
+        {
+            _priorities[series] = priority;
+        }
+    }
 
     /// <summary>Finds a series by its labels and their <see cref="SeriesTable.HashOf"/>.</summary>
     public bool TryFind(ReadOnlySpan<byte> labels, uint hash, out uint series)

@@ -12,7 +12,7 @@ namespace Tsdb.Cluster.Routing;
 /// <param name="space">The namespace of the tenant in which series are resolved.</param>
 /// <param name="table">The series of all tenants.</param>
 /// <param name="writer">Sends the samples.</param>
-internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer) : IRoutingAppender
+internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, RouteTable table, ShardWriter writer) : IRoutingAppender, IMonitoringAppender
 {
     private const int StackBytes = 1024;
     private const int MaxPendingBytes = 4 << 20;
@@ -59,6 +59,22 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
 
         uint number = table.Resolve(space.Stored(canonicalLabels, stackalloc byte[space.IsDefault ? 0 : StackBytes]));
         (series, refusal) = (new SeriesHandle(0, new SeriesRef(number)), null);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public bool TryAdmit(ReadOnlySpan<byte> canonicalLabels, SeriesPriority priority, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
+    {
+        if (!TryResolve(canonicalLabels, out series, out rejection))
+        {
+            return false;
+        }
+
+        if (priority != SeriesPriority.Ordinary)
+        {
+            table.GenerationOf(series.Series.Value).SetPriority(series.Series.Value, priority);
+        }
+
         return true;
     }
 

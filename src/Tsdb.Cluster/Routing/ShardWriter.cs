@@ -121,6 +121,8 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         foreach ((ShardWrite message, uint[] labeled) in splitter.Split(pending, shards, owner))
         {
             message.Durability = (uint)durability;
+            message.IsNeverRetried = pending.IsNeverRetried;
+            message.Priorities = ByteString.CopyFrom(pending.PrioritiesOf(labeled));
             foreach (TenantStore tenant in pending.Tenants)
             {
                 tenant.Writer.ThrowIfClosed(); // the owner no longer rejects a tenant whose deletion ended before this attempt

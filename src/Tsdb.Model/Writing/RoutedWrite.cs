@@ -5,6 +5,9 @@ internal class RoutedWrite
 {
     private const int MaxErrors = 100;
 
+    /// <summary>Set before the batch is awaited if it is never retried. An owner that is low on memory then rejects only its new series.</summary>
+    public bool IsNeverRetried { get; set; }
+
     /// <summary>The number of series that were rejected, in whole or in part.</summary>
     public long RejectedSeries { get; set; }
 

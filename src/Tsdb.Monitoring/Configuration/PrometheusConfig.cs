@@ -19,9 +19,9 @@ internal sealed partial class PrometheusConfig
         _globalFingerprint = root["global"].Node.Fingerprint();
         (Global, EvaluationInterval, QueryOffset, ExternalLabels) = root["global"].Map(global =>
         {
-            WarnOfUnused(global, source, "query_log_file", "scrape_failure_log_file");
+            WarnOfUnused(global, source, "query_log_file");
             return (
-                defaults.Override(global),
+                defaults.Override(global, source),
                 global["evaluation_interval"].Duration() is { Ticks: > 0 } interval ? interval : TimeSpan.FromMinutes(1),
                 global["rule_query_offset"].Duration() ?? TimeSpan.Zero,
                 ReadExternalLabels(global["external_labels"], source));

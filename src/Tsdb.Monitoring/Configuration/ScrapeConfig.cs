@@ -22,7 +22,7 @@ internal sealed class ScrapeConfig
         Position = map["job_name"];
         Name = Position.Text() is { Length: > 0 } name ? name : throw Position.Error("the job has no name");
         Fingerprint = $"{map.Self.Node.Fingerprint()}{globalFingerprint}{source.Directory}";
-        Settings = global.Override(map);
+        Settings = global.Override(map, source);
         HonorsLabels = map["honor_labels"].Flag() ?? false;
         HonorsTimestamps = map["honor_timestamps"].Flag() ?? true;
         TracksTimestampStaleness = map["track_timestamps_staleness"].Flag() ?? false;
@@ -37,7 +37,6 @@ internal sealed class ScrapeConfig
             : MaxSchema;
         (TargetRelabeler, MetricRelabeler) = (Relabeler.Read(map["relabel_configs"]), Relabeler.Read(map["metric_relabel_configs"]));
         (Http, Discovery) = (HttpClientConfig.Read(map, source), DiscoveryConfigs.Read(map, source));
-        PrometheusConfig.WarnOfUnused(map, source, "scrape_failure_log_file");
         if (TargetRelabeler.IsEmpty && Discovery.OfType<StaticDiscoveryConfig>().SelectMany(config => config.Groups).SelectMany(group => group.Targets)
             .Select(target => target["__address__"]).FirstOrDefault(address => address.Contains('/', StringComparison.Ordinal)) is { } url)
         {

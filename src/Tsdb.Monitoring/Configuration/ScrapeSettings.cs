@@ -1,3 +1,4 @@
+using Tsdb.Monitoring.Sources;
 using Tsdb.Rules.Yaml;
 
 namespace Tsdb.Monitoring.Configuration;
@@ -45,11 +46,14 @@ internal sealed record ScrapeSettings
 
     public bool HasExtraMetrics { get; init; }
 
+    /// <summary>The absolute path of the file that gets a line for each failed scrape; null for none.</summary>
+    public string? FailureLogFile { get; private init; }
+
     /// <summary>True to write a zero at the start time of counters, histograms and summaries. The file has no key for it.</summary>
     public bool KeepsStartTimes { get; init; }
 
     /// <summary>Reads the keys of a mapping, with these settings as the defaults.</summary>
-    public ScrapeSettings Override(YamlMap map)
+    public ScrapeSettings Override(YamlMap map, ConfigSource source)
     {
         TimeSpan interval = map["scrape_interval"].Duration() is { Ticks: > 0 } own ? own : Interval;
         TimeSpan timeout = map["scrape_timeout"].Duration() is { Ticks: > 0 } given ? given : Timeout < interval ? Timeout : interval;
@@ -76,6 +80,7 @@ internal sealed record ScrapeSettings
             ConvertsClassicHistograms = map["convert_classic_histograms_to_nhcb"].Flag() ?? ConvertsClassicHistograms,
             AlwaysScrapesClassicHistograms = map["always_scrape_classic_histograms"].Flag() ?? AlwaysScrapesClassicHistograms,
             HasExtraMetrics = map["extra_scrape_metrics"].Flag() ?? HasExtraMetrics,
+            FailureLogFile = source.PathOf(map["scrape_failure_log_file"]) ?? FailureLogFile,
             KeepsStartTimes = KeepsStartTimes,
         };
 

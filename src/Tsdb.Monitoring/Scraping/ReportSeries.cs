@@ -30,7 +30,7 @@ internal sealed class ReportSeries(LabelSet target)
     {
         foreach (LabelSet series in _series.AsSpan(0, BasicCount))
         {
-            appender.TryResolve(series.Canonical, out _, out _);
+            appender.TryAdmit(series.Canonical, SeriesPriority.ScrapeReport, out _, out _);
         }
     }
 
@@ -39,7 +39,7 @@ internal sealed class ReportSeries(LabelSet target)
     {
         for (int i = 0; i < values.Length; i++)
         {
-            if (!appender.TryResolve(_series[i].Canonical, out SeriesHandle handle, out string? reason))
+            if (!appender.TryAdmit(_series[i].Canonical, SeriesPriority.ScrapeReport, out SeriesHandle handle, out string? reason))
             {
                 return $"the series {_series[i]} is rejected: {reason}";
             }

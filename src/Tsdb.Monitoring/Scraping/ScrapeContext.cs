@@ -21,13 +21,17 @@ internal sealed class ScrapeContext(MonitoringServices services, IScrapeHost hos
 
     public ScrapeMetrics Metrics { get; } = new(services.Meter);
 
+    public ScrapeIntervals Intervals { get; } = new(services.Meter, services.Time);
+
+    public ScrapeFailureLog Failures { get; } = new(services);
+
     public ScrapeBody.Budget Bodies { get; } = new(options.MaxBodyBytes);
 
-    public ScrapedSamples Rent() => _idle.TryDequeue(out ScrapedSamples? samples) ? samples : new ScrapedSamples();
+    public ScrapedSamples Rent() => _idle.TryDequeue(out ScrapedSamples? samples) ? samples : new ScrapedSamples(options.MaxNewSeriesBytes);
 
     public void Return(ScrapedSamples samples)
     {
-        samples.Clear();
+        samples.Release();
         if (_idle.Count < Environment.ProcessorCount && samples.Samples.Capacity <= MaxIdleSamples)
         {
             _idle.Enqueue(samples);

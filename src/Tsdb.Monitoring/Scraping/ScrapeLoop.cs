@@ -49,6 +49,7 @@ internal sealed partial class ScrapeLoop(ScrapeContext context, ScrapeJob job, S
     private async Task RunAsync(long slotMs, Func<bool> tryUnlist, LogThrottle log, CancellationToken stop)
     {
         (long firstMissedMs, int missed) = (0, 0);
+        long? lastStart = null; // a timestamp of the clock; null unless the target was scraped at the last scheduled time
         List<Task> writes = []; // each ends within the timeout of a failover
         for (bool isListed = true; isListed && !stop.IsCancellationRequested;)
         {
@@ -68,8 +69,15 @@ internal sealed partial class ScrapeLoop(ScrapeContext context, ScrapeJob job, S
                 TargetScraper? scraper = _scraper = !context.Host.IsAssigned(scraped.Hash) ? null
                     : _scraper ?? (isRemoved ? null : new TargetScraper(context, scraped.Labels, new TargetMetadata(current.Families)));
                 isListed = missed < MissedScrapesUntilEnd || !tryUnlist();
+                (long? previousStart, lastStart) = (lastStart, null);
                 if (scraper is not null && !isRemoved)
                 {
+                    lastStart = context.Time.GetTimestamp();
+                    if (previousStart is { } previous)
+                    {
+                        context.Intervals.Add(scraped.Interval, context.Time.GetElapsedTime(previous, lastStart.Value));
+                    }
+
                     writes.RemoveAll(write => write.IsCompleted);
                     await scraper.PrepareAsync(dueMs, stop).ConfigureAwait(false);
                     slotMs = scraped.SlotAt(nowMs = NowMs);

@@ -21,6 +21,7 @@ internal sealed class ScrapeMetrics
             ["bucket_limit"] = Create("scrapes_exceeded_native_histogram_bucket_limit", "Scrapes that exceeded the bucket limit."),
             ["label_limit"] = Create("scrape_pool_exceeded_label_limits", "Scrapes that exceeded a label limit."),
             ["target_limit"] = Create("scrape_pool_exceeded_target_limit", "Scrapes that were skipped because their job exceeded the target limit."),
+            [ScrapeException.ServerLimit] = Create("scrapes_rejected", "Scrapes that failed for lack of memory, or at the tenant's rate or storage limit."),
         };
         Duplicates = Create("scrapes_sample_duplicate_timestamp", "Samples that were ignored because their series had another value at that time.");
         OutOfBounds = Create("scrapes_sample_out_of_bounds", "Samples that were ignored because they were too old or in the future.");

@@ -1,3 +1,5 @@
+using Tsdb.Model.Placement;
+
 namespace Tsdb.Monitoring.Scraping;
 
 /// <summary>The server's settings for all scrapes.</summary>
@@ -5,6 +7,9 @@ internal sealed record ScrapeOptions
 {
     /// <summary>The largest body, decompressed.</summary>
     public long MaxBodyBytes { get; init; } = 256 << 20;
+
+    /// <summary>The memory that one scrape may use for its new series.</summary>
+    public long MaxNewSeriesBytes { get; init; } = MemoryBudget.Server.Bytes / 4;
 
     /// <summary>True to keep the valid lines of a scrape that has invalid ones.</summary>
     public bool KeepsPartial { get; init; }

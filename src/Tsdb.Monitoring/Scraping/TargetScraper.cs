@@ -18,7 +18,8 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
     private static readonly TimeSpan MaxRoutedRead = TimeSpan.FromMilliseconds(500); // a shard group may be down
 
     private readonly Lock _gate = new(); // guards changes of the properties, since writes end in any order
-    private readonly TargetSeries _series = new(labels, context.Options.Limits);
+    private readonly ScrapeFailureLog.History _failures = new();
+    private TargetSeries _series = new(labels, context.Options.Limits);
     private volatile ScrapeResult? _last;
     private Task<List<FormerSeries>>? _inheriting; // until its result is used
     private Task? _written; // the samples of the last scrape
@@ -68,9 +69,10 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
             await (isRouted ? Task.CompletedTask : storing).ConfigureAwait(false);
             return storing;
         }
-        catch (TsdbException error)
+        catch (Exception error) when (!stop.IsCancellationRequested)
         {
-            Publish(result with { Duration = context.Time.GetElapsedTime(started), Error = $"the scrape was not stored: {error.Message}" }, isStored: false);
+            result = result with { Duration = context.Time.GetElapsedTime(started), Error = $"the scrape was not stored: {error.Message}" };
+            Publish(job.Config, target, result, isStored: false);
             throw;
         }
     }
@@ -88,10 +90,11 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         List<LabelSet>? continued = await FindContinuedAsync(database, timestampMs, stop).ConfigureAwait(false);
         (IAppender appender, long timestampNs) = (database.Appender, Timestamps.FromMilliseconds(timestampMs));
         var batch = new WriteBatch(appender.ShardCount);
-        Begin(job, appender, new ScrapedSamples(), timestampNs);
+        Begin(job, appender, new ScrapedSamples(maxNewBytes: 0), timestampNs);
         _series.AddMarkers(timestampNs, batch, continued);
         _series.Report.Add(appender, batch, timestampNs, [.. Enumerable.Repeat(StalenessMarker.Value, _reportCount)], _series);
         appender.Append(batch);
+        batch.Routed?.IsNeverRetried = true;
         await appender.WaitAsync(batch, Durability.Interval, stop).ConfigureAwait(false);
     }
 
@@ -147,8 +150,9 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         _series.Begin(job, appender, samples, timestampNs);
     }
 
-    private void Publish(ScrapeResult result, bool isStored)
+    private void Publish(ScrapeConfig job, ScrapeTarget target, ScrapeResult result, bool isStored)
     {
+        context.Failures.Add(job, target, result, _failures);
         lock (_gate)
         {
             StoredCount += isStored ? 1 : 0;
@@ -165,7 +169,7 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
 
         if (context.Host.CheckWriteLimits() is { } reason)
         {
-            return new ScrapeException(reason);
+            return new ScrapeException(reason, ScrapeException.ServerLimit);
         }
 
         using var timeout = new CancellationTokenSource(TimeSpan.FromTicks(Math.Min(target.Timeout.Ticks, TimeSpan.TicksPerDay)), context.Time);
@@ -180,6 +184,10 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         {
             return failure;
         }
+        catch (Exception error)
+        {
+            return ScrapeException.Of(error);
+        }
     }
 
     // Uses the body and the series only before its first await.
@@ -193,22 +201,37 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         WriteBatch batch = samples.BatchFor(appender);
         try
         {
-            Begin(job, appender, samples, timestampNs);
-            string? warning = failure is null ? Read(job, body, samples, batch, out failure) : null;
+            string? warning = null;
+            try
+            {
+                Begin(job, appender, samples, timestampNs);
+                warning = failure is null ? Read(job, body, samples, batch, out failure) : null;
+                _series.AddMarkers(timestampNs, batch, continued);
+            }
+            catch (Exception error) when (error is not TsdbException)
+            {
+                // The cache may be half updated, and may be what fills the memory. Without it, the target's series end with the lookback.
+                body.Dispose();
+                samples.Clear();
+                batch.Reset();
+                _series = new TargetSeries(labels, context.Options.Limits);
+                Begin(job, appender, samples, timestampNs);
+                failure = ScrapeException.Of(error);
+            }
+
             TimeSpan duration = result.Duration + context.Time.GetElapsedTime(started);
             result = result with { Duration = duration, IsUp = failure is null, Error = failure?.Message ?? warning };
-            _series.AddMarkers(timestampNs, batch, continued);
             string? rejection = AddReport(job, target, result, samples, failure?.Limit == "body_size_limit" ? -1 : body.Length, appender, batch);
             Count(failure, samples);
             var saving = Task.WhenAll(_written = WriteAsync(appender, batch), failure is null ? SaveExtrasAsync(database, samples) : Task.CompletedTask);
             body.Dispose();
             await saving.ConfigureAwait(false);
             rejection ??= batch.Routed?.Errors is [var (series, reason), ..] ? $"the series {series} is rejected: {reason}" : null;
-            Publish(result with { Error = result.Error ?? rejection }, isStored: true);
+            Publish(job, target, result with { Error = result.Error ?? rejection }, isStored: true);
         }
-        catch (TsdbException error) when (appender is IRoutingAppender)
+        catch (Exception error) when (appender is IRoutingAppender)
         {
-            Publish(result with { Error = result.Error ?? $"the scrape was not stored completely: {error.Message}" }, isStored: false);
+            Publish(job, target, result with { Error = result.Error ?? $"the scrape was not stored completely: {error.Message}" }, isStored: false);
             throw;
         }
         finally
@@ -228,9 +251,14 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
         try
         {
             appender.Append(batch);
+            batch.Routed?.IsNeverRetried = true;
             isStored = batch.Routed is not null; // its report has the samples that are not
             await appender.WaitAsync(batch, Durability.Interval, CancellationToken.None).ConfigureAwait(false);
             isStored = true;
+            if (batch.Routed is { RejectedSeries: > 0 } routed)
+            {
+                context.Metrics.Rejected.Add(routed.RejectedFloats + routed.RejectedHistograms);
+            }
         }
         finally
         {
@@ -277,9 +305,9 @@ internal sealed class TargetScraper(ScrapeContext context, LabelSet labels, Targ
                 : samples.OutOfBoundsCount == 0 ? null
                 : $"{samples.OutOfBoundsCount} samples were ignored: their timestamps are more than 1 hour old, or more than 10 minutes ahead");
         }
-        catch (Exception error) when (error is ScrapeException or UnavailableException) // the latter if there is no memory for the report series
+        catch (ScrapeException error)
         {
-            failure = error as ScrapeException ?? new ScrapeException(error.Message);
+            failure = error;
             samples.Clear();
             return null;
         }

@@ -1,6 +1,5 @@
 using Tsdb.Embedded;
 using Tsdb.Ingest.Writing;
-using Tsdb.Model.Errors;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
@@ -91,7 +90,13 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
     public void AddSamples(ScrapedSamples samples, WriteBatch batch)
     {
         Resolve(samples.Added);
-        (_known, _used) = (_cache.Entries.Length, samples.ScrapedCount);
+        (_known, _used) = (_cache.Entries.Length, samples.ScrapedCount - samples.SkippedCount);
+        if (samples.SkippedCount > 0)
+        {
+            RejectedCount += samples.SkippedCount;
+            Rejection ??= "the response has more new series than fit into memory at once";
+        }
+
         Span<SeriesCache.Entry> entries = _cache.Entries;
         foreach ((int index, long? ownNs, double value, NativeHistogram? histogram) in samples.Samples)
         {
@@ -206,7 +211,8 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
     private bool AreKnown(IAppender appender) =>
         appender.AreKnown([.. _cache.Entries.ToArray().Where((entry, index) => entry.Owner == index).Select(entry => entry.Handle)]);
 
-    private SeriesHandle? HandleOf(LabelSet series) => _appender!.TryResolve(series.Canonical, out SeriesHandle handle, out _) ? handle : null;
+    private SeriesHandle? HandleOf(LabelSet series) =>
+        _appender!.TryAdmit(series.Canonical, SeriesPriority.Ordinary, out SeriesHandle handle, out _) ? handle : null;
 
     private LabelSet LabelsOf(int entry, SeriesLabeler labeler) => labeler.LabelsOf(_cache.TextOf(entry), isStrict: false, _cache.Entries[entry].Type)!;
 
@@ -241,21 +247,11 @@ internal sealed class TargetSeries(LabelSet target, LabelLimits limits)
             _ = entries[i].Owner == i && owners.TryAdd(entries[i].Handle, i);
         }
 
-        string? lowMemory = null;
         foreach ((int index, LabelSet labels) in added)
         {
             ref SeriesCache.Entry entry = ref entries[index];
-            string? reason = lowMemory ?? limits.Check(labels);
-            try
-            {
-                _ = reason is null && _appender!.TryResolve(labels.Canonical, out entry.Handle, out reason);
-            }
-            catch (UnavailableException error)
-            {
-                reason = lowMemory = error.Message;
-            }
-
-            if (reason is not null)
+            string? reason = limits.Check(labels);
+            if (reason is not null || !_appender!.TryAdmit(labels.Canonical, SeriesPriority.Ordinary, out entry.Handle, out reason))
             {
                 entry.Owner = SeriesCache.Entry.Rejected;
                 Rejection ??= $"the series {Excerpt(labels.ToString())} is rejected: {reason}";

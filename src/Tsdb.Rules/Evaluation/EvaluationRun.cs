@@ -82,15 +82,16 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
         }
 
         Appender.Append(Batch);
-        if (Appender is not IRoutingAppender)
+        if (Batch.Routed is not { } routed)
         {
             return null;
         }
 
+        routed.IsNeverRetried = true;
         try
         {
             await WaitAsync(cancellationToken).ConfigureAwait(false);
-            return Batch.Routed is { Errors: [var first, ..] } ? $"a series was not stored: {first.Reason}" : null;
+            return routed.Errors is [var first, ..] ? $"a series was not stored: {first.Reason}" : null;
         }
         finally
         {

@@ -15,6 +15,14 @@ internal interface IRuleHost
     /// <summary>Returns true if this process evaluates the group. Polled before each evaluation and every second.</summary>
     bool IsAssigned(RuleGroup group);
 
+    /// <summary>Called before a rule writes its samples.</summary>
+    /// <param name="samples">Their number.</param>
+    /// <param name="priority">Their priority.</param>
+    /// <exception cref="Model.Errors.UnavailableException">The tenant's rate or storage limit rejects them.</exception>
+    void AdmitWrite(int samples, SeriesPriority priority)
+    {
+    }
+
     /// <summary>Returns the host that reads the stored state of a group. One that stands in for an unavailable node reads what is left of it.</summary>
     IRuleHost ForRestoring(RuleGroup group) => this;
 

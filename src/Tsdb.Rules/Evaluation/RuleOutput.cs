@@ -15,6 +15,7 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
 {
     // A template can produce a label of any length.
     private const int MaxSeriesBytes = 64 << 10;
+    private const int MaxSmallResult = 100;
 
     private readonly ConcurrentDictionary<LabelSet, OutputSeries> _series = new(concurrencyLevel: 1, capacity: 1); // rules of the same name read it
     private readonly List<OutputSeries> _current = [];
@@ -27,6 +28,8 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
 
     /// <summary>The number of series that have a value in this evaluation.</summary>
     public int Count => _current.Count;
+
+    private SeriesPriority Priority => Count <= MaxSmallResult ? SeriesPriority.SmallResult : SeriesPriority.LargeResult;
 
     /// <summary>Starts an evaluation, in which no series has a value yet.</summary>
     public void Begin()
@@ -76,6 +79,7 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
         if (_current.Count > 0)
         {
             Register();
+            run.Environment.Host.AdmitWrite(Count, Priority);
         }
 
         run.Batch.ClearSamples();
@@ -132,12 +136,12 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
         _isRegistered = false;
     }
 
-    private static bool Add(OutputSeries series, double value, NativeHistogram? histogram, EvaluationRun run, ref string? rejection)
+    private bool Add(OutputSeries series, double value, NativeHistogram? histogram, EvaluationRun run, ref string? rejection)
     {
         if (series.Handle is not { } handle)
         {
             string? reason = "its labels are longer than 64 KiB";
-            if (series.Labels.Canonical.Length > MaxSeriesBytes || !run.Appender.TryResolve(series.Labels.Canonical, out handle, out reason))
+            if (series.Labels.Canonical.Length > MaxSeriesBytes || !run.Appender.TryAdmit(series.Labels.Canonical, Priority, out handle, out reason))
             {
                 rejection ??= $"a series was not stored: {reason}";
                 return false;

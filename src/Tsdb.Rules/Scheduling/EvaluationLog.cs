@@ -1,6 +1,9 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
+using Tsdb.Model.Writing;
 using Tsdb.Query.Results;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Rules.Evaluation;
@@ -82,8 +85,13 @@ internal static class EvaluationLog
     private static async Task AppendAsync(EvaluationRun run, long timeMs, double value, CancellationToken cancellationToken)
     {
         var labels = LabelSet.OfMetric(Metric, (GroupLabel, run.Group.Key));
+        if (!run.Appender.TryAdmit(labels.Canonical, SeriesPriority.SmallResult, out SeriesHandle series, out string? rejection))
+        {
+            throw new UnavailableException(rejection, TimeSpan.FromSeconds(1));
+        }
+
         run.Batch.ClearSamples();
-        run.Batch.Add(run.Appender.Resolve(labels.Canonical), Timestamps.FromMilliseconds(timeMs), value);
+        run.Batch.Add(series, Timestamps.FromMilliseconds(timeMs), value);
         await run.AppendAsync(cancellationToken).ConfigureAwait(false);
         await run.WaitAsync(cancellationToken).ConfigureAwait(false);
     }

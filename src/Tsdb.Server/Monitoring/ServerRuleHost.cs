@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.Embedded;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Writing;
@@ -12,9 +13,7 @@ namespace Tsdb.Server.Monitoring;
 internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, WorkAssignment assignment, ScrapeService scraping, QueryGate gate) : IRuleHost
 {
     /// <inheritdoc/>
-    public IAppender Appender => databases.Find(tenant).CheckWriteLimits() is { } rejection
-        ? throw new UnavailableException(rejection.Message, TimeSpan.FromSeconds(1))
-        : databases.Of(tenant).Appender;
+    public IAppender Appender => databases.Of(tenant).Appender;
 
     /// <inheritdoc/>
     public bool MayResolveRestored => scraping.HasScrapedTwice;
@@ -31,6 +30,16 @@ internal sealed class ServerRuleHost(string tenant, TenantDatabases databases, W
 
     /// <inheritdoc/>
     public bool IsAssigned(RuleGroup group) => assignment.HasRuleGroup(HashOf(group));
+
+    /// <inheritdoc/>
+    public void AdmitWrite(int samples, SeriesPriority priority)
+    {
+        Tenant owner = databases.Find(tenant);
+        if ((priority == SeriesPriority.SmallResult ? owner.CheckSmallResult(samples) : owner.CheckWriteLimits()) is { } rejection)
+        {
+            throw new UnavailableException(rejection.Message, TimeSpan.FromSeconds(1));
+        }
+    }
 
     /// <inheritdoc/>
     public IRuleHost ForRestoring(RuleGroup group) => assignment.IsStandIn(HashOf(group)) ? Partial : ForAlerting;

@@ -9,6 +9,7 @@ using Tsdb.Server.Clustering;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Monitoring;
 using Tsdb.Storage;
+using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Server.Telemetry;
 
@@ -71,6 +72,10 @@ internal sealed class PrometheusMetrics : IDisposable
                 ? [Typed(floats, "float"), Typed(others, "histogram")]
                 : [],
             description: "Samples appended on this node. Strings count as histograms.");
+        _meter.CreateObservableCounter<long>(
+            "prometheus_tsdb_head_series_created",
+            () => _host.IsReady ? [new(_host.Database.Storage.Inspection.CreatedSeries)] : [],
+            description: "Series that writes have added to memory on this node.");
         _meter.CreateObservableCounter("prometheus_tsdb_reloads_failures", CountCorruptBlocks, description: "Blocks that were found corrupt or unreadable.");
         Sum("prometheus_tsdb_compactions", "Flushes and compactions.", "storage_flushes", "storage_compactions");
         Sum("prometheus_tsdb_compactions_failed", "Failed flushes and compactions.", "storage_flush_failures", "storage_compaction_failures");

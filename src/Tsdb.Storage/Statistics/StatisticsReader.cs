@@ -30,6 +30,9 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
     /// <inheritdoc cref="Shard.Appended"/>
     public (long Floats, long Others) Appended => (shards.Sum(shard => shard.Appended.Floats), shards.Sum(shard => shard.Appended.Others));
 
+    /// <inheritdoc cref="Shard.CreatedSeries"/>
+    public long CreatedSeries => shards.Sum(shard => shard.CreatedSeries);
+
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
     public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);

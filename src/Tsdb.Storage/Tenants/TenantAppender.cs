@@ -20,7 +20,7 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="deleted">Counts the series that no longer hold the limit.</param>
 internal sealed class TenantAppender(
     EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, SoleWriters writers, DeletedCounts deleted)
-    : IAppender, ISeriesLimit
+    : IAppender, ISeriesLimit, IMonitoringAppender
 {
     /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
     public const string Reserved = "a label name starts with U+10FFFE, which is reserved";
@@ -34,6 +34,7 @@ internal sealed class TenantAppender(
     private readonly Lock _gate = new(); // held from counting the series until one is added; acquired before a shard lock
     private readonly SeriesNamespace[] _namespaces = SeriesNamespace.BothOf(tenant);
     private readonly AsyncLocal<StrongBox<long>?> _deferred = new();
+    private readonly Dictionary<SeriesPriority, SeriesReserve> _reserves = []; // since the tenant was last within its limit; guarded by _gate
     private volatile SeriesLimit? _limit;
     private long _samples;
     private long _countedSamples;
@@ -104,6 +105,13 @@ internal sealed class TenantAppender(
     }
 
     /// <inheritdoc/>
+    public bool TryAdmit(ReadOnlySpan<byte> canonicalLabels, SeriesPriority priority, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
+    {
+        writers.RevokeFor(tenant, canonicalLabels);
+        return TryResolve(_namespaces[0], canonicalLabels, priority, isRetried: false, out series, out rejection);
+    }
+
+    /// <inheritdoc/>
     public void Append(WriteBatch batch)
     {
         int count = batch.Count;
@@ -166,7 +174,12 @@ internal sealed class TenantAppender(
         : rejection == Reserved ? throw new ArgumentException($"The series is rejected: {Reserved}.", nameof(canonicalLabels))
         : throw new LimitExceededException("The tenant needs another series", MaxSeries.GetValueOrDefault(), nameof(MaxSeries));
 
-    private bool TryResolve(SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
+    private bool TryResolve(SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection) =>
+        TryResolve(space, canonicalLabels, SeriesPriority.Ordinary, isRetried: true, out series, out rejection);
+
+    private bool TryResolve(
+        SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels, SeriesPriority priority, bool isRetried, out SeriesHandle series,
+        [NotNullWhen(false)] out string? rejection)
     {
         (series, rejection) = (default, null);
         if (!space.MayWrite(canonicalLabels))
@@ -177,9 +190,11 @@ internal sealed class TenantAppender(
 
         ReadOnlySpan<byte> asStored = space.Stored(canonicalLabels, stackalloc byte[space.IsDefault ? 0 : StackBytes]);
         if (stored.Admission is { } admission && !admission.HasMemoryFor(asStored.Length) && !stored.Contains(asStored)
-            && (HasMostSeries() || !admission.TryReserve(tenant, asStored.Length)))
+            && !TryReserveMemory(admission, priority, asStored.Length))
         {
-            throw admission.Reject(); // retryable, unlike a rejected series: the client must keep its samples
+            // The exception is retryable, unlike a rejected series: a client must keep its samples.
+            rejection = isRetried ? throw admission.Reject() : admission.CountRejection();
+            return false;
         }
 
         if (_limit is not { } limit)
@@ -190,9 +205,23 @@ internal sealed class TenantAppender(
 
         lock (_gate)
         {
-            if (stored.Contains(asStored) || HasRoom(limit.Max))
+            if (stored.Contains(asStored))
             {
                 series = stored.Resolve(asStored);
+                return true;
+            }
+
+            if (HasRoom(limit.Max))
+            {
+                _reserves.Clear();
+                series = stored.Resolve(asStored);
+                return true;
+            }
+
+            if (priority != SeriesPriority.Ordinary && ReserveOf(priority) is var reserve && reserve.HasRoom(limit.Max))
+            {
+                series = stored.Resolve(asStored);
+                reserve.Add(series);
                 return true;
             }
         }
@@ -201,6 +230,14 @@ internal sealed class TenantAppender(
         rejection = limit.Refusal;
         return false;
     }
+
+    private SeriesReserve ReserveOf(SeriesPriority priority) =>
+        _reserves.TryGetValue(priority, out SeriesReserve? reserve) ? reserve : _reserves[priority] = new SeriesReserve(stored, priority);
+
+    // The reserve of ordinary series is for the tenants that did not fill the heap.
+    private bool TryReserveMemory(SeriesAdmission admission, SeriesPriority priority, int labelBytes) =>
+        (priority != SeriesPriority.Ordinary && admission.TryReserve(tenant, priority, labelBytes))
+        || (!HasMostSeries() && admission.TryReserve(tenant, SeriesPriority.Ordinary, labelBytes));
 
     private bool HasRoom(long max) => stored.CountSeries(_namespaces) + OtherSeries - max is var excess
         && (excess < 0 || (excess / MaxDeletedLimits < max && excess < deleted.Of(tenant)));

@@ -44,6 +44,8 @@ public sealed class PrometheusDeploymentTests
             "scrape_timeout_seconds", "abs(process_start_time_seconds - time()) < 600", "prometheus_tsdb_retention_limit_seconds == 864000",
             "prometheus_tsdb_compactions_failed_total == 0", "prometheus_tsdb_clean_start == 1", "prometheus_ready == 1",
             "increase(prometheus_engine_query_samples_total[1m]) > 0 and increase(process_cpu_seconds_total[1m]) > 0",
+            "prometheus_tsdb_head_series_created_total > 100", "prometheus_target_interval_length_seconds{quantile='0.9'} > 0",
+            "rate(prometheus_target_interval_length_seconds_sum[1m]) / rate(prometheus_target_interval_length_seconds_count[1m]) > 0",
             "sum without (type) (rate(prometheus_tsdb_head_samples_appended_total[1m])) > 1 and prometheus_ready"])
         {
             await client.UntilAsync($"({query}) and on (job) prometheus_build_info{{application='TsdbServer'}}");

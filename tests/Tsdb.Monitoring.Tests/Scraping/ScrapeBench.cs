@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
-using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Embedded;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Scraping;
@@ -9,6 +8,7 @@ using Tsdb.Query.Results;
 using Tsdb.Rules.Yaml;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
+using Tsdb.Testing.Logging;
 
 namespace Tsdb.Monitoring.Tests.Scraping;
 
@@ -19,13 +19,16 @@ internal sealed class ScrapeBench(TimeSeriesDatabase database, TimeProvider time
 
     public TimeSeriesDatabase Database { get; set; } = database;
 
-    public MonitoringServices Services { get; } = new(PhysicalFileSystem.Instance, time, NullLoggerFactory.Instance, new Meter("test"), "test");
+    public ListLogger Log => ((ListLoggerFactory)Services.Logging).Logger;
+
+    public MonitoringServices Services { get; } = new(PhysicalFileSystem.Instance, time, new ListLoggerFactory(), new Meter("test"), "test");
 
     public bool IsPrimary { get; set; } = true;
 
-    public static async Task<ScrapeBench> OpenAsync(TimeProvider? time = null)
+    public static async Task<ScrapeBench> OpenAsync(TimeProvider? time = null, long? heapLimit = null)
     {
-        var database = new TimeSeriesDatabase(new() { DataDirectory = "/data", FileSystem = new InMemoryFileSystem(), Storage = new() { ShardCount = 1 } });
+        var storage = new Storage.StorageOptions { ShardCount = 1, NewSeriesHeapLimit = heapLimit };
+        var database = new TimeSeriesDatabase(new() { DataDirectory = "/data", FileSystem = new InMemoryFileSystem(), Storage = storage });
         await database.StartAsync(CancellationToken.None);
         return new ScrapeBench(database, time ?? TimeProvider.System);
     }

@@ -31,6 +31,8 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public IAppender Appender => _db.Appender;
 
+    public Storage.TenantStore Tenant => _db.Tenant;
+
     public bool MayResolveRestored { get; set; } = true;
 
     /// <summary>Takes effect at the next restart, as do the next three.</summary>

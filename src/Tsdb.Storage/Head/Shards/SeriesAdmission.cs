@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Writing;
 using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.Storage.Head.Shards;
@@ -20,14 +21,20 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
     private const int CopiesOfSeries = 4; // in the head, in the caches of the protocols, and in tables that are growing
     private const int PauseFactor = 20;
     private const int ReserveDivisor = 16;
+    private const int MonitoringReserveDivisor = 32;
+    private const int MinMonitoringReserveBytes = 1 << 20;
 
     private static readonly TimeSpan MinCollectionInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly LogThrottle _logThrottle = new(time);
-    private readonly Dictionary<TenantId, long> _reserved = []; // since the heap was last within the limit; guarded by _gate, as is their sum
-    private long _reservedBytes;
+    private readonly Dictionary<(SeriesPriority, TenantId), long> _reserved = []; // since the heap was last within the limit; guarded by _gate
+    private readonly Dictionary<SeriesPriority, long> _reservedTotals = []; // guarded by _gate
+    private readonly string _reason = $"New series are rejected while the heap is above {limitBytes} bytes (setting Storage:NewSeriesHeapLimit). " +
+        "Writes to existing series succeed, and idle series are being evicted. Try again, reduce the number of series, or add memory.";
+
+    private volatile bool _hasReserved;
     private long _uncheckedBytes;
     private long _nextCollection; // a timestamp of the clock; guarded by _gate
     private long _rejections;
@@ -59,48 +66,54 @@ internal sealed class SeriesAdmission(long limitBytes, TimeProvider time, ILogge
 
         Volatile.Write(ref _uncheckedBytes, 0);
         bool isFull = _isFull = IsAboveLimit() && IsFullWithoutGarbage();
-        if (!isFull && Volatile.Read(ref _reservedBytes) > 0)
+        if (!isFull && _hasReserved)
         {
             lock (_gate)
             {
                 _reserved.Clear();
-                _reservedBytes = 0;
+                _reservedTotals.Clear();
+                _hasReserved = false;
             }
         }
 
         return !isFull;
     }
 
-    /// <summary>Admits a series above the limit, from a reserve for the tenants that did not fill the heap. Returns false beyond its share.</summary>
-    public bool TryReserve(TenantId tenant, int labelBytes)
+    /// <summary>Admits a series above the limit, from the reserve of its priority. Returns false beyond the tenant's share of that.</summary>
+    public bool TryReserve(TenantId tenant, SeriesPriority priority, int labelBytes)
     {
+        long capacity = priority == SeriesPriority.Ordinary
+            ? limitBytes / ReserveDivisor
+            : Math.Max(MinMonitoringReserveBytes, limitBytes / MonitoringReserveDivisor);
         long bytes = labelBytes + SeriesOverheadBytes;
         lock (_gate)
         {
-            long own = _reserved.GetValueOrDefault(tenant) + bytes;
-            if (!FairShare.Allows(own, _reservedBytes + bytes, limitBytes / ReserveDivisor))
+            long own = _reserved.GetValueOrDefault((priority, tenant)) + bytes;
+            long total = _reservedTotals.GetValueOrDefault(priority) + bytes;
+            if (!FairShare.Allows(own, total, capacity))
             {
                 return false;
             }
 
-            (_reserved[tenant], _reservedBytes) = (own, _reservedBytes + bytes);
+            (_reserved[(priority, tenant)], _reservedTotals[priority], _hasReserved) = (own, total, true);
             return true;
         }
     }
 
     /// <summary>Counts and logs a rejection, and returns its error.</summary>
-    public UnavailableException Reject()
+    public UnavailableException Reject() => new(CountRejection(), RetryAfter);
+
+    /// <summary>Counts and logs a rejection, and returns its reason.</summary>
+    public string CountRejection()
     {
         Volatile.Write(ref _lastRejection, time.GetTimestamp());
         Interlocked.Increment(ref _rejections);
-        string reason = $"New series are rejected while the heap is above {limitBytes} bytes (setting Storage:NewSeriesHeapLimit). Writes to existing " +
-            "series succeed, and idle series are being evicted. Try again, reduce the number of series, or add memory.";
         if (_logThrottle.IsDue())
         {
-            StorageLog.NewSeriesRejected(log, reason);
+            StorageLog.NewSeriesRejected(log, _reason);
         }
 
-        return new UnavailableException(reason, RetryAfter);
+        return _reason;
     }
 
     private bool IsAboveLimit()

@@ -1,4 +1,4 @@
-namespace Tsdb.Server.Telemetry;
+namespace Tsdb.Storage.Telemetry;
 
 /// <summary>The latest durations, for the quantiles of a Prometheus summary, which the exporter has no instrument for. Safe for concurrent use.</summary>
 internal sealed class RecentDurations(TimeProvider time)
