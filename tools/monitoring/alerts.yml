@@ -243,3 +243,42 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has lost MQTT messages, or may have. Its Server page gives the counts and an example."
+
+      # "for" is longer than the range, so that one failure, as in a failover, raises no alert. The second clause is for groups that run less often.
+      - alert: TsdbRulesFail
+        expr: >-
+          increase(prometheus_rule_evaluation_failures_total{job="tsdb"}[10m]) > 0
+          or (changes(prometheus_rule_evaluation_failures_total{job="tsdb"}[3h]) > 1
+            and increase(prometheus_rule_evaluation_failures_total{job="tsdb"}[70m]) > 0 and prometheus_rule_group_interval_seconds{job="tsdb"} > 300)
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to evaluate a rule of {{ $labels.rule_group }}. Its Rules page gives the reason."
+
+      - alert: TsdbNotificationsFail
+        expr: increase(prometheus_notifications_errors_total{job="tsdb"}[10m]) > 0
+        for: 15m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to send alerts to {{ $labels.alertmanager }}. Check the server log."
+
+      - alert: TsdbNotificationsLost
+        expr: increase(prometheus_notifications_dropped_total{job="tsdb"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has dropped alerts that it could not deliver. The server log has the destination and the reason."
+
+      - alert: TsdbScrapesRejected
+        expr: >-
+          increase(prometheus_target_scrapes_sample_rejected_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrapes_rejected_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrapes_unstored_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrapes_exceeded_sample_limit_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrapes_exceeded_body_size_limit_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrapes_exceeded_native_histogram_bucket_limit_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrape_pool_exceeded_label_limits_total{job="tsdb"}[10m]) > 0
+          or increase(prometheus_target_scrape_pool_exceeded_target_limit_total{job="tsdb"}[10m]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps rejecting scrapes, or some of their series. Its Targets page gives the reason."

@@ -104,11 +104,18 @@ public sealed partial class MonitoringFilesTests
     {
         using var directory = new TemporaryDirectory();
         string unused = $"127.0.0.1:{PeerProcess.FreePort()}";
+        await File.WriteAllTextAsync(directory["rules.yml"], "groups: [{name: g, rules: [{record: one, expr: vector(1)}]}]");
+        await File.WriteAllTextAsync(
+            directory["p.yml"], $"{{rule_files: [rules.yml], alerting: {{alertmanagers: [{{static_configs: [{{targets: ['{unused}']}}]}}]}}}}");
         await using ServerProcess server = await ServerProcess.StartAsync(
-            directory["data"], "--forward-url", $"http://{unused}", "--forward-labels", "site=a", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#");
+            directory["data"], "--forward-url", $"http://{unused}", "--forward-labels", "site=a", "--mqtt-broker", $"mqtt://{unused}", "--mqtt-topics", "#",
+            "--prometheus-config", directory["p.yml"]);
         await Subscriber.UntilFailsAsync(server, "refused");
         (await server.Client.PostAsync("/api/v1/admin/tenants?name=shop&series=10", null)).EnsureSuccessStatusCode();
-        string metrics = await server.Client.GetStringAsync("/metrics");
+        string metrics = "";
+        string[] late = ["prometheus_rule_evaluation_failures_total", "prometheus_notifications_errors_total"];
+        await Eventually.HoldsAsync(
+            async () => late.All((metrics = await server.Client.GetStringAsync("/metrics")).Contains), Eventually.MaxWait, () => metrics);
         Assert.That(metrics, Does.Match("""\ntenant_limit\{.*limit="series".*\} 10\b"""));
         return metrics;
     }

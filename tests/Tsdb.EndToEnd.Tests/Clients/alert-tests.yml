@@ -198,3 +198,40 @@ tests:
     promql_expr_test:
       - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbMqttLostMessages"}', value: 1 }] }
       - { <<: *firing, eval_time: 80m, exp_samples: [] }
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_rule_evaluation_failures_total{job="tsdb"}', values: 0+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbRulesFail"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_rule_evaluation_failures_total{job="tsdb"}', values: 0x59 1x59 2x59 }
+      - { series: 'prometheus_rule_group_interval_seconds{job="tsdb"}', values: 3600x180 }
+    promql_expr_test:
+      - { <<: *firing, eval_time: 160m, exp_samples: [{ labels: '{alertname="TsdbRulesFail"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_notifications_errors_total{job="tsdb"}', values: 0+1x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbNotificationsFail"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_notifications_dropped_total{job="tsdb"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbNotificationsLost"}', value: 1 }] }
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_target_scrapes_sample_rejected_total{job="tsdb"}', values: 0+100x20 }
+    promql_expr_test:
+      - { <<: *firing, exp_samples: [{ labels: '{alertname="TsdbScrapesRejected"}', value: 1 }] }
+  # A short failure, as in a failover, raises no alert.
+  - interval: 1m
+    input_series:
+      - { series: 'prometheus_rule_evaluation_failures_total{job="tsdb"}', values: 0x2 1 2x30 }
+      - { series: 'prometheus_notifications_errors_total{job="tsdb"}', values: 0x2 1 2x30 }
+      - { series: 'prometheus_target_scrapes_unstored_total{job="tsdb"}', values: 0x2 1 2x30 }
+    promql_expr_test:
+      - { <<: *firing, eval_time: 12m, exp_samples: [] }
+      - { <<: *firing, eval_time: 16m, exp_samples: [] }
+      - { <<: *firing, eval_time: 20m, exp_samples: [] }
+      - { <<: *firing, eval_time: 24m, exp_samples: [] }
