@@ -33,6 +33,33 @@ public sealed class ScrapeVerbTests : IDisposable
         Assert.That(output, Does.Contain("gone.yml does not exist").And.Contain("token does not exist").And.Contain("targets.json"));
     }
 
+    [TestCase("http://me:hunter2@a.invalid", "", "", "the target http://me:xxxxx@a.invalid of job j is invalid")]
+    [TestCase("a.invalid", "\"__scrape_timeout__\": \"1h\"", "", "the scrape timeout is longer")]
+    [TestCase("a.invalid", "", "{target_label: __address__, replacement: ''}", "the target has no address")]
+    [TestCase("http://a.invalid", "", "{target_label: __address__, replacement: prober.invalid}", null)]
+    [TestCase("http://a.invalid", "", "{source_labels: [__address__], regex: 'http.*', action: drop}", null)]
+    public async Task Check_TargetOfAFile_MustBeValidAfterRelabeling(string address, string labels, string relabeling, string? error)
+    {
+        await File.WriteAllTextAsync(_directory["targets.json"], $"[{{\"targets\": [\"{address}\"], \"labels\": {{{labels}}}}}]");
+        string path = Write($"scrape_configs: [{{job_name: j, file_sd_configs: [{{files: [targets.json]}}], relabel_configs: [{relabeling}]}}]");
+
+        (int exitCode, string output) = await RunAsync("check", path);
+
+        Assert.That(exitCode, Is.EqualTo(error is null ? 0 : 1), output);
+        Assert.That(output, Does.Contain(error ?? "valid; jobs: 1").And.Not.Contain("hunter2"));
+    }
+
+    [Test]
+    public async Task Check_AlertmanagerOfAFileIsAUrl_Fails()
+    {
+        await File.WriteAllTextAsync(_directory["targets.yml"], "[{targets: ['a.invalid:9093', 'http://b.invalid']}]");
+
+        (int exitCode, string output) = await RunAsync("check", Write("alerting: {alertmanagers: [{file_sd_configs: [{files: [targets.yml]}]}]}"));
+
+        Assert.That(exitCode, Is.EqualTo(1));
+        Assert.That(output, Does.Contain("http://b.invalid of alertmanagers is invalid").And.Not.Contain("a.invalid"));
+    }
+
     [Test]
     public async Task Targets_KeptDroppedAndInvalid_ShowsEachStep()
     {

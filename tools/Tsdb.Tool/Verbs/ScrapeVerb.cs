@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Configuration;
-using Tsdb.Monitoring.Discovery;
 using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Scraping;
 using Tsdb.Monitoring.Sources;
@@ -35,7 +34,7 @@ internal static class ScrapeVerb
                 return 1;
             }
 
-            string[] errors = parsed.GetValue(syntaxOnly) ? [] : [.. config.MissingRuleFiles, .. CheckFiles(config, parsed)];
+            string[] errors = parsed.GetValue(syntaxOnly) ? [] : CheckFiles(config, parsed);
             Array.ForEach(errors, error => WriteError(parsed, error));
             if (errors.Length == 0)
             {
@@ -48,32 +47,12 @@ internal static class ScrapeVerb
         return command;
     }
 
-    private static List<string> CheckFiles(LoadedConfig config, ParseResult parsed)
-    {
-        List<string> errors = [.. config.CredentialFiles.Where(path => !File.Exists(path)).Select(path => $"{path} does not exist")];
-        foreach (string pattern in config.Jobs.SelectMany(job => job.Discovery).OfType<FileDiscoveryConfig>().SelectMany(one => one.Patterns).Distinct())
-        {
-            string[] paths = Glob.Expand(PhysicalFileSystem.Instance, pattern);
-            if (paths.Length == 0)
-            {
-                WriteError(parsed, $"warning: no target file matches {pattern}");
-            }
-
-            foreach (string path in paths)
-            {
-                try
-                {
-                    FileDiscoveryConfig.ReadFile(PhysicalFileSystem.Instance, path);
-                }
-                catch (IOException error)
-                {
-                    errors.Add(error.Message);
-                }
-            }
-        }
-
-        return errors;
-    }
+    private static string[] CheckFiles(LoadedConfig config, ParseResult parsed) =>
+    [
+        .. config.MissingRuleFiles,
+        .. config.CredentialFiles.Where(path => !File.Exists(path)).Select(path => $"{path} does not exist"),
+        .. TargetCheck.FindErrors(config, PhysicalFileSystem.Instance, warning => WriteError(parsed, $"warning: {warning}")),
+    ];
 
     private static Command CreateTargets()
     {
