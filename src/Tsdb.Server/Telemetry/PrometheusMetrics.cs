@@ -75,7 +75,7 @@ internal sealed class PrometheusMetrics : IDisposable
         _meter.CreateObservableCounter<long>(
             "prometheus_tsdb_head_series_created",
             () => _host.IsReady ? [new(_host.Database.Storage.Inspection.CreatedSeries)] : [],
-            description: "Series that writes have added to memory on this node.");
+            description: "Series that were added to memory since the data directory was created.");
         _meter.CreateObservableCounter("prometheus_tsdb_reloads_failures", CountCorruptBlocks, description: "Blocks that were found corrupt or unreadable.");
         Sum("prometheus_tsdb_compactions", "Flushes and compactions.", "storage_flushes", "storage_compactions");
         Sum("prometheus_tsdb_compactions_failed", "Failed flushes and compactions.", "storage_flush_failures", "storage_compaction_failures");

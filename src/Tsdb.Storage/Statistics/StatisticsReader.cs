@@ -30,8 +30,8 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
     /// <inheritdoc cref="Shard.Appended"/>
     public (long Floats, long Others) Appended => (shards.Sum(shard => shard.Appended.Floats), shards.Sum(shard => shard.Appended.Others));
 
-    /// <inheritdoc cref="Shard.CreatedSeries"/>
-    public long CreatedSeries => shards.Sum(shard => shard.CreatedSeries);
+    /// <summary>The number of series that were ever added to the head of this data directory. Each took the next slot of its shard.</summary>
+    public long CreatedSeries => shards.Sum(shard => (long)shard.Series.NextSlot);
 
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
     public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>

@@ -69,9 +69,6 @@ internal sealed class Shard : IAsyncDisposable
     /// <summary>The float and the other samples that were appended since opening. Written under the lock.</summary>
     public (long Floats, long Others) Appended { get; private set; }
 
-    /// <summary>The number of series that writes have added since opening. Written under the lock.</summary>
-    public long CreatedSeries { get; private set; }
-
     /// <summary>The <see cref="LogPosition"/> after the last write with an intent. Guarded by the lock of <see cref="WideWrites"/>.</summary>
     public long IntentEnd { get; private set; }
 
@@ -145,9 +142,7 @@ internal sealed class Shard : IAsyncDisposable
     {
         lock (_gate)
         {
-            int before = _series.Count;
             uint slot = _series.GetOrAdd(canonicalLabels);
-            CreatedSeries += _series.Count - before;
             _marks.Touch(slot);
             return new SeriesRef(slot);
         }
