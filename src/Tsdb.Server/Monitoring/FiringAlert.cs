@@ -8,7 +8,8 @@ namespace Tsdb.Server.Monitoring;
 [Description("A firing alert, with the labels that webhooks get.")]
 internal sealed record FiringAlert(
     Dictionary<string, string> Labels, Dictionary<string, string> Annotations, string Fingerprint, Rfc3339Time StartsAt, Rfc3339Time UpdatedAt,
-    Rfc3339Time EndsAt, [property: JsonPropertyName("generatorURL")] string GeneratorUrl, AlertReceiver[] Receivers, FiringStatus Status);
+    Rfc3339Time EndsAt, [property: JsonPropertyName("generatorURL")] string GeneratorUrl, AlertReceiver[] Receivers, FiringStatus Status,
+    [property: Description("The labels that its rule gave it, if external labels or relabeling have changed them.")] Dictionary<string, string>? RuleLabels);
 
 [Description("A webhook that gets the alert.")]
 internal sealed record AlertReceiver(string Name);

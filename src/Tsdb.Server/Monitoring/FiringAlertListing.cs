@@ -30,7 +30,8 @@ internal sealed class FiringAlertListing(
             select new FiringAlert(
                 LabelMaps.Of(sent.Alert.Labels), new(sent.Alert.Annotations), WebhookMessage.FingerprintOf(sent.Alert), TimeOf(sent.Alert.StartsAt),
                 TimeOf(own.EvaluatedAt), TimeOf(sent.Alert.EndsAt), sent.Alert.GeneratorUrl,
-                [.. webhooks.Where(webhook => webhook.Takes(sent)).Select(webhook => new AlertReceiver(webhook.Name))], StatusOf(sent.Alert.Labels, active));
+                [.. webhooks.Where(webhook => webhook.Takes(sent)).Select(webhook => new AlertReceiver(webhook.Name))], StatusOf(sent.Alert.Labels, active),
+                own.Alert.Labels.Equals(sent.Alert.Labels) ? null : LabelMaps.Of(own.Alert.Labels));
     }
 
     private static Rfc3339Time TimeOf(DateTimeOffset time) => new(time, Decimals: 3);

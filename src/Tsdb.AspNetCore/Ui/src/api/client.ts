@@ -75,7 +75,8 @@ async function toApiError(response: Response): Promise<ApiError> {
 
   // A retry would time out again and keep the server busy.
   const wait = body.errorType === "timeout" ? 0 : Number(headers.get("Retry-After")) * second;
-  return new ApiError(body.error || `The server returned HTTP ${status}.`, status, wait || undefined);
+  const message = typeof body === "string" ? body : body.error; // Alertmanager's API has only the text
+  return new ApiError(message || `The server returned HTTP ${status}.`, status, wait || undefined);
 }
 
 /** Returns the `data` of a response from `/api/v1`. */

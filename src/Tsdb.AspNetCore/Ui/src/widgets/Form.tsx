@@ -6,12 +6,13 @@ import { ErrorNotice } from "./Notice";
 interface Props {
   action: string;
   isDangerous?: boolean;
+  isDisabled?: boolean;
   onSubmit: (fields: Record<string, string>) => unknown;
   children: ComponentChildren;
 }
 
 /** Displays errors thrown by `onSubmit`. The values of fields that share a name are joined with commas. */
-export function Form({ action, isDangerous, onSubmit, children }: Props) {
+export function Form({ action, isDangerous, isDisabled, onSubmit, children }: Props) {
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
   const submit = async (event: Event) => {
@@ -30,7 +31,7 @@ export function Form({ action, isDangerous, onSubmit, children }: Props) {
     <form class="stack" autocomplete="off" onSubmit={submit}>
       {children}
       <ErrorNotice error={error} />
-      <button type="submit" class={isDangerous ? "primary dangerous" : "primary"} disabled={isBusy}>
+      <button type="submit" class={isDangerous ? "primary dangerous" : "primary"} disabled={isBusy || isDisabled}>
         {action}
       </button>
     </form>

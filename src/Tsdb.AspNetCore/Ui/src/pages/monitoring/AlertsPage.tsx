@@ -11,16 +11,19 @@ import { usePolled } from "../../widgets/usePolled";
 import { ChartRule, chartAlertOf, useAlertEditor } from "./ChartRule";
 import { Ago, Expression, LabelChips, LastError, RuleDefinition, State } from "./cells";
 import { DeleteGroup } from "./DeleteGroup";
-import { Destinations } from "./Destinations";
+import { Destinations, useDestinations } from "./Destinations";
 import { ListPage } from "./ListPage";
-import { filterEntries, refreshInterval } from "./listing";
+import { filterEntries, isWebUrl, refreshInterval } from "./listing";
 import { RulesHint } from "./RulesHint";
 import { type AlertEntry, listAlerts, type RuleEntry } from "./rules";
+import { SilenceNote } from "./SilenceList";
+import { useSilences } from "./useSilences";
 
 const alertsPerPage = 25;
 
 /** Returns the buttons of a group. */
 type Actions = (group: RuleGroup, alert?: ChartAlert) => ComponentChildren;
+type Silences = ReturnType<typeof useSilences>;
 
 export function AlertsPage() {
   const {
@@ -32,6 +35,8 @@ export function AlertsPage() {
   );
   const { active, inactive } = useMemo(() => listAlerts(response?.data.groups ?? []), [response]);
   const editor = useAlertEditor(reload);
+  const destinations = useDestinations();
+  const silences = useSilences(destinations.data);
   const actions = (group: RuleGroup, alert?: ChartAlert) =>
     group.file === chartNamespace && (
       <>
@@ -50,21 +55,23 @@ export function AlertsPage() {
           return (
             alerts.length + rules.length > 0 && (
               <>
-                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} actions={actions} />
-                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} actions={actions} />
+                <ActiveAlerts title="Firing" entries={filterEntries(alerts, "firing", "")} actions={actions} silences={silences} />
+                <ActiveAlerts title="Pending" entries={filterEntries(alerts, "pending", "")} actions={actions} silences={silences} />
                 <InactiveAlerts entries={rules} actions={actions} />
               </>
             )
           );
         }}
       </ListPage>
-      <Destinations />
+      {silences.list}
+      <Destinations data={destinations.data} notice={destinations.notice} />
+      {silences.dialog}
       {editor.dialog}
     </>
   );
 }
 
-const ActiveAlerts = ({ title, entries, actions }: { title: string; entries: AlertEntry[]; actions: Actions }) =>
+const ActiveAlerts = ({ title, entries, actions, silences }: { title: string; entries: AlertEntry[]; actions: Actions; silences: Silences }) =>
   entries.length > 0 && (
     <Card title={title}>
       <Paged name="alerts" items={entries} size={alertsPerPage}>
@@ -74,8 +81,8 @@ const ActiveAlerts = ({ title, entries, actions }: { title: string; entries: Ale
             rows={rows}
             keyOf={(row) => row.key}
             columns={[
-              ["Alert", (entry) => alertCell(entry, actions), "main"],
-              ["State", ({ state }) => <State of={state} />, "number"],
+              ["Alert", (entry) => alertCell(entry, actions, silences), "main"],
+              ["State", (entry) => stateCell(entry, silences), "number"],
               ["Active since", ({ alert }) => <Ago time={alert.activeAt} />, "number"],
               ["Value", ({ alert }) => <span title={alert.value}>{alert.value === "NaN" ? "NaN" : formatValue(parseValue(alert.value))}</span>, "number"],
             ]}
@@ -85,18 +92,43 @@ const ActiveAlerts = ({ title, entries, actions }: { title: string; entries: Ale
     </Card>
   );
 
-const alertCell = ({ group, rule, alert }: AlertEntry, actions: Actions) => (
-  <>
-    <Definition group={group} rule={rule} actions={actions} />
-    <LabelChips labels={alert.labels} omit="alertname" />
-    {Object.entries(alert.annotations).map(([name, text]) => (
-      <p key={name} class="annotation">
-        <bdi class="muted">{name}:</bdi> <bdi>{text}</bdi>
-      </p>
-    ))}
-    <LastError text={rule.lastError} />
-  </>
+const stateCell = ({ state, alert }: AlertEntry, silences: Silences) => (
+  <span class="alert-state">
+    <State of={state} /> {silences.of(alert) ? <State of="silenced" /> : silences.button(alert)}
+  </span>
 );
+
+function alertCell({ group, rule, alert }: AlertEntry, actions: Actions, silences: Silences) {
+  const silence = silences.of(alert);
+  return (
+    <>
+      <Definition group={group} rule={rule} actions={actions} />
+      <LabelChips labels={alert.labels} omit="alertname" />
+      {Object.entries(alert.annotations).map(([name, text]) => (
+        <Annotation key={name} name={name} text={text} />
+      ))}
+      {silence && <SilenceNote silence={silence} />}
+      <LastError text={rule.lastError} />
+    </>
+  );
+}
+
+function Annotation({ name, text }: { name: string; text: string }) {
+  const url = text.trim(); // a block of YAML ends with a line break
+  const isLink = name === "runbook_url" && isWebUrl(url) && !/\s/.test(url);
+  return (
+    <p class="annotation">
+      <bdi class="muted">{name}:</bdi>{" "}
+      {isLink ? (
+        <a href={url} target="_blank" rel="noreferrer">
+          <bdi>{url}</bdi>
+        </a>
+      ) : (
+        <bdi>{text}</bdi>
+      )}
+    </p>
+  );
+}
 
 function Definition({ group, rule, actions }: { group: RuleGroup; rule: Rule; actions: Actions }) {
   const alert = chartAlertOf(group, rule);

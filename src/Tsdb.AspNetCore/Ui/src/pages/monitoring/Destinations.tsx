@@ -10,8 +10,11 @@ import { refreshInterval } from "./listing";
 
 const readDestinations = async (signal: AbortSignal) => ({ ...(await readAlertmanagers(signal)), webhooks: await readWebhooks(signal) });
 
-export function Destinations() {
-  const { data, notice } = usePolled(readDestinations, refreshInterval(0));
+export type DestinationList = Awaited<ReturnType<typeof readDestinations>>;
+
+export const useDestinations = () => usePolled(readDestinations, refreshInterval(0));
+
+export function Destinations({ data, notice }: Pick<ReturnType<typeof useDestinations>, "data" | "notice">) {
   const { webhooks = [], activeAlertmanagers = [], droppedAlertmanagers = [] } = data ?? {};
   return (
     <Card title="Notifications">
@@ -26,6 +29,7 @@ export function Destinations() {
           Alertmanager <code>{url}</code>
         </p>
       ))}
+      {activeAlertmanagers.length > 0 && webhooks.length === 0 && <p class="muted">To silence an alert, use the Alertmanager.</p>}
       {droppedAlertmanagers.map(({ url }) => (
         <p key={url} class="muted">
           Alertmanager <code>{url}</code> (dropped by relabeling)
