@@ -35,6 +35,9 @@ internal sealed class EvaluationRun(RuleEnvironment environment, RuleGroup group
     /// <summary>False if the values of this time are stored already, so that only staleness markers are written.</summary>
     public bool WritesValues { get; init; } = true;
 
+    /// <summary>Asked before each rule, which is left out if it returns false; null to evaluate all.</summary>
+    public Func<Rule, EvaluationRun, CancellationToken, Task<bool>>? Admits { get; init; }
+
     /// <summary>The time from which samples arrive again after a start or a failover.</summary>
     public long ResumedMs { get; init; }
 

@@ -100,6 +100,11 @@ internal sealed class GroupEvaluator
     {
         try
         {
+            if (run.Admits is { } admits && !await admits(rule, run, cancellationToken).ConfigureAwait(false))
+            {
+                return (null, false);
+            }
+
             string? shortfall = await state.EvaluateAsync(rule, run, cancellationToken).ConfigureAwait(false);
             await NotifyAsync().ConfigureAwait(false);
             string? rejection = await state.Output.WriteAsync(run, cancellationToken).ConfigureAwait(false);

@@ -8,6 +8,9 @@ internal static partial class RuleLog
     [LoggerMessage(LogLevel.Warning, "Rule {Rule} of group {Group} failed: {Reason}")]
     public static partial void RuleFailed(this ILogger logger, string group, string rule, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "Rule {Rule} of group {Group}: {Warning}")]
+    public static partial void RuleMisses(this ILogger logger, string group, string rule, string warning);
+
     [LoggerMessage(LogLevel.Warning, "The alerts of rule {Rule} of group {Group} could not be sent.")]
     public static partial void SinkFailed(this ILogger logger, Exception error, string group, string rule);
 

@@ -10,5 +10,8 @@ internal sealed record RuleStatus(DateTimeOffset? LastEvaluation, TimeSpan Durat
     /// <summary>True if an alerting rule has had a partial result.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Why its result is probably not what was meant; null if nothing suggests that.</summary>
+    public string? Warning { get; init; }
+
     public static RuleStatus Unknown { get; } = new(null, default, null, []);
 }

@@ -16,20 +16,31 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
     /// <summary>True if it reads the series of alerts, so that an alert can keep itself firing.</summary>
     public bool ReadsAlerts => Metrics.Any(IsAlerts);
 
+    /// <summary>Its selectors, without ranges and modifiers.</summary>
+    public IReadOnlyList<string> Selectors { get; private init; } = [];
+
+    /// <summary>The bucket bounds and quantiles that it names, and that have several spellings.</summary>
+    public IReadOnlyList<NamedBound> Bounds { get; private init; } = [];
+
     public static RuleInputs Of(Expression expression)
     {
         Expression[] nodes = [.. TreeWalk.SelfAndDescendants(expression)];
+        VectorSelector[] selectors = [.. nodes.OfType<VectorSelector>()];
         MatrixSelector[] ranges = [.. nodes.OfType<MatrixSelector>()];
         IEnumerable<Expression> lastOnly = nodes.OfType<Call>().Where(call => call.Function is "last_over_time" or "present_over_time")
             .SelectMany(call => call.Arguments).OfType<MatrixSelector>();
         IEnumerable<string> probes =
-            from selector in nodes.OfType<VectorSelector>()
+            from selector in selectors
             where !selector.Matchers.Any(IsAlerts)
             let range = Array.Find(ranges, one => ReferenceEquals(one.Selector, selector))
             select range is null ? ExpressionPrinter.Print(selector) : $"last_over_time({ExpressionPrinter.Print(range)})";
         return new RuleInputs(
-            [.. nodes.OfType<VectorSelector>().SelectMany(selector => selector.Matchers).Where(matcher => matcher.Name == LabelNames.MetricName)],
-            LongestOf(nodes), LongestOf(nodes.Except<Expression>(lastOnly, ReferenceEqualityComparer.Instance)), [.. probes.Distinct()]);
+            [.. selectors.SelectMany(selector => selector.Matchers).Where(matcher => matcher.Name == LabelNames.MetricName)],
+            LongestOf(nodes), LongestOf(nodes.Except<Expression>(lastOnly, ReferenceEqualityComparer.Instance)), [.. probes.Distinct()])
+        {
+            Selectors = [.. selectors.Select(one => ExpressionPrinter.Print(new VectorSelector(one.Span, one.Name, one.Matchers))).Distinct()],
+            Bounds = NamedBound.AllIn(selectors),
+        };
     }
 
     private static bool IsAlerts(LabelMatcher matcher) => matcher is { Name: LabelNames.MetricName, Type: Model.Matching.MatchType.Equal, Value: "ALERTS" };

@@ -5,7 +5,10 @@ using Tsdb.Rules.Files;
 namespace Tsdb.Rules.Scheduling;
 
 /// <summary>Backfills the missed evaluations of recording rules, one at a time and oldest first across all groups, since groups read each other.</summary>
-/// <remarks>Alerting rules are never replayed: that would page for the server's own outage.</remarks>
+/// <remarks>
+/// Alerting rules are never replayed: that would page for the server's own outage. For the same reason, a recording rule skips the times at which its
+/// sources were not being collected, where <c>or vector(0)</c> would record that outage as one of the monitored service.
+/// </remarks>
 internal static class CatchUp
 {
     private const long RetryMs = 10_000;
@@ -73,13 +76,21 @@ internal static class CatchUp
     private sealed record Gap(GroupRunner Runner, GroupEvaluator Live, RuleGroup Group, RuleEnvironment Environment, long AfterMs, long BeforeMs)
     {
         private readonly GroupEvaluator _replay = new(Group, Environment, Live.ExternalLabels);
+        private readonly Dictionary<Rule, SourceWatch[]> _sources = [];
+        private long? _stoppedMs;
 
         public long After(long timeMs) => Math.Min(new EvaluationGrid(Group).After(timeMs), BeforeMs);
 
         public async Task EvaluateAsync(long timeMs, CancellationToken cancellationToken)
         {
             bool isMissed = timeMs > AfterMs && timeMs < BeforeMs;
-            var run = new EvaluationRun(Environment, Group, Live.ExternalLabels, timeMs) { IsBackground = true, WritesValues = isMissed };
+            var run = new EvaluationRun(Environment, Group, Live.ExternalLabels, timeMs)
+            {
+                IsBackground = true,
+                WritesValues = isMissed,
+                Admits = isMissed ? IsCollectedAsync : null,
+            };
+            _stoppedMs ??= await EvaluationLog.ReadAtOrBeforeAsync(run, cancellationToken).ConfigureAwait(false) ?? run.SampleMs;
             if (!(await _replay.EvaluateAsync(run, cancellationToken).ConfigureAwait(false)).IsComplete)
             {
                 throw new UnavailableException("A query or a write failed for a temporary reason.", TimeSpan.FromMilliseconds(RetryMs));
@@ -89,6 +100,23 @@ internal static class CatchUp
             {
                 await EvaluationLog.WriteAsync(run, isComplete: true, cancellationToken).ConfigureAwait(false);
             }
+        }
+
+        private async Task<bool> IsCollectedAsync(Rule rule, EvaluationRun run, CancellationToken cancellationToken)
+        {
+            if (!_sources.TryGetValue(rule, out SourceWatch[]? sources))
+            {
+                (long, long, long) times = (_stoppedMs!.Value, AfterMs - Group.QueryOffsetMs, BeforeMs - Group.QueryOffsetMs);
+                _sources[rule] = sources = [.. rule.Inputs.Selectors.Select(selector => new SourceWatch(selector, rule.Inputs.RangeMs, times))];
+            }
+
+            var verdicts = new List<SourceWatch.Verdict>();
+            foreach (SourceWatch source in sources)
+            {
+                verdicts.Add(await source.JudgeAsync(run, cancellationToken).ConfigureAwait(false));
+            }
+
+            return sources.Length == 0 || (verdicts.Contains(SourceWatch.Verdict.Collected) && !verdicts.Contains(SourceWatch.Verdict.Interrupted));
         }
     }
 }

@@ -21,11 +21,14 @@ internal static class EvaluationLog
     /// <summary>How far the clock of the previous primary may be ahead.</summary>
     public const long ClockSkewMs = 60_000;
 
-    private const string Metric = "tsdb_rule_group_evaluated";
-    private const string GroupLabel = "rule_group";
+    /// <summary>The name of the series.</summary>
+    public const string Metric = "tsdb_rule_group_evaluated";
+
+    /// <summary>The label with the key of the group.</summary>
+    public const string GroupLabel = "rule_group";
 
     // A group without an evaluation for this long counts as new, and is not backfilled.
-    private const string MaxGap = "30d";
+    private const int MaxGapDays = 30;
 
     /// <summary>Records an evaluation, once its samples survive a power loss and a failover.</summary>
     public static async Task WriteAsync(EvaluationRun run, bool isComplete, CancellationToken cancellationToken)
@@ -51,6 +54,17 @@ internal static class EvaluationLog
         return await ReadAsync(now, Selector(now.Group), last.TimeMs + 1, cancellationToken).ConfigureAwait(false) is [] ? null : last.TimeMs;
     }
 
+    /// <summary>Returns the sample time of the last evaluation up to that of a run; null if there is none.</summary>
+    public static Task<long?> ReadAtOrBeforeAsync(EvaluationRun run, CancellationToken cancellationToken)
+    {
+        string query = $"timestamp({Selector(run.Group)})";
+        return run.RunAsync(query, run.SampleMs, slot =>
+        {
+            using QueryResult result = slot.Query(query, run.SampleMs, TimeSpan.FromDays(MaxGapDays));
+            return result.Series.FirstOrDefault(series => series.Labels.Count() == 1) is { } own ? (long?)Math.Round(1000 * own.First().Value) : null;
+        }, cancellationToken);
+    }
+
     /// <summary>Returns the gaps within the catch-up period, oldest first, as the times of the evaluations before and after each.</summary>
     public static async Task<List<(long AfterMs, long BeforeMs)>> ReadGapsAsync(EvaluationRun now, CancellationToken cancellationToken)
     {
@@ -65,7 +79,7 @@ internal static class EvaluationLog
         }
 
         if (samples is [var earliest, ..] && earliest.TimeMs - oldestMs > now.Group.IntervalMs
-            && await ReadAsync(now, $"last_over_time({selector}[{MaxGap}])", oldestMs, cancellationToken).ConfigureAwait(false) is [var before])
+            && await ReadAsync(now, $"last_over_time({selector}[{MaxGapDays}d])", oldestMs, cancellationToken).ConfigureAwait(false) is [var before])
         {
             samples.Insert(0, (oldestMs, Math.Max(before.Value, double.Epsilon)));
         }

@@ -20,6 +20,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     private readonly Lock _gate = new(); // held to replace _evaluator
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly RetiredRules _retired = new();
+    private readonly BoundWarnings _warnings = new();
     private volatile GroupEvaluator _evaluator = first;
     private volatile GroupStatistics _statistics = new();
     private volatile bool _isActive; // assigned, and has looked for its stored state
@@ -42,7 +43,9 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     public GroupStatus Snapshot()
     {
         GroupEvaluator current = _evaluator;
-        return new GroupStatus(current.Group, _isActive, _statistics, [.. current.Rules.Select(rule => (rule.Rule, rule.State.Status))]);
+        return new GroupStatus(
+            current.Group, _isActive, _statistics,
+            [.. current.Rules.Select(one => (one.Rule, one.State.Status with { Warning = _warnings.Of(one.Rule) }))]);
     }
 
     /// <summary>Changes the definition. An evaluation in progress ends with the old one.</summary>
@@ -231,6 +234,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
             _lastSampleMs = run.SampleMs;
         }, cancellationToken).ConfigureAwait(false);
 
+        await _warnings.UpdateAsync(run, cancellationToken).ConfigureAwait(false);
         bool isComplete = isRecorded && outcome.IsComplete;
         _gapFoundMs = missed > 0 || !isComplete ? timeMs : _gapFoundMs;
         if (isComplete && _gapFoundMs is { } foundMs)

@@ -19,7 +19,8 @@ internal sealed record ListedRule(
     [property: AllowedValues("inactive", "pending", "firing")] string? State, string Name, string Query, double? Duration, double? KeepFiringFor,
     Dictionary<string, string>? Labels, Dictionary<string, string>? Annotations, IEnumerable<ListedAlert>? Alerts,
     [property: AllowedValues("ok", "err", "unknown")] string Health, string? LastError, double EvaluationTime, Rfc3339Time LastEvaluation,
-    [property: AllowedValues("alerting", "recording")] string Type);
+    [property: AllowedValues("alerting", "recording")] string Type,
+    [property: Description("Names a matcher of le or quantile that spells its number otherwise than the series do.")] string? Warning);
 
 [Description("The pending and firing alerts.")]
 internal sealed record AlertList(IEnumerable<ListedAlert> Alerts);

@@ -66,7 +66,7 @@ internal sealed record RuleListing(
             State: null, rule.Name, QueryOf(group, rule), Duration: null, KeepFiringFor: null,
             rule.Labels.Count > 0 || rule.IsAlerting ? MapOf(rule.Labels) : null,
             Annotations: null, Alerts: null, status.LastEvaluation is null ? "unknown" : status.Error is null ? "ok" : "err", status.Error,
-            status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording");
+            status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording", status.Warning);
         return !rule.IsAlerting ? listed : listed with
         {
             State = TextOf(status.Alerts.Select(alert => alert.State).DefaultIfEmpty(AlertState.Inactive).Max()),

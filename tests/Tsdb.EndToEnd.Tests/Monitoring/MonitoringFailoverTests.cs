@@ -34,7 +34,7 @@ public sealed class MonitoringFailoverTests : IDisposable
         File.WriteAllLines(_directory["rules.yml"], Enumerable.Range(0, GroupCount).Select(i => $$"""
             - name: g{{i}}
               rules:
-              - {record: r{{i}}, expr: "count(max_over_time(mock[1h]))"}
+              - {record: r{{i}}, expr: "vector(1)"} # nothing is scraped during a gap, so a rule that reads mock keeps it
               - {alert: A{{i}}, expr: "max(max_over_time(mock[1h])) > 0", for: 2s}
             """).Prepend("groups:"));
     }

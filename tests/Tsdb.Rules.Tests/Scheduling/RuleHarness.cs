@@ -108,7 +108,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public bool IsActive() => _scheduler!.Snapshot() is [_, ..] groups && groups.All(group => group.IsActive);
 
-    public void Write(LabelSet series, double value) => _db.Write(series, Now, value);
+    public void Write(LabelSet series, double value, int minutesAhead = 0) => _db.Write(series, Now.AddMinutes(minutesAhead), value);
 
     public void Assign() => _isAssigned = true;
 

@@ -47,6 +47,7 @@ export interface Rule {
   labels?: LabelMap;
   health: "ok" | "err" | "unknown";
   lastError?: string;
+  warning?: string;
   lastEvaluation: string;
   evaluationTime: number;
   state?: Alert["state"] | "inactive";

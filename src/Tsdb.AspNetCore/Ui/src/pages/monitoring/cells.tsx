@@ -65,5 +65,10 @@ export const RuleDefinition = ({ rule }: { rule: Rule }) => (
     <Expression rule={rule} />
     <LabelChips labels={rule.labels} />
     <LastError text={rule.lastError} />
+    {rule.warning && (
+      <p class="rule-warning">
+        <bdi>{rule.warning}</bdi>
+      </p>
+    )}
   </>
 );

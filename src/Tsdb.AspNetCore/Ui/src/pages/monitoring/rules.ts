@@ -21,7 +21,7 @@ export const listRules = (groups: RuleGroup[]): RuleEntry[] =>
       group,
       rule,
       state: rule.health,
-      text: [group.file, group.name, rule.name, rule.query, labelMapText(rule.labels), rule.lastError].join(" "),
+      text: [group.file, group.name, rule.name, rule.query, labelMapText(rule.labels), rule.lastError, rule.warning].join(" "),
     })),
   );
 
