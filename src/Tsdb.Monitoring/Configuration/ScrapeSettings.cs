@@ -60,6 +60,11 @@ internal sealed record ScrapeSettings
         bool? isLegacy = Choice(map["metric_name_validation_scheme"], "utf8", "legacy") is { } scheme ? scheme == "legacy" : null;
         string escaping = Choice(map["metric_name_escaping_scheme"], Utf8Escaping, "underscores", "dots", "values")
             ?? isLegacy switch { null => Escaping, true => "underscores", false => Utf8Escaping };
+        if (map["scrape_classic_histograms"] is { IsNull: false } renamed)
+        {
+            throw renamed.Error("Prometheus 3 renamed this key to always_scrape_classic_histograms");
+        }
+
         return new ScrapeSettings
         {
             Interval = interval,

@@ -23,7 +23,8 @@ public static class QueryAnalyzer
             if (node is Call call && FunctionTable.Find(call.Function) is null)
             {
                 var name = new TextSpan(call.Span.Start, call.Span.Start + call.Function.Length);
-                throw new QuerySyntaxException(query, name, $"unknown function with name {QuotedText.Quote(call.Function)}");
+                string hint = call.Function == "holt_winters" ? "; Prometheus 3 renamed it to double_exponential_smoothing" : "";
+                throw new QuerySyntaxException(query, name, $"unknown function with name {QuotedText.Quote(call.Function)}{hint}");
             }
         }
 

@@ -41,6 +41,9 @@ public sealed class QueryAnalyzerTests
     [TestCase("label_join(a, 'x', ',', 1)", "1:25: parse error: expected type string in call to function \"label_join\", got scalar")]
     [TestCase("info(a, b)", "1:9: parse error: expected label selectors only, got vector selector instead")]
     [TestCase("abs(foo(1))", "1:5: parse error: unknown function with name \"foo\"")]
+    [TestCase(
+        "holt_winters(a[1h], 0.5, 0.5)",
+        "1:1: parse error: unknown function with name \"holt_winters\"; Prometheus 3 renamed it to double_exponential_smoothing")]
     [TestCase("1\n+ rate(a)", "2:8: parse error: expected type range vector in call to function \"rate\", got instant vector")]
     [TestCase("1[5m:]", "1:1: parse error: subquery is only allowed on instant vector, got scalar instead")]
     [TestCase("rate({x=~\"a*\"}[5m])", "1:6: parse error: vector selector must contain at least one non-empty matcher")]
