@@ -1,58 +1,50 @@
-using System.ComponentModel;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.PrometheusData;
 
 /// <summary>Converts the series of a Prometheus data directory to remote-write 1.0 messages. Not thread-safe.</summary>
-/// <param name="folder">The data directory; owned by the caller.</param>
-/// <param name="samplesPerMessage">The approximate number of samples per message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ImportMessages(PrometheusFolder folder, int samplesPerMessage)
+/// <param name="samplesPerMessage">The number of samples in a full message.</param>
+internal sealed class ImportMessages(int samplesPerMessage)
 {
     private readonly ProtobufWriter _message = new();
     private readonly ProtobufWriter _series = new();
     private readonly ProtobufWriter _field = new();
     private readonly ProtobufWriter _scratch = new();
-    private int _position; // within the current series
-    private bool _isInSeries;
+    private int _count; // the samples in _message
 
     /// <summary>Counts and checksum of what was put into messages so far.</summary>
     public ImportTally Tally { get; } = new();
 
-    /// <summary>Builds the next message; returns null after the last series.</summary>
-    public byte[]? Next()
+    /// <summary>Adds a series while the result is enumerated, and returns the messages that become full.</summary>
+    public IEnumerable<(byte[] Message, long Samples)> Add(LabelSet labels, ReadOnlyMemory<SampleSeries.Entry> samples)
     {
-        _message.Clear();
-        int count = 0;
-        while (count < samplesPerMessage)
+        Tally.BeginSeries(labels.Canonical);
+        while (!samples.IsEmpty)
         {
-            if (!_isInSeries)
+            int taken = Math.Min(samplesPerMessage - _count, samples.Length);
+            AddSeries(labels.Canonical, samples.Span[..taken]);
+            _count += taken;
+            samples = samples[taken..];
+            if (_count == samplesPerMessage)
             {
-                if (!folder.MoveNext())
-                {
-                    break;
-                }
-
-                _isInSeries = true;
-                _position = 0;
-                Tally.BeginSeries(folder.Labels.Span);
+                yield return Take();
             }
-
-            int taken = Math.Min(samplesPerMessage - count, folder.Samples.Count - _position);
-            AddSeries(folder.Samples.Entries.Slice(_position, taken));
-            count += taken;
-            _position += taken;
-            _isInSeries = _position < folder.Samples.Count;
         }
-
-        return count == 0 ? null : _message.Written.ToArray();
     }
 
-    private void AddSeries(ReadOnlySpan<SampleSeries.Entry> samples)
+    /// <summary>Returns the current message, which may have no samples, and starts another.</summary>
+    public (byte[] Message, long Samples) Take()
+    {
+        (byte[], long) taken = (_message.Written.ToArray(), _count);
+        _message.Clear();
+        _count = 0;
+        return taken;
+    }
+
+    private void AddSeries(ReadOnlySpan<byte> labels, ReadOnlySpan<SampleSeries.Entry> samples)
     {
         _series.Clear();
-        ReadOnlySpan<byte> labels = folder.Labels.Span;
         while (!labels.IsEmpty)
         {
             LabelView label = CanonicalLabels.TakeFirst(ref labels);

@@ -11,6 +11,9 @@ internal sealed class Relabeler(IReadOnlyList<RelabelRule> rules)
 
     public bool IsEmpty => rules.Count == 0;
 
+    /// <summary>Returns true if a rule names a label as its target.</summary>
+    public bool Sets(string label) => rules.Any(rule => rule.TargetLabel == label);
+
     /// <summary>Reads a list of steps.</summary>
     public static Relabeler Read(YamlValue list) =>
         new(list.List(step => step.IsNull ? throw step.Error("the relabeling step is empty") : step.Map(map => new RelabelRule(map))));

@@ -90,8 +90,8 @@ public sealed class PrometheusImportTests
         var stats = new SendStats();
         using PrometheusFolder source = PrometheusFolder.Open(PhysicalFileSystem.Instance, directory["prometheus"], Strict(), CancellationToken.None);
         await using var target = new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(directory["data"]), stats);
-        var messages = new ImportMessages(source, samplesPerMessage: 1000);
-        await new PrometheusImport(messages, target, stats).RunAsync(2, CancellationToken.None);
+        var messages = new ImportMessages(samplesPerMessage: 1000);
+        await new PrometheusImport(new PrometheusSeries(source, target, keepsBounds: false), messages, target, stats).RunAsync(2, CancellationToken.None);
         Assert.That(stats.Errors, Is.Empty);
         return messages.Tally;
     }

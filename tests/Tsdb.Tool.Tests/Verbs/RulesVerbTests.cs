@@ -116,7 +116,7 @@ public sealed class RulesVerbTests
               - {record: high, expr: m_v >= 40 < 50}
               - {record: both, expr: m_v >= 20}
               - {record: both, expr: m_v < 20}
-              - {alert: Skipped, expr: m_v}
+              - {alert: Replayed, expr: m_v}
               - {record: doubled, expr: 2 * high, labels: {from: high}}
               - {record: pinned, expr: m_v @ end()}
               - {record: clash, expr: 'm_v * on () (m_v or label_replace(high, "k", "b", "", ""))'}
@@ -127,7 +127,7 @@ public sealed class RulesVerbTests
             await RunAsync("backfill", rules, "--start", $"{start}", "--end", $"{start + 3599}.999", "--server", $"{server.Client.BaseAddress}");
 
         Assert.That(exitCode, Is.EqualTo(1));
-        Assert.That(output, Does.Contain("clash: 10 evaluations failed").And.Contain("twins: 1 evaluations failed").And.Not.Contain("Skipped"));
+        Assert.That(output, Does.Contain("clash: 10 evaluations failed").And.Contain("twins: 1 evaluations failed").And.Contain("Replayed: 1 alert"));
         foreach ((string name, int sum) in new[] { ("high", 445), ("doubled{from='high'}", 890), ("both", 1770), ("pinned", 1770), ("twins", 1763) })
         {
             Assert.That(await server.QueryNumberAsync($"sum_over_time({name}[2h])", start + 3600), Is.EqualTo(sum), name);
@@ -135,6 +135,54 @@ public sealed class RulesVerbTests
 
         Assert.That(await server.QueryNumberAsync("count_over_time(clash[2h])", start + 3600), Is.EqualTo(50));
         Assert.That(await server.QueryNumberAsync("count(high or doubled) or vector(0)", start + (51 * 60)), Is.Zero);
+    }
+
+    [Test]
+    public async Task Backfill_CopiesOfAFile_ShowTheFiringsAndStoreOneHistory()
+    {
+        const long Start = 1_700_000_040; // 22:14:00
+        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"]);
+        await server.WriteAsync(string.Concat(Enumerable.Range(0, 60).Select(minute =>
+            $"m,k=a v={(minute is 2 or (>= 10 and < 20) or 21 or >= 50 ? 1 : 0)} {Start + (60 * minute)}000000000\n")));
+        const string Rules = "groups: [{name: f, rules: [{alert: A, expr: r > 0, for: 3m, keep_firing_for: 2m}]}, {name: g, rules: [{record: r, expr: m_v}]}]";
+        string[] range = ["--start", $"{Start}", "--end", $"{Start + 3599}.999", "--server", $"{server.Client.BaseAddress}"];
+
+        (int exitCode, string output) = await RunAsync(["backfill", Write("r.yml", Rules), .. range]);
+        await RunAsync(["backfill", Write("copy.yml", Rules), .. range]);
+
+        // The times of each group have an offset of less than a minute, so the alert may see a value a minute late.
+        Assert.That(exitCode, Is.Zero, output);
+        Assert.That(output.ReplaceLineEndings("\n"), Does.Match("""
+            f: A: 2 alerts would have fired
+              2023-11-14 22:2[78]:..Z to 2023-11-14 22:3[89]:..Z  \{k="a"\}
+              2023-11-14 23:0[78]:..Z to the end  \{k="a"\}
+            """.ReplaceLineEndings("\n")));
+        Assert.That(await server.QueryNumberAsync("count_over_time(r[2h])", Start + 3600), Is.EqualTo(60));
+        Assert.That(await server.QueryNumberAsync("count(count_over_time(ALERTS[2h])) or vector(0)", Start + 3600), Is.Zero);
+    }
+
+    [TestCase("b_bucket{le=\"1\"}", true)]
+    [TestCase("b_bucket{le=~\"0.5|10\"}", true)]
+    [TestCase("s{quantile=\"1\"}", true)]
+    [TestCase("b_bucket{le=\"1.0\"} / b_bucket{le=\"+Inf\"} + s{quantile=\"0.99\"}", false)]
+    [TestCase("b_bucket{le=~\"1(.0)?\"}", false)]
+    public async Task Check_BoundThatNoScrapeHas_IsAWarning(string expression, bool expected)
+    {
+        (int exitCode, string output) = await RunAsync("check", Write("r.yml", $"groups: [{{name: g, rules: [{{record: r, expr: '{expression}'}}]}}]"));
+
+        Assert.That((exitCode, output.Contains("misses scraped series", StringComparison.Ordinal)), Is.EqualTo((0, expected)), output);
+    }
+
+    [Test]
+    public async Task Test_SloOfTheManual_Passes()
+    {
+        string[] blocks = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using", "slo.md"))).Split("```");
+        string[] files = [.. blocks.Where(block => block.StartsWith("yaml", StringComparison.Ordinal)).Select(block => block["yaml".Length..])];
+        Write("slo.yml", files[0]);
+
+        (int exitCode, string output) = await RunAsync("test", Write("slo_test.yml", files[1]));
+
+        Assert.That((exitCode, output.Contains("1 passed, 0 failed", StringComparison.Ordinal)), Is.EqualTo((0, true)), output);
     }
 
     private static async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)

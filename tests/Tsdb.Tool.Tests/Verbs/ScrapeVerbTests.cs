@@ -60,6 +60,24 @@ public sealed class ScrapeVerbTests : IDisposable
         Assert.That(output, Does.Contain("http://b.invalid of alertmanagers is invalid").And.Not.Contain("a.invalid"));
     }
 
+    [TestCase("{job_name: shop}", true)]
+    [TestCase("{job_name: other}", false)]
+    [TestCase("{job_name: shop, metric_relabel_configs: [{source_labels: [le], regex: '(.+).0', target_label: le}]}", false)]
+    [TestCase("", false)]
+    public async Task Check_BoundOfPrometheus2_IsAWarningIfAJobScrapesIt(string job, bool expected)
+    {
+        await File.WriteAllTextAsync(_directory["r.yml"], """groups: [{name: g, rules: [{record: r, expr: 'b_bucket{job="shop",le="1"}'}]}]""");
+
+        (int exitCode, string output) = await RunAsync("check", Write($"{{rule_files: [r.yml], scrape_configs: [{job}]}}"));
+
+        Assert.That((exitCode, output.Contains("le=\"1.0\"", StringComparison.Ordinal)), Is.EqualTo((0, expected)), output);
+    }
+
+    [Test]
+    public async Task Check_RenamedKey_NamesTheNewOne() => Assert.That(
+        (await RunAsync("check", Write("scrape_configs: [{job_name: j, scrape_classic_histograms: true}]"))).Output,
+        Does.Contain("renamed this key to always_scrape_classic_histograms"));
+
     [Test]
     public async Task Targets_KeptDroppedAndInvalid_ShowsEachStep()
     {

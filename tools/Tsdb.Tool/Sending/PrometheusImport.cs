@@ -1,13 +1,15 @@
 using System.Threading.Channels;
 using Tsdb.Ingest.PrometheusData;
+using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Sending;
 
 /// <summary>Reads a Prometheus data directory on one thread and writes its messages concurrently. Used once.</summary>
-/// <param name="messages">The directory's content as messages.</param>
+/// <param name="series">The directory's content.</param>
+/// <param name="messages">Turns it into messages.</param>
 /// <param name="target">Where they go.</param>
 /// <param name="stats">Counts what arrived.</param>
-internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget target, SendStats stats)
+internal sealed class PrometheusImport(PrometheusSeries series, ImportMessages messages, IMessageTarget target, SendStats stats)
 {
     /// <summary>Imports everything; completes when it is durable.</summary>
     /// <param name="writers">The number of messages in flight.</param>
@@ -31,12 +33,17 @@ internal sealed class PrometheusImport(ImportMessages messages, IMessageTarget t
 
     private async Task ReadAllAsync(ChannelWriter<(byte[] Message, long Samples)> writer, CancellationToken cancellationToken)
     {
-        long before = 0;
-        while (messages.Next() is { } message)
+        await foreach ((LabelSet labels, ReadOnlyMemory<SampleSeries.Entry> samples) in series.ReadAsync(cancellationToken))
         {
-            long samples = messages.Tally.Samples;
-            await writer.WriteAsync((message, samples - before), cancellationToken);
-            before = samples;
+            foreach ((byte[], long) full in messages.Add(labels, samples))
+            {
+                await writer.WriteAsync(full, cancellationToken);
+            }
+        }
+
+        if (messages.Take() is { Samples: > 0 } rest)
+        {
+            await writer.WriteAsync(rest, cancellationToken);
         }
 
         writer.Complete();

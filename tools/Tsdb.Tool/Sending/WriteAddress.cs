@@ -67,11 +67,21 @@ internal sealed partial class WriteAddress(Uri baseUri)
         let parts = tag.Split('=', 2)
         select new Label(parts[0], parts.ElementAtOrDefault(1) ?? "");
 
-    /// <summary>The address of another route, for the database and retention policy that the lines of a request go to.</summary>
-    public Uri Beside(string path, ImportRequest request, params (string Name, string Value)[] parameters)
+    /// <summary>True if the address has the parameter <c>db</c>.</summary>
+    public bool NamesDatabase => HttpUtility.ParseQueryString(baseUri.Query)[ImportParameters.Database] is { Length: > 0 };
+
+    /// <summary>The address of another route, with the database, retention policy and credentials of this one.</summary>
+    public Uri ForReading(string path)
     {
         UriBuilder address = OfServer($"/{path}");
         address.Query = string.Join('&', baseUri.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] is "db" or "rp" or "u" or "p"));
+        return address.Uri;
+    }
+
+    /// <summary>The address of another route, for the database and retention policy that the lines of a request go to.</summary>
+    public Uri Beside(string path, ImportRequest request, params (string Name, string Value)[] parameters)
+    {
+        var address = new UriBuilder(ForReading(path));
         string[] bucket = HttpUtility.ParseQueryString(baseUri.Query)["bucket"]?.Split('/', 2) ?? [];
         Add(address, ImportParameters.Database, bucket.FirstOrDefault() ?? request.Database ?? SchemaNames.DefaultDatabase);
         if ((bucket.ElementAtOrDefault(1) ?? request.RetentionPolicy) is { Length: > 0 } policy)

@@ -22,13 +22,15 @@ internal static class ImportPrometheusVerb
         Option<Uri?> to = ServerOption.Create("--to", "Server to send to, such as http://127.0.0.1:9201", takesParameters: true);
         var dataDirectory = new Option<string?>("--data-dir") { Description = "Data directory to write to without a server; created if missing" };
         var strict = new Option<bool>("--strict") { Description = "Fail on corrupt data instead of skipping it" };
+        var keepsBounds = new Option<bool>("--keep-bounds") { Description = "Do not spell le and quantile as a scrape does (1.0 for 1)" };
         Option<int> connections = SendOptions.Positive("--connections", 4, "Number of concurrent requests");
         var command = new Command(
             "import-prometheus",
             "Import a Prometheus 2 or 3 data directory.\nReads blocks, WAL and head chunks, including native histograms. Importing is idempotent.\n"
+            + "Leaves out the times for which the destination has collected a series itself.\n"
             + "Exits with 1 if any data was corrupt or rejected.")
         {
-            directory, to, dataDirectory, strict, connections,
+            directory, to, dataDirectory, strict, keepsBounds, connections,
         };
         command.Validators.Add(result =>
         {
@@ -42,25 +44,43 @@ internal static class ImportPrometheusVerb
         {
             var stats = new SendStats();
             int writers = parsed.GetValue(connections);
-            var corruptions = new DamageLog(parsed.GetValue(strict), message => LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message}[/]"));
+            var corruptions = new DamageLog(parsed.GetValue(strict), Warn);
             LoadProgress.Console.WriteLine("Reading the WAL and the head chunks…");
             using PrometheusFolder source = PrometheusFolder.Open(PhysicalFileSystem.Instance, parsed.GetValue(directory)!, corruptions, cancellationToken);
-            await using IMessageTarget target = await ConnectAsync(
+            (IMessageTarget connected, IStoredTimes stored) = await ConnectAsync(
                 parsed.GetValue(to), parsed.GetValue(dataDirectory), parsed.GetValue(unlocked), stats, cancellationToken);
-            var messages = new ImportMessages(source, SamplesPerMessage);
+            await using IMessageTarget target = connected;
+            var series = new PrometheusSeries(source, stored, parsed.GetValue(keepsBounds));
+            var messages = new ImportMessages(SamplesPerMessage);
             await LoadProgress.RunAsync(
                 "Importing",
                 source.BlockSamples,
                 () => stats.Samples,
                 stats,
-                () => new PrometheusImport(messages, target, stats).RunAsync(writers, cancellationToken));
+                () => new PrometheusImport(series, messages, target, stats).RunAsync(writers, cancellationToken));
             Console.WriteLine(Describe(messages.Tally, source.BlockCount, corruptions.Count));
+            ReportChanges(series);
             return stats.PartialRequests == 0 && corruptions.Count == 0 ? 0 : 1;
         });
         return command;
     }
 
-    private static async Task<IMessageTarget> ConnectAsync(
+    private static void Warn(string message) => LoadProgress.Console.MarkupLineInterpolated($"[yellow]{message}[/]");
+
+    private static void ReportChanges(PrometheusSeries series)
+    {
+        if (series.Overlapping > 0)
+        {
+            Console.WriteLine($"{series.Overlapping} samples were left out: the destination already has their series at those times");
+        }
+
+        if (series.Respelled > 0)
+        {
+            Console.WriteLine($"{series.Respelled} series got the le or quantile of a scrape, such as 1.0 for 1");
+        }
+    }
+
+    private static async Task<(IMessageTarget Target, IStoredTimes Stored)> ConnectAsync(
         Uri? server, string? dataDirectory, bool allowsUnlocked, SendStats stats, CancellationToken cancellationToken)
     {
         if (server is null)
@@ -69,10 +89,12 @@ internal static class ImportPrometheusVerb
             ServerOption.RejectTenantForDirectory();
             string directory = LocalDirectory.Parse(dataDirectory!);
             options.Storage = DirectorySettings.Apply(options.Storage, directory);
-            return new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(directory, options, cancellationToken), stats);
+            var target = new DirectoryMessageTarget(await TimeSeriesDatabase.OpenAsync(directory, options, cancellationToken), stats);
+            return (target, target);
         }
 
-        return new HttpMessageTarget(ServerConnection.Open(server, SendOptions.WriteTimeout), server, stats);
+        HttpClient client = ServerConnection.Open(server, SendOptions.WriteTimeout);
+        return (new HttpMessageTarget(client, server, stats), new ServerStoredTimes(client, new WriteAddress(server), Warn));
     }
 
     private static string Describe(ImportTally stats, int blocks, long corruptions) => string.Create(

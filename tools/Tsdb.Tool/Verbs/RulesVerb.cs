@@ -27,6 +27,23 @@ internal static class RulesVerb
     public static void WriteError(ParseResult parsed, string text) =>
         Array.ForEach(text.Split('\n'), line => parsed.InvocationConfiguration.Error.WriteLine(VisibleText.Of(line)));
 
+    /// <summary>Warns of the bounds that rules spell otherwise than a scrape does.</summary>
+    /// <param name="parsed">Receives the warnings.</param>
+    /// <param name="groups">The rules.</param>
+    /// <param name="mayBeScraped">Returns false for a bound whose series are known to keep their spelling.</param>
+    public static void WarnOfBounds(ParseResult parsed, IReadOnlyList<RuleGroup> groups, Func<NamedBound, bool> mayBeScraped)
+    {
+        HashSet<(string, string)> setByRules = [.. groups.SelectMany(one => one.Rules).SelectMany(rule => rule.Labels).Select(one => (one.Name, one.Text))];
+        IEnumerable<string> warnings =
+            from one in groups
+            from rule in one.Rules
+            from bound in rule.Inputs.Bounds
+            where bound.MissedScraped is not null && !setByRules.Contains((bound.Matcher.Name, bound.Text)) && mayBeScraped(bound)
+            select $"warning: {one.File}: {rule.Name}: {bound.Matcher} misses scraped series, which have {bound.Matcher.Name}=\"{bound.MissedScraped}\". "
+                + "Series from remote write or OTLP keep their sender's spelling.";
+        warnings.Distinct().ToList().ForEach(warning => WriteError(parsed, warning));
+    }
+
     private static Command CreateCheck()
     {
         Argument<string[]> files = Files("Rule files");
@@ -39,7 +56,9 @@ internal static class RulesVerb
     {
         try
         {
-            Rule[] rules = [.. Reader(parsed).ReadRules(path).SelectMany(group => group.Rules)];
+            IReadOnlyList<RuleGroup> groups = Reader(parsed).ReadRules(path);
+            WarnOfBounds(parsed, groups, _ => true);
+            Rule[] rules = [.. groups.SelectMany(group => group.Rules)];
             foreach (IGrouping<string, Rule> same in rules.GroupBy(rule => rule.Identity).Where(same => same.Count() > 1))
             {
                 WriteError(parsed, $"warning: {path}: {same.Count()} rules have the name {same.First().Name} and the same labels");

@@ -9,6 +9,7 @@ using Tsdb.Monitoring.Relabeling;
 using Tsdb.Monitoring.Scraping;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
+using Tsdb.Rules.Files;
 using Tsdb.Storage.Files;
 using static Tsdb.Tool.Verbs.RulesVerb;
 
@@ -34,6 +35,7 @@ internal static class ScrapeVerb
                 return 1;
             }
 
+            WarnOfBounds(parsed, config.RuleGroups, bound => config.Jobs.Any(job => MayScrape(job, bound)));
             string[] errors = parsed.GetValue(syntaxOnly) ? [] : CheckFiles(config, parsed);
             Array.ForEach(errors, error => WriteError(parsed, error));
             if (errors.Length == 0)
@@ -53,6 +55,15 @@ internal static class ScrapeVerb
         .. config.CredentialFiles.Where(path => !File.Exists(path)).Select(path => $"{path} does not exist"),
         .. TargetCheck.FindErrors(config, PhysicalFileSystem.Instance, warning => WriteError(parsed, $"warning: {warning}")),
     ];
+
+    // A job is not the source if the selector excludes its name. One that relabels the bound may restore the exporter's spelling.
+    private static bool MayScrape(ScrapeConfig job, NamedBound bound)
+    {
+        bool mayRename = job.HonorsLabels || job.TargetRelabeler.Sets("job") || job.MetricRelabeler.Sets("job");
+        byte[] name = System.Text.Encoding.UTF8.GetBytes(job.Name);
+        bool isSelected = mayRename || bound.Selector.Matchers.Where(matcher => matcher.Name == "job").All(matcher => matcher.Matches(name));
+        return isSelected && !job.MetricRelabeler.Sets(bound.Matcher.Name);
+    }
 
     private static Command CreateTargets()
     {
