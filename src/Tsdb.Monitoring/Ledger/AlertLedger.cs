@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Notifying;
+using Tsdb.Monitoring.Silences;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Rules;
 using Tsdb.Rules.Evaluation;
@@ -17,7 +18,8 @@ namespace Tsdb.Monitoring.Ledger;
 /// <summary>Records the alerts of a tenant before they are announced, and sees to it that the webhooks get an end for each. Thread-safe.</summary>
 /// <remarks>
 /// After an outage of any length, the rules adopt the recorded alerts, and resolve them as usual. The ledger itself ends only those that no rule has any
-/// longer. Without a webhook it records only the alerts that keep themselves firing, which an outage would otherwise end.
+/// longer. Without a webhook it records only the alerts that keep themselves firing, which an outage would otherwise end. It also passes the firing
+/// alerts to the webhooks again when a silence starts or ends, since their rules resend them only after a delay.
 /// </remarks>
 internal sealed class AlertLedger(MonitoringServices services, Notifier notifier, LedgerOptions options) : IAlertSink
 {
@@ -67,12 +69,17 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
     {
         if ((_webhooks.Length > 0 || KeepsItselfFiring(alerts[0].Labels[AlertSeries.NameLabel])) && Record(alerts) is { } state)
         {
-            await state.SaveAsync(StateKind.AnnouncedAlert, cancellationToken).AsTask().WaitAsync(MaxSaveWait, services.Time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await SaveAsync(state, cancellationToken).ConfigureAwait(false);
         }
 
         await _sink.SendAsync(alerts, cancellationToken).ConfigureAwait(false);
     }
+
+    private async Task SaveAsync(StateLog state, CancellationToken cancellationToken) =>
+        await state.SaveAsync(StateKind.AnnouncedAlert, cancellationToken).AsTask().WaitAsync(MaxSaveWait, services.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private ActiveSilences SilencesAt(DateTimeOffset now) => (options.Silences?.Of(options.TenantName ?? "") ?? SilenceSet.Empty).ActiveAt(now);
 
     private IEnumerable<Rule> RulesNamed(string name) =>
         _scheduler!.SnapshotAll().SelectMany(group => group.Group.Rules).Where(rule => rule.IsAlerting && rule.Name == name);
@@ -106,7 +113,13 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
             }
         }
 
-        Array.ForEach(_webhooks, webhook => webhook.Assume(_entries.Values.Select(entry => entry.Sent), replacedTenant: options.TenantName ?? ""));
+        ILookup<bool, QueuedAlert> byWithheld = _entries.Values.ToLookup(entry => entry.IsWithheld, entry => entry.Sent);
+        foreach (WebhookSender webhook in _webhooks)
+        {
+            webhook.Assume(byWithheld[false], replacedTenant: options.TenantName ?? "");
+            webhook.AssumeMuted(byWithheld[true]);
+        }
+
         return state;
     }
 
@@ -121,6 +134,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
             }
 
             List<LedgerEntry> changed = [];
+            ActiveSilences silences = SilencesAt(services.Time.GetUtcNow());
             foreach (AlertNotification alert in alerts)
             {
                 if (notifier.Address(Own(alert)) is not { } sent)
@@ -131,16 +145,45 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
                 LedgerEntry? known = _entries.GetValueOrDefault(sent.Alert.Labels);
                 if (alert.IsResolved ? known is { IsResolved: false, IsForeign: false } : !IsSame(known, alert))
                 {
-                    changed.Add(_entries[sent.Alert.Labels] = new LedgerEntry(alert.Labels, sent));
+                    var entry = new LedgerEntry(alert.Labels, sent) { IsWithheld = known?.IsWithheld == true };
+                    Compare(entry, silences);
+                    changed.Add(_entries[sent.Alert.Labels] = entry);
                 }
                 else if (known is { IsResolved: false, IsForeign: false })
                 {
                     (known.Sent, known.MissingSince) = (sent, null);
+                    if (Compare(known, silences))
+                    {
+                        changed.Add(known);
+                    }
                 }
             }
 
             return changed.Count > 0 && TryStore(state, changed, []) ? state : null;
         }
+    }
+
+    // Decides whether a firing alert is withheld, and returns true if that changes its record. An ended one stays as it was.
+    private bool Compare(LedgerEntry entry, ActiveSilences silences)
+    {
+        if (entry.IsResolved || _webhooks.Length == 0)
+        {
+            return false;
+        }
+
+        if (entry.ComparedWith != silences)
+        {
+            (entry.ComparedWith, entry.IsSilenced) = (silences, silences.Mutes(entry.Sent.Alert.Labels));
+        }
+
+        bool isWithheld = entry.IsSilenced && !Array.Exists(_webhooks, webhook => webhook.IsOpen(entry.Sent.Alert.Labels));
+        if (isWithheld == entry.IsWithheld)
+        {
+            return false;
+        }
+
+        (entry.IsWithheld, entry.IsStored) = (isWithheld, false);
+        return true;
     }
 
     private static bool IsSame(LedgerEntry? known, AlertNotification firing) =>
@@ -161,14 +204,18 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
 
         bool knowsAllRules = options.KnowsAllRules();
         RuleSurvey survey = await RuleSurvey.TakeAsync(_scheduler!, names, cancellationToken).ConfigureAwait(false);
+        StateLog? state;
+        LedgerEntry[] compared;
         lock (_gate)
         {
-            if (Open() is not { } state || !options.IsResponsible())
+            state = Open();
+            if (state is null || !options.IsResponsible())
             {
                 return;
             }
 
             DateTimeOffset now = services.Time.GetUtcNow();
+            compared = CompareFiring(survey, SilencesAt(now));
             AddForeign(survey, now);
             foreach (LedgerEntry entry in _entries.Values.Where(entry => !entry.IsResolved && names.Contains(entry.Labels[AlertSeries.NameLabel])))
             {
@@ -180,6 +227,32 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
             Array.ForEach(_webhooks, webhook => webhook.Add([.. resolved.Select(entry => entry.Sent)]));
             LedgerEntry[] delivered = Array.FindAll(resolved, entry => !_webhooks.Any(webhook => webhook.IsOwed(entry.Sent.Alert.Labels)));
             TryStore(state, [.. _entries.Values.Where(entry => !entry.IsStored).Except(delivered)], delivered);
+        }
+
+        if (compared.Length > 0)
+        {
+            await SaveAsync(state, cancellationToken).ConfigureAwait(false); // an alert must not be announced while its record says that it was withheld
+            Resend(compared);
+        }
+    }
+
+    // Returns the alerts that fire here, and that the webhooks last got under other silences.
+    private LedgerEntry[] CompareFiring(RuleSurvey survey, ActiveSilences silences)
+    {
+        LedgerEntry[] firing =
+            [.. _entries.Values.Where(entry => entry is { ComparedWith: not null, IsResolved: false } && survey.FiringHere.ContainsKey(entry.Labels))];
+        LedgerEntry[] outdated = Array.FindAll(firing, entry => entry.ComparedWith != silences);
+        Array.ForEach(firing, entry => Compare(entry, silences));
+        return outdated;
+    }
+
+    // Under the lock, so that none follows its own end.
+    private void Resend(LedgerEntry[] entries)
+    {
+        lock (_gate)
+        {
+            QueuedAlert[] firing = [.. entries.Where(entry => _entries.GetValueOrDefault(entry.Sent.Alert.Labels) == entry).Select(entry => entry.Sent)];
+            Array.ForEach(_webhooks, webhook => webhook.Add(firing));
         }
     }
 
@@ -195,7 +268,12 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
         foreach (LabelSet labels in survey.FiringElsewhere.Except(survey.FiringHere.Keys))
         {
             var alert = new AlertNotification(labels, ReadOnlyDictionary<string, string>.Empty, now, now, IsResolved: false, GeneratorUrl: "");
-            if (notifier.Address(Own(alert)) is { } sent && _entries.TryAdd(sent.Alert.Labels, new LedgerEntry(labels, sent) { IsForeign = true }))
+            if (notifier.Address(Own(alert)) is not { } sent || SilencesAt(now).Mutes(sent.Alert.Labels))
+            {
+                continue;
+            }
+
+            if (_entries.TryAdd(sent.Alert.Labels, new LedgerEntry(labels, sent) { IsForeign = true }))
             {
                 added.Add(sent);
             }

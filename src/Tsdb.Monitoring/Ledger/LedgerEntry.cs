@@ -1,9 +1,10 @@
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Notifying;
+using Tsdb.Monitoring.Silences;
 
 namespace Tsdb.Monitoring.Ledger;
 
-/// <summary>An alert that was announced, and whose end has not been delivered. Guarded by its ledger.</summary>
+/// <summary>An alert that was announced or is silenced, and whose end has not been delivered. Guarded by its ledger.</summary>
 /// <param name="labels">Its labels as its rule produces them.</param>
 /// <param name="sent">Its last notification, as the receivers get it.</param>
 internal sealed class LedgerEntry(LabelSet labels, QueuedAlert sent)
@@ -16,6 +17,15 @@ internal sealed class LedgerEntry(LabelSet labels, QueuedAlert sent)
 
     /// <summary>True if another node has announced it. It only keeps its group open here, and no rule adopts it.</summary>
     public bool IsForeign { get; init; }
+
+    /// <summary>True if a silence has kept it from every webhook, so that it needs no end.</summary>
+    public bool IsWithheld { get; set; }
+
+    /// <summary>The silences with which it was last compared; null until a rule of this node sends it.</summary>
+    public ActiveSilences? ComparedWith { get; set; }
+
+    /// <summary>True if one of those mutes it.</summary>
+    public bool IsSilenced { get; set; }
 
     /// <summary>True if its record has its start and its end.</summary>
     public bool IsStored { get; set; }

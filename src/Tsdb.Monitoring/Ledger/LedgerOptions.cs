@@ -1,4 +1,5 @@
 using Tsdb.Model.Placement;
+using Tsdb.Monitoring.Silences;
 using Tsdb.Storage.State;
 
 namespace Tsdb.Monitoring.Ledger;
@@ -10,6 +11,9 @@ internal sealed record LedgerOptions(string? TenantName, TenantId Tenant)
 {
     /// <summary>Returns the state of this node's shard group; null unless the node is its primary.</summary>
     public required Func<StateLog?> State { get; init; }
+
+    /// <summary>The silences that mute the webhooks; null if there are none.</summary>
+    public ISilences? Silences { get; init; }
 
     /// <summary>Returns false once another node may be sending the alerts instead.</summary>
     public Func<bool> IsResponsible { get; init; } = () => true;

@@ -15,7 +15,10 @@ namespace Tsdb.Monitoring.Ledger;
 /// <summary>Encodes an announced alert as a state record: docs/formats/state-records.md#announced-alerts.</summary>
 internal static class LedgerRecords
 {
-    public const int FormatVersion = 1;
+    public const int FormatVersion = 2;
+
+    // Version 2 means that the alert was withheld. All others have version 1, so that a node of 0.6.0 delivers their ends.
+    private const int AnnouncedVersion = 1;
 
     // The state is in memory, and a template can produce a megabyte.
     private const int MaxAnnotations = 16;
@@ -35,7 +38,7 @@ internal static class LedgerRecords
         AlertNotification alert = entry.Sent.Alert;
         var json = new JsonObject
         {
-            ["version"] = FormatVersion,
+            ["version"] = entry.IsWithheld ? FormatVersion : AnnouncedVersion,
             ["labels"] = JsonOf(LabelMaps.Of(entry.Labels)),
             ["sentLabels"] = JsonOf(LabelMaps.Of(alert.Labels)),
             ["groupLabels"] = JsonOf(LabelMaps.Of(entry.Sent.GroupLabels)),
@@ -56,9 +59,10 @@ internal static class LedgerRecords
     public static LedgerEntry Decode(StateRecord record, Func<AlertNotification, QueuedAlert> address)
     {
         var json = JsonElement.Parse(record.Value);
-        if (json.GetProperty("version").GetInt32() is not FormatVersion and int version)
+        int version = json.GetProperty("version").GetInt32();
+        if (version is not (AnnouncedVersion or FormatVersion))
         {
-            throw new FormatException($"it has version {version}, and this release reads version {FormatVersion}");
+            throw new FormatException($"it has version {version}, and this release reads up to version {FormatVersion}");
         }
 
         DateTimeOffset startsAt = TimeOf("startsAt")!.Value;
@@ -67,6 +71,7 @@ internal static class LedgerRecords
         return new LedgerEntry(LabelsOf("labels"), address(alert) with { GroupLabels = LabelsOf("groupLabels") })
         {
             IsStored = true,
+            IsWithheld = version == FormatVersion,
             IsForeign = json.GetProperty("foreign").GetBoolean(),
         };
 

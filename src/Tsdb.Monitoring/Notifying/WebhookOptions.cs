@@ -1,3 +1,4 @@
+using Tsdb.Monitoring.Silences;
 using Tsdb.Monitoring.Webhooks;
 
 namespace Tsdb.Monitoring.Notifying;
@@ -12,6 +13,12 @@ namespace Tsdb.Monitoring.Notifying;
 internal sealed record WebhookOptions(
     string Name, WebhookConfig Config, IReadOnlyList<string> Tenants, TimeSpan GroupWait, TimeSpan RepeatInterval, Func<string> ExternalUrl)
 {
+    /// <summary>The time between the messages of a group, until all its alerts have ended.</summary>
+    public TimeSpan GroupInterval { get; init; }
+
+    /// <summary>The silences that mute it; null if there are none.</summary>
+    public ISilences? Silences { get; init; }
+
     /// <summary>The limit for a request, and for the last messages at a shutdown.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -1,12 +1,15 @@
+using System.Runtime.InteropServices;
 using Tsdb.Model.Labels;
-using Tsdb.Monitoring.Webhooks;
 using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Notifying;
 
 /// <summary>Picks the changes and reminders out of the alerts that rules resend, and keeps them in order until they are delivered. Not thread-safe.</summary>
-/// <remarks>Unlike in an <see cref="AlertQueue"/>, whose limits it has, no state replaces another. An alert that is no longer resent is not resolved.</remarks>
-internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config)
+/// <remarks>
+/// It has the limits of an <see cref="AlertQueue"/>, but a state replaces another only while that waits for the interval of its group. An alert that is no
+/// longer resent is not resolved. Of a silenced alert it passes only the end, and only if the receiver has heard that it fires.
+/// </remarks>
+internal sealed class WebhookQueue(WebhookOptions options)
 {
     // Each change of a larger group would otherwise send all of it again.
     private const int MaxListedGroup = 100;
@@ -14,8 +17,11 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(20); // longer than rules resend a resolution
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<LabelSet, History> _known = [];
-    private readonly List<(QueuedAlert Queued, long Number)> _queue = [];
+    private readonly Dictionary<LabelSet, AlertHistory> _known = [];
+    private readonly Dictionary<LabelSet, WebhookGroup> _groups = [];
+    private readonly Dictionary<AlertHistory, Entry> _newest = []; // of each alert in the queue
+    private readonly List<Entry> _queue = [];
+    private TimeSpan _interval = options.GroupInterval;
     private long _length;
     private DateTimeOffset _sweptAt;
 
@@ -27,11 +33,21 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
     /// <summary>The earliest end of a queued alert that is resolved; null if there is none.</summary>
     public DateTimeOffset? OldestResolution => _queue.Min(entry => entry.Queued.Alert.IsResolved ? entry.Queued.Alert.EndsAt : (DateTimeOffset?)null);
 
-    /// <summary>Returns true if one of the first entries that were ever queued is left.</summary>
-    public bool HasAnyOfFirst(long count) => _queue is [var oldest, ..] && oldest.Number < count;
+    /// <summary>Returns true if one of the first entries that were ever queued is due.</summary>
+    public bool HasAnyOfFirst(long count, DateTimeOffset now) => _queue.Find(entry => IsDue(entry, now))?.Number < count;
+
+    /// <summary>Returns the time until an entry is due: zero if one is, and null if there is none.</summary>
+    public TimeSpan? NextWait(DateTimeOffset now) =>
+        _queue.Exists(entry => IsDue(entry, now)) ? TimeSpan.Zero : _queue.Min(entry => (TimeSpan?)WaitOf(entry, now));
+
+    /// <summary>Makes every entry due, for a shutdown.</summary>
+    public void EndIntervals() => _interval = TimeSpan.Zero;
 
     /// <summary>Returns true while the receiver has yet to get the end of an alert.</summary>
     public bool IsOwed(LabelSet alert) => _known.GetValueOrDefault(alert)?.IsPending == true;
+
+    /// <summary>Returns true if the receiver last heard that an alert fires.</summary>
+    public bool IsOpen(LabelSet alert) => _known.GetValueOrDefault(alert)?.IsOpen == true;
 
     /// <summary>Returns the different <see cref="QueuedAlert.IsResponsible"/> of the entries.</summary>
     public Func<bool>?[] Senders() => [.. _queue.Select(entry => entry.Queued.IsResponsible).Distinct()];
@@ -43,12 +59,15 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
         foreach (QueuedAlert queued in alerts)
         {
             AlertNotification alert = queued.Alert;
-            History known = HistoryOf(queued);
-            if (IsNews(alert, known, now))
+            AlertHistory known = HistoryOf(queued);
+            bool isMuted = alert.IsResolved ? !known.NeedsEnd && (known.IsMuted || IsSilenced(queued, now)) : IsSilenced(queued, now);
+            if (isMuted)
             {
-                known.Record(queued, now);
-                _queue.Add((queued, Added++));
-                _length += queued.Length;
+                (known.IsMuted, known.Last) = (true, queued);
+            }
+            else if (IsNews(alert, known, now))
+            {
+                Enqueue(queued, known, now);
             }
 
             known.Last = alert.IsResolved == known.Last.Alert.IsResolved ? queued : known.Last;
@@ -58,7 +77,7 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
         int dropped = 0;
         while (Count - dropped > AlertQueue.Capacity || (_length > AlertQueue.MaxLength && Count - dropped > 1))
         {
-            Release(_queue[dropped++].Queued, isSent: false);
+            Release(_queue[dropped++], isSettled: false);
         }
 
         _queue.RemoveRange(0, dropped);
@@ -70,48 +89,50 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
     /// <param name="replacedTenant">A tenant whose other alerts are forgotten, because another primary may have ended them.</param>
     public void Assume(IEnumerable<QueuedAlert> alerts, string? replacedTenant)
     {
-        foreach ((LabelSet labels, History known) in _known)
-        {
-            if (known is { Queued: 0, Last.IsResponsible: not null } && known.Last.Tenant == replacedTenant)
-            {
-                _known.Remove(labels);
-            }
-        }
-
+        Forget(known => known is { Queued: 0, Last.IsResponsible: not null } && known.Last.Tenant == replacedTenant);
         foreach (QueuedAlert alert in alerts)
         {
-            History known = HistoryOf(alert);
+            AlertHistory known = HistoryOf(alert);
             (known.IsOpen, known.IsAccepted) = (true, false); // so that its last notification here is not listed
         }
     }
 
-    /// <summary>Returns the oldest entry with the others of its group, but only the first of each alert; null if there is none. They stay queued.</summary>
+    /// <summary>Takes note of alerts that an earlier process has not announced because of a silence, so that their ends are not announced either.</summary>
+    public void AssumeMuted(IEnumerable<QueuedAlert> alerts, DateTimeOffset now)
+    {
+        foreach (AlertHistory known in alerts.Select(HistoryOf))
+        {
+            (known.IsMuted, known.StaleAt) = (true, now + Retention);
+        }
+    }
+
+    /// <summary>Returns the oldest due entry with the others of its group, but only the first of each alert; null if there is none. They stay queued.</summary>
     public WebhookBatch? Peek(int maxCount, bool listsUnchanged, DateTimeOffset now)
     {
-        if (_queue is not [({ } first, _), ..])
+        Entry[] changes = SelectDue(maxCount, now);
+        if (Array.Exists(changes, entry => !IsOwedEnd(entry) && IsSilenced(entry.Queued, now)))
+        {
+            RemoveSilenced(now);
+            changes = SelectDue(maxCount, now);
+        }
+
+        if (changes is not [var first, ..])
         {
             return null;
         }
 
-        if (config.IsPerAlert)
+        Array.ForEach(changes, entry => entry.History.Group.BeginTurn(Added, _interval, now));
+        QueuedAlert[] alerts = Array.ConvertAll(changes, entry => entry.Queued);
+        if (options.Config.IsPerAlert || !options.Config.HasGroups)
         {
-            return new WebhookBatch(first.Alert.Labels, [first], Unlisted: 0);
+            return new WebhookBatch(options.Config.IsPerAlert ? first.Queued.Alert.Labels : LabelSet.Empty, alerts, Unlisted: 0);
         }
 
-        LabelSet group = config.HasGroups ? first.GroupLabels : LabelSet.Empty;
-        IEnumerable<QueuedAlert> entries = _queue.Select(entry => entry.Queued).Where(queued => !config.HasGroups || queued.GroupLabels == group);
-        QueuedAlert[] changes = [.. entries.DistinctBy(queued => queued.Alert.Labels).Take(maxCount)];
-        if (!config.HasGroups)
-        {
-            return new WebhookBatch(group, changes, Unlisted: 0);
-        }
-
-        HashSet<LabelSet> listed = [.. changes.Select(queued => queued.Alert.Labels)];
-        History[] others = [.. _known.Values.Where(known => known.Last.GroupLabels == group && known.IsPending && !listed.Contains(known.Last.Alert.Labels))];
+        AlertHistory[] others = [.. first.History.Group.Members.Where(known => known.IsPending).Except(changes.Select(entry => entry.History))];
         QueuedAlert[] unchanged = listsUnchanged && changes.Length + others.Length <= MaxListedGroup
-            ? [.. others.Where(known => known is { Queued: 0, IsAccepted: true } && known.StaleAt >= now).Select(known => known.Last)]
+            ? [.. others.Where(known => IsListed(known, now)).Select(known => known.Last)]
             : [];
-        return new WebhookBatch(group, [.. changes, .. unchanged], others.Length - unchanged.Length);
+        return new WebhookBatch(first.Queued.GroupLabels, [.. alerts, .. unchanged], others.Length - unchanged.Length);
     }
 
     /// <summary>Removes the first entries of a batch, which the receiver has accepted or finally rejected.</summary>
@@ -120,39 +141,114 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
         var sent = new HashSet<QueuedAlert>(batch.Alerts[..count], ReferenceEqualityComparer.Instance);
         foreach (QueuedAlert queued in sent)
         {
-            History known = HistoryOf(queued);
+            AlertHistory known = HistoryOf(queued);
             (known.IsOpen, known.IsAccepted, known.RemindedAt) = (!queued.Alert.IsResolved, isAccepted, now);
         }
 
-        Remove(sent.Contains, isSent: true);
+        Remove(entry => sent.Contains(entry.Queued), isSettled: true);
     }
 
     /// <summary>Removes entries unsent. Their alerts are news when a rule sends them again.</summary>
-    public void Discard(Predicate<QueuedAlert> match) => Remove(match, isSent: false);
+    public void Discard(Predicate<QueuedAlert> match) => Remove(entry => match(entry.Queued), isSettled: false);
 
-    private History HistoryOf(QueuedAlert queued) => _known.GetValueOrDefault(queued.Alert.Labels) ?? (_known[queued.Alert.Labels] = new History(queued));
+    private static bool IsOwedEnd(Entry entry) => entry.Queued.Alert.IsResolved && entry.History.IsOpen;
 
-    private void Remove(Predicate<QueuedAlert> match, bool isSent)
+    private TimeSpan WaitOf(Entry entry, DateTimeOffset now) => entry.History.Group.WaitOf(entry.Number, _interval, now);
+
+    private bool IsDue(Entry entry, DateTimeOffset now) => WaitOf(entry, now) <= TimeSpan.Zero;
+
+    private bool IsSilenced(QueuedAlert queued, DateTimeOffset now) => options.Silences?.Of(queued.Tenant).ActiveAt(now).Mutes(queued.Alert.Labels) == true;
+
+    private bool IsListed(AlertHistory known, DateTimeOffset now) =>
+        known is { Queued: 0, IsAccepted: true } && known.StaleAt >= now && !IsSilenced(known.Last, now);
+
+    private AlertHistory HistoryOf(QueuedAlert queued)
     {
-        _queue.FindAll(entry => match(entry.Queued)).ForEach(entry => Release(entry.Queued, isSent));
-        _queue.RemoveAll(entry => match(entry.Queued));
+        if (!_known.TryGetValue(queued.Alert.Labels, out AlertHistory? known))
+        {
+            LabelSet key = options.Config.IsPerAlert ? queued.Alert.Labels : queued.GroupLabels;
+            WebhookGroup group = CollectionsMarshal.GetValueRefOrAddDefault(_groups, key, out _) ??= new WebhookGroup();
+            group.Members.Add(_known[queued.Alert.Labels] = known = new AlertHistory(queued, group));
+        }
+
+        return known;
     }
 
-    private bool IsNews(AlertNotification alert, History known, DateTimeOffset now)
+    private bool IsNews(AlertNotification alert, AlertHistory known, DateTimeOffset now)
     {
         bool hasChanged = alert.IsResolved == known.IsFiring || alert.StartsAt > known.StartsAt;
         return alert.IsResolved
             ? alert.EndsAt != known.ResolvedAt && (hasChanged || known is { IsOpen: true, IsFiring: false, Queued: 0 })
-            : hasChanged || (known.Queued == 0 && (now - known.RemindedAt).Duration() >= repeatInterval);
+            : hasChanged || known.IsMuted || (known.Queued == 0 && (now - known.RemindedAt).Duration() >= options.RepeatInterval);
     }
 
-    private void Release(QueuedAlert queued, bool isSent)
+    // An alert that flaps during the interval is reported once, with its last state.
+    private void Enqueue(QueuedAlert queued, AlertHistory known, DateTimeOffset now)
     {
-        _length -= queued.Length;
-        History known = _known[queued.Alert.Labels];
-        if (--known.Queued == 0 && !isSent)
+        known.Record(queued, now);
+        _length += queued.Length;
+        if (_newest.TryGetValue(known, out Entry? waiting) && !IsDue(waiting, now))
         {
-            _known[queued.Alert.Labels] = new History(queued) { IsOpen = known.IsOpen };
+            _length -= waiting.Queued.Length;
+            waiting.Queued = queued;
+            return;
+        }
+
+        known.Queued++;
+        _queue.Add(_newest[known] = new Entry(known, Added++) { Queued = queued });
+    }
+
+    private Entry[] SelectDue(int maxCount, DateTimeOffset now)
+    {
+        IEnumerable<Entry> due = _queue.Where(entry => IsDue(entry, now));
+        WebhookGroup? group = due.FirstOrDefault()?.History.Group;
+        IEnumerable<Entry> together = due.Where(entry => !options.Config.HasGroups || entry.History.Group == group);
+        return [.. together.DistinctBy(entry => entry.History).Take(options.Config.IsPerAlert ? 1 : maxCount)];
+    }
+
+    // For a silence that began after the entries were queued. No message is under way, so it is certain which alerts the receiver has open.
+    private void RemoveSilenced(DateTimeOffset now)
+    {
+        HashSet<AlertHistory> ending = [];
+        HashSet<Entry> muted = [];
+        foreach (Entry entry in _queue.Where(entry => IsSilenced(entry.Queued, now)))
+        {
+            if (IsOwedEnd(entry) && ending.Add(entry.History))
+            {
+                entry.History.IsFiring = false; // this becomes its last entry
+            }
+            else
+            {
+                entry.History.IsMuted = true;
+                muted.Add(entry);
+            }
+        }
+
+        Remove(muted.Contains, isSettled: true);
+    }
+
+    private void Remove(Predicate<Entry> match, bool isSettled)
+    {
+        List<Entry> removed = _queue.FindAll(match);
+        _queue.RemoveAll(match);
+        removed.ForEach(entry => Release(entry, isSettled));
+        foreach (WebhookGroup group in removed.Select(entry => entry.History.Group).Distinct())
+        {
+            group.CloseIfEnded();
+        }
+    }
+
+    private void Release(Entry entry, bool isSettled)
+    {
+        _length -= entry.Queued.Length;
+        if (_newest.GetValueOrDefault(entry.History) == entry)
+        {
+            _newest.Remove(entry.History);
+        }
+
+        if (--entry.History.Queued == 0 && !isSettled)
+        {
+            entry.History.Reset();
         }
     }
 
@@ -163,47 +259,30 @@ internal sealed class WebhookQueue(TimeSpan repeatInterval, WebhookConfig config
             return;
         }
 
+        // A muted alert stays until its end, which would otherwise be news after the silence.
         _sweptAt = now;
-        foreach ((LabelSet labels, _) in _known.Where(entry => !entry.Value.IsPending && entry.Value.StaleAt < now))
+        Forget(known => known is { IsPending: false } and not { IsMuted: true, Last.Alert.IsResolved: false } && known.StaleAt < now);
+        foreach ((LabelSet labels, _) in _groups.Where(group => group.Value.Members.Count == 0))
         {
-            _known.Remove(labels);
+            _groups.Remove(labels);
         }
     }
 
-    private sealed class History(QueuedAlert first)
+    private void Forget(Predicate<AlertHistory> match)
     {
-        // As a rule last sent it.
-        public QueuedAlert Last { get; set; } = first;
-
-        // By the last entry.
-        public bool IsFiring { get; private set; }
-
-        // By the last message.
-        public bool IsOpen { get; set; }
-
-        public bool IsAccepted { get; set; }
-
-        // True if it keeps its group open.
-        public bool IsPending => IsOpen || Queued > 0;
-
-        // The latest start, because two rules may send one alert in turns.
-        public DateTimeOffset StartsAt { get; private set; }
-
-        public DateTimeOffset ResolvedAt { get; private set; }
-
-        public DateTimeOffset RemindedAt { get; set; }
-
-        public DateTimeOffset StaleAt { get; set; }
-
-        public int Queued { get; set; }
-
-        public void Record(QueuedAlert queued, DateTimeOffset now)
+        foreach ((LabelSet labels, AlertHistory known) in _known.Where(entry => match(entry.Value)))
         {
-            AlertNotification alert = queued.Alert;
-            (Last, IsFiring, RemindedAt) = (queued, !alert.IsResolved, now);
-            StartsAt = alert.StartsAt > StartsAt ? alert.StartsAt : StartsAt;
-            ResolvedAt = alert.IsResolved ? alert.EndsAt : ResolvedAt;
-            Queued++;
+            _known.Remove(labels);
+            known.Group.Members.Remove(known);
         }
+    }
+
+    private sealed class Entry(AlertHistory history, long number)
+    {
+        public AlertHistory History => history;
+
+        public long Number => number;
+
+        public required QueuedAlert Queued { get; set; }
     }
 }

@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Monitoring.Http;
+using Tsdb.Monitoring.Silences;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Monitoring.Webhooks;
 using Tsdb.Storage.Threads;
@@ -23,8 +24,9 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
     private readonly CancellationTokenSource _draining = new();
     private readonly CancellationTokenSource _stopping = new(Timeout.InfiniteTimeSpan, services.Time);
     private readonly Lock _gate = new();
-    private readonly WebhookQueue _queue = new(options.RepeatInterval, options.Config); // guarded by _gate
-    private Task? _loop; // guarded by _gate; null while the queue is empty
+    private readonly WebhookQueue _queue = new(options); // guarded by _gate
+    private Task? _loop; // guarded by _gate; null while no entry is due
+    private ITimer? _timer; // guarded by _gate; starts the loop at the end of a group's interval
     private int _batchCount = MaxBatchCount; // used by the loop
     private volatile string? _error;
     private long _sent;
@@ -52,17 +54,29 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
     /// <inheritdoc cref="WebhookQueue.IsOwed"/>
     public bool IsOwed(LabelSet alert) => Locked(() => _queue.IsOwed(alert));
 
+    /// <inheritdoc cref="WebhookQueue.IsOpen"/>
+    public bool IsOpen(LabelSet alert) => Locked(() => _queue.IsOpen(alert));
+
+    /// <inheritdoc cref="WebhookQueue.AssumeMuted"/>
+    public void AssumeMuted(IEnumerable<QueuedAlert> alerts)
+    {
+        lock (_gate)
+        {
+            _queue.AssumeMuted(alerts.Where(Takes), services.Time.GetUtcNow());
+        }
+    }
+
     /// <inheritdoc cref="WebhookQueue.Assume"/>
     public void Assume(IEnumerable<QueuedAlert> alerts, string? replacedTenant = null)
     {
         lock (_gate)
         {
-            _queue.Assume(alerts, replacedTenant);
+            _queue.Assume(alerts.Where(Takes), replacedTenant);
         }
     }
 
     /// <summary>Returns true if an alert is meant for this webhook.</summary>
-    public bool Takes(QueuedAlert alert) => options.Tenants.Contains(alert.Tenant);
+    public bool Takes(QueuedAlert alert) => options.Tenants.Contains(alert.Tenant) && AlertMatchers.AllMatch(options.Config.Matchers, alert.Alert.Labels);
 
     /// <summary>Queues the news among the alerts that it takes.</summary>
     public void Add(QueuedAlert[] alerts)
@@ -70,7 +84,7 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
         lock (_gate)
         {
             telemetry.Drop(_queue.Add(alerts.Where(Takes), services.Time.GetUtcNow()), Name, "its queue is full");
-            _loop ??= _queue.Count > 0 ? Task.Run(RunAsync) : null;
+            Schedule();
         }
     }
 
@@ -83,7 +97,16 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
     {
         _stopping.CancelAfter(options.Timeout);
         await _draining.CancelAsync().ConfigureAwait(false);
-        await Locked(() => _loop ?? Task.CompletedTask).ConfigureAwait(false);
+        Task? loop;
+        lock (_gate)
+        {
+            _queue.EndIntervals();
+            Schedule();
+            _timer?.Dispose();
+            loop = _loop;
+        }
+
+        await (loop ?? Task.CompletedTask).ConfigureAwait(false);
         telemetry.Drop(Queued, Name, "it could not be reached before the shutdown; rules send their last state again after a start");
         _client.Dispose();
         _draining.Dispose();
@@ -98,13 +121,40 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
         }
     }
 
+    // Starts the loop, now or when an entry is due.
+    private void Schedule()
+    {
+        lock (_gate)
+        {
+            if (_loop is not null || _queue.NextWait(services.Time.GetUtcNow()) is not { } wait)
+            {
+                return;
+            }
+
+            if (wait == TimeSpan.Zero)
+            {
+                _loop = Task.Run(RunAsync);
+                return;
+            }
+
+            _timer ??= services.Time.CreateTimer(_ => Schedule(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _timer.Change(wait, Timeout.InfiniteTimeSpan);
+        }
+    }
+
     // Ends the loop under the lock, so that the next alert starts another.
     private bool Continues()
     {
         lock (_gate)
         {
-            _loop = _queue.Count > 0 ? _loop : null;
-            return _loop is not null;
+            if (_queue.NextWait(services.Time.GetUtcNow()) == TimeSpan.Zero)
+            {
+                return true;
+            }
+
+            _loop = null;
+            Schedule();
+            return false;
         }
     }
 
@@ -118,6 +168,7 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             TimeSpan[] pauses = [options.GroupWait, Retry.After(failures), failure?.RetryAfter ?? TimeSpan.Zero];
             await Task.Delay(pauses.Max(), services.Time, _draining.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             bool isDraining = _draining.IsCancellationRequested;
+            await (options.Silences?.RefreshAsync() ?? Task.CompletedTask).ConfigureAwait(false); // so that a silence holds from its acknowledgment
             if (!DiscardReplaced())
             {
                 continue;
@@ -166,9 +217,11 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
             WebhookBatch? batch = Locked(() => _queue.Peek(_batchCount, listsUnchanged: _batchCount == MaxBatchCount, services.Time.GetUtcNow()));
             failure = batch is null ? null : await SendAsync(batch).ConfigureAwait(false);
         }
-        while (options.Config.HasGroups && failure is null or { IsRejection: true } && DiscardReplaced() && Locked(() => _queue.HasAnyOfFirst(last)));
+        while (options.Config.HasGroups && failure is null or { IsRejection: true } && DiscardReplaced() && HasMore());
 
         return failure;
+
+        bool HasMore() => Locked(() => _queue.HasAnyOfFirst(last, services.Time.GetUtcNow()));
     }
 
     // A rejected message is halved until it is small enough for the receiver, or has only the alert that is to blame. Then its texts are.

@@ -1,4 +1,6 @@
+using Tsdb.Model.Matching;
 using Tsdb.Monitoring.Http;
+using Tsdb.Monitoring.Silences;
 
 namespace Tsdb.Monitoring.Webhooks;
 
@@ -9,6 +11,8 @@ internal sealed class WebhookConfig
     public const string Ntfy = "ntfy";
     public const string Slack = "slack";
 
+    private const string Match = "match=";
+
     public required Uri Url { get; init; }
 
     /// <summary><see cref="Json"/>, <see cref="Ntfy"/> or <see cref="Slack"/>.</summary>
@@ -18,6 +22,9 @@ internal sealed class WebhookConfig
 
     /// <summary>The tenant whose alerts it gets; null for those of the operator.</summary>
     public string? Tenant { get; init; }
+
+    /// <summary>The conditions that an alert must all meet to be sent.</summary>
+    public LabelMatcher[] Matchers { get; init; } = [];
 
     /// <summary>True to send each alert in a message of its own.</summary>
     public bool IsPerAlert { get; init; }
@@ -30,9 +37,14 @@ internal sealed class WebhookConfig
     public static WebhookConfig Parse(string text)
     {
         Dictionary<string, string> options = [];
-        while (text.Split(',', 2) is [string option, string rest] && option.Split('=', 2) is [string key, string value] && key.All(char.IsAsciiLetter))
+        List<LabelMatcher> matchers = [];
+        while (SplitOption(text) is [string option, string rest] && option.Split('=', 2) is [string key, string value] && key.All(char.IsAsciiLetter))
         {
-            if (key is not ("format" or "template" or "tenant" or "group") || value is "" || !options.TryAdd(key, value))
+            if (key == "match")
+            {
+                matchers.AddRange(ParseMatchers(value));
+            }
+            else if (key is not ("format" or "template" or "tenant" or "group") || value is "" || !options.TryAdd(key, value))
             {
                 throw new FormatException("an option is unknown, empty or repeated");
             }
@@ -41,7 +53,8 @@ internal sealed class WebhookConfig
         }
 
         Uri url = HttpUrls.Parse(text) ?? throw new FormatException("it does not end in an http or https URL");
-        if (((string[])[",format=", ",template=", ",tenant=", ",http://", ",https://"]).Any(part => text.Contains(part, StringComparison.Ordinal)))
+        string[] misplaced = [",format=", ",template=", ",tenant=", ",match=", ",http://", ",https://"];
+        if (misplaced.Any(part => text.Contains(part, StringComparison.Ordinal)))
         {
             throw new FormatException("nothing may follow the URL; write a comma in it as %2C");
         }
@@ -58,9 +71,28 @@ internal sealed class WebhookConfig
                 Format = format,
                 TemplatePath = options.GetValueOrDefault("template"),
                 Tenant = options.GetValueOrDefault("tenant"),
+                Matchers = [.. matchers],
                 IsPerAlert = options.GetValueOrDefault("group") == "alert",
             },
         };
+    }
+
+    // A matcher may have commas in its quotes or braces. If those are not closed, the first comma ends it, and it is reported as invalid.
+    private static string[] SplitOption(string text) =>
+        text.StartsWith(Match, StringComparison.Ordinal) && AlertMatchers.EndOf(text, Match.Length) is int end && end < text.Length
+            ? [text[..end], text[(end + 1)..]]
+            : text.Split(',', 2);
+
+    private static LabelMatcher[] ParseMatchers(string text)
+    {
+        try
+        {
+            return AlertMatchers.Parse(text);
+        }
+        catch (FormatException)
+        {
+            throw new FormatException("a matcher or its regular expression is invalid; write it as match=severity=page or match=team=~shop|web");
+        }
     }
 
     private static string FormatOf(Uri url) => url.Host switch

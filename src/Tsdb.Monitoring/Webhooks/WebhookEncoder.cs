@@ -127,13 +127,17 @@ internal sealed class WebhookEncoder(WebhookConfig config, MonitoringServices se
             ["mrkdwn"] = false,
             ["unfurl_links"] = false,
             ["unfurl_media"] = false,
-            ["blocks"] = new JsonArray(
+            ["blocks"] = new JsonArray([
                 Section(new() { ["type"] = "plain_text", ["text"] = text, ["emoji"] = false }),
-                Section(new() { ["type"] = "mrkdwn", ["text"] = $"<{EscapeSlack(LinkOf(message))}|Open>", ["verbatim"] = true })),
+                Link(LinkOf(message), "Open"),
+                .. WebhookText.RunbooksOf(message).Select((url, index) => Link(url, index == 0 ? "Runbook" : $"Runbook {index + 1}"))]),
         };
         return Post(body.ToJsonString(), new("application/json"));
 
         static JsonObject Section(JsonObject content) => new() { ["type"] = "section", ["text"] = content };
+
+        static JsonObject Link(string url, string name) =>
+            Section(new() { ["type"] = "mrkdwn", ["text"] = $"<{EscapeSlack(url)}|{name}>", ["verbatim"] = true });
     }
 
     private HttpRequestMessage Post(string body, MediaTypeHeaderValue type) => new(HttpMethod.Post, config.Url) { Content = new StringContent(body, type) };

@@ -1,4 +1,5 @@
 using Tsdb.Model.Labels;
+using Tsdb.Monitoring.Http;
 using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Webhooks;
@@ -9,6 +10,8 @@ internal static class WebhookText
     private const string NameLabel = "alertname";
     private const int MaxDetailed = 10; // more alerts of one rule are listed only by the labels in which they differ
     private const int MaxTitleBytes = 150;
+    private const int MaxRunbooks = 3;
+    private const int MaxRunbookLength = 500; // fits a text object of Slack, even if every character is escaped
 
     /// <summary>Returns true unless all alerts have recovered.</summary>
     public static bool IsWarning(WebhookMessage message) => message.Alerts.Any(alert => !alert.IsResolved || ReasonOf(alert) is not null);
@@ -18,6 +21,11 @@ internal static class WebhookText
 
     /// <summary>Returns a text that names every alert.</summary>
     public static string BodyOf(WebhookMessage message) => string.Join("\n\n", Split(message).Select(part => string.Join('\n', LinesOf(part).Select(OneLine))));
+
+    /// <summary>Returns the first few web addresses in the annotation <c>runbook_url</c> of the firing alerts.</summary>
+    public static IEnumerable<string> RunbooksOf(WebhookMessage message) => message.Alerts.Where(alert => !alert.IsResolved)
+        .Select(alert => alert.Annotations.GetValueOrDefault("runbook_url")).OfType<string>().Distinct()
+        .Select(text => HttpUrls.Parse(text.Trim())?.AbsoluteUri).OfType<string>().Where(url => url.Length <= MaxRunbookLength).Take(MaxRunbooks);
 
     /// <summary>Replaces line breaks and other control characters, so that a value cannot pass for another alert.</summary>
     public static string OneLine(string text) => string.Concat(text.Select(letter => char.IsControl(letter) || letter is '\u2028' or '\u2029' ? ' ' : letter));
@@ -64,6 +72,11 @@ internal static class WebhookText
         foreach (AlertNotification alert in isBrief ? part.Alerts[1..] : [])
         {
             yield return $"- {string.Join(", ", PairsOf(alert.Labels.Except(common)))}";
+        }
+
+        foreach (string url in RunbooksOf(part))
+        {
+            yield return $"Runbook: {url}";
         }
     }
 

@@ -21,6 +21,8 @@ internal sealed record MonitoringOptions(
 
     public TimeSpan WebhookGroupWait { get; init; }
 
+    public TimeSpan WebhookGroupInterval { get; init; }
+
     public TimeSpan WebhookRepeatInterval { get; init; }
 
     /// <summary>False if the server neither scrapes nor evaluates rules, and so loads none of that code.</summary>
@@ -41,6 +43,8 @@ internal sealed record MonitoringOptions(
         KeepsStartTimes = reader.Get(MonitoringSettings.KeepStartTimes),
         Webhooks = [.. reader.GetAll(MonitoringSettings.WebhookUrl).OfType<string>()],
         WebhookGroupWait = reader.Get(MonitoringSettings.WebhookGroupWait),
+        WebhookGroupInterval = reader.Get(MonitoringSettings.WebhookGroupInterval)
+            ?? (reader.IsSet(MonitoringSettings.WebhookGroupWait) ? TimeSpan.Zero : TimeSpan.FromMinutes(5)),
         WebhookRepeatInterval = reader.Get(MonitoringSettings.WebhookRepeatInterval),
     };
 }

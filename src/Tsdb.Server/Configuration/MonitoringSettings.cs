@@ -79,7 +79,7 @@ internal static class MonitoringSettings
         "Alertmanager:Url", "http://alertmanager:9093, or none", "none", "Alertmanager in addition to those of the configuration file.", isRepeatable: true);
 
     public static Setting<string?> WebhookUrl { get; } = new(
-        "Webhook:Url", "URL", "[format=NAME,][template=FILE,][tenant=NAME,]URL, or none", "none",
+        "Webhook:Url", "URL", "[format=NAME,][template=FILE,][tenant=NAME,][match=MATCHER,]URL, or none", "none",
         "Webhook that is notified of alerts, such as `https://ntfy.sh/TOPIC`. The format is `json`, `ntfy` or `slack`, by default according to the host.")
     {
         Default = null,
@@ -93,7 +93,19 @@ internal static class MonitoringSettings
     };
 
     public static Setting<TimeSpan> WebhookGroupWait { get; } = SettingTypes.Duration(
-        "Webhook:GroupWait", TimeSpan.FromSeconds(5), TimeSpan.Zero, TimeSpan.FromHours(1), "How long alerts gather before each message to a webhook.");
+        "Webhook:GroupWait", TimeSpan.FromSeconds(1), TimeSpan.Zero, TimeSpan.FromHours(1), "How long alerts gather before each message to a webhook.");
+
+    public static Setting<TimeSpan?> WebhookGroupInterval { get; } = new(
+        "Webhook:GroupInterval", "DURATION", "0s to 1d, or auto", "auto",
+        "Time between the messages of a group. `auto` is 5m, or 0s if `Webhook:GroupWait` is set.")
+    {
+        Default = null,
+        Parse = (string text, out TimeSpan? value) =>
+        {
+            value = text == "auto" ? null : Quantity.ReadDuration(text);
+            return value is null || (value >= TimeSpan.Zero && value <= TimeSpan.FromDays(1));
+        },
+    };
 
     public static Setting<TimeSpan> WebhookRepeatInterval { get; } = SettingTypes.Duration(
         "Webhook:RepeatInterval", TimeSpan.FromHours(4), TimeSpan.FromSeconds(1), TimeSpan.FromDays(365),
@@ -108,7 +120,7 @@ internal static class MonitoringSettings
     [
         Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, AlsoListen, OpenAccess, NativeHistograms, ExtraMetrics, KeepStartTimes,
         MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, WebhookUrl, WebhookGroupWait,
-        WebhookRepeatInterval, ExternalUrl,
+        WebhookGroupInterval, WebhookRepeatInterval, ExternalUrl,
     ];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description, bool isRepeatable = false) =>

@@ -1,6 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Notifying;
+using Tsdb.Monitoring.Silences;
 using Tsdb.Monitoring.Sources;
 using Tsdb.Monitoring.Webhooks;
 using Tsdb.Server.Configuration;
@@ -8,9 +9,11 @@ using Tsdb.Server.Configuration;
 namespace Tsdb.Server.Monitoring;
 
 /// <summary>Runs the <c>alerting</c> section, and the Alertmanagers and webhooks of the settings.</summary>
-internal sealed class AlertingService(MonitoringServices services, ServerOptions options, ExternalUrl externalUrl) : IMonitoringPart
+internal sealed class AlertingService(MonitoringServices services, ServerOptions options, ExternalUrl externalUrl, SilenceService silences) : IMonitoringPart
 {
-    public Notifier Notifier { get; } = new(services, options.Monitoring.Alertmanagers, ReadWebhooks(options.Monitoring, externalUrl));
+    public Notifier Notifier { get; } = new(services, options.Monitoring.Alertmanagers, ReadWebhooks(options.Monitoring, externalUrl, silences));
+
+    public ISilences Silences => silences;
 
     public IReadOnlyList<string> TenantsWithWebhooks { get; } =
         [.. options.Monitoring.Webhooks.Select(WebhookConfig.Parse).SelectMany(config => TenantsOf(config, options.Monitoring)).Distinct()];
@@ -39,14 +42,18 @@ internal sealed class AlertingService(MonitoringServices services, ServerOptions
     private static string[] TenantsOf(WebhookConfig config, MonitoringOptions options) =>
         config.Tenant is { } named ? [named] : [TenantId.DefaultName, options.Tenant];
 
-    private static IEnumerable<WebhookOptions> ReadWebhooks(MonitoringOptions options, ExternalUrl externalUrl)
+    private static IEnumerable<WebhookOptions> ReadWebhooks(MonitoringOptions options, ExternalUrl externalUrl, ISilences silences)
     {
         foreach ((int index, WebhookConfig config) in options.Webhooks.Select(WebhookConfig.Parse).Index())
         {
             string[] tenants = TenantsOf(config, options);
             yield return new WebhookOptions(
                 $"webhook-{index + 1}", config, [.. tenants.Select(tenant => LabelOf(tenant) ?? "")], options.WebhookGroupWait, options.WebhookRepeatInterval,
-                () => externalUrl.Text);
+                () => externalUrl.Text)
+            {
+                GroupInterval = options.WebhookGroupInterval,
+                Silences = silences,
+            };
         }
     }
 }

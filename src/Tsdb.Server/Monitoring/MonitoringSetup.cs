@@ -38,6 +38,7 @@ internal static class MonitoringSetup
         // They start in this order and stop in reverse, so each may use those before it.
         AddPart<ReloadedSettings>(services);
         AddPart<RemoteWriteService>(services);
+        AddPart<SilenceService>(services);
         AddPart<AlertingService>(services);
         AddPart<ScrapeService>(services);
         AddPart<RuleService>(services);

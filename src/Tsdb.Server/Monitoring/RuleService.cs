@@ -118,6 +118,7 @@ internal sealed partial class RuleService(
         {
             State = () => host.IsReady && cluster.EvaluatedShards is not null ? host.Database.Storage.Stored.State : null,
             IsResponsible = () => cluster.IsCurrent && cluster.EvaluatedShards is not null,
+            Silences = alerting.Silences,
             KnowsAllRules = () => !options.Monitoring.HasRulesApi || _hasReadStore,
         });
         var ruleHost = new ServerRuleHost(tenant, databases, assignment, scraping, gate) { AlertsOnPartial = options.Query.Engine.AllowPartialResults };

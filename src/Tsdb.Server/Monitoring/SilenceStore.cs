@@ -44,9 +44,9 @@ internal sealed partial class SilenceStore(HomeState state, TimeProvider time, I
             await RefreshAsync(timeout.Token);
             return null;
         }
-        catch (Exception error) when (error is TsdbException || timeout.IsCancellationRequested)
+        catch (Exception error)
         {
-            return error is TsdbException ? error.Message : "The home group does not respond.";
+            return timeout.IsCancellationRequested ? "The home group does not respond." : error.Message;
         }
     }
 

@@ -116,7 +116,7 @@ public sealed class AlertLedgerTests : IDisposable
     [Test]
     public async Task Record_OfALaterVersion_IsKept()
     {
-        StateRecord later = new(StateKind.AnnouncedAlert, TenantId.Default, [1], [.. """{"version":2}"""u8]) { Shard = null };
+        StateRecord later = new(StateKind.AnnouncedAlert, TenantId.Default, [1], [.. """{"version":3}"""u8]) { Shard = null };
         AlertingNode first = await StartFiringAsync(Plain, _receiver.Url);
         first.State.Write(later);
         InMemoryFileSystem files = await first.StopAsync(isCrash: false);
@@ -124,7 +124,42 @@ public sealed class AlertLedgerTests : IDisposable
         await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
         await UntilClosedAsync(node, value: 3, left: 1);
 
-        Assert.That($"{JsonNode.Parse(node.State.List(StateKind.AnnouncedAlert).Single().Value)!["version"]}", Is.EqualTo("2"));
+        Assert.That($"{JsonNode.Parse(node.State.List(StateKind.AnnouncedAlert).Single().Value)!["version"]}", Is.EqualTo("3"));
+    }
+
+    [Test]
+    public async Task Silenced_RecoversDuringAnOutageThatOutlastsTheSilence_IsNeverMentioned()
+    {
+        AlertingNode first = await AlertingNode.StartAsync(new InMemoryFileSystem(), _time, _receiver.Url);
+        first.Silences.Mute("id=a");
+        await first.LoadAsync(("f", Plain));
+        await first.StepAsync(new KeyValuePair<string, int>("a", 3));
+        string record = System.Text.Encoding.UTF8.GetString(first.State.List(StateKind.AnnouncedAlert).Single().Value!);
+        InMemoryFileSystem files = await first.StopAsync(isCrash: false);
+
+        await using (AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url))
+        {
+            await node.LoadAsync(("f", Plain));
+            await UntilClosedAsync(node, value: 0);
+        }
+
+        Assert.That(record, Is.EqualTo((await File.ReadAllTextAsync(Golden.Replace("-1.json", "-2.json", StringComparison.Ordinal))).TrimEnd()));
+        Assert.That(_receiver.Alerts, Is.Empty);
+    }
+
+    [Test]
+    public async Task Announced_ThenSilencedAndRestarted_GetsItsEnd()
+    {
+        AlertingNode first = await StartFiringAsync(Plain, _receiver.Url);
+        InMemoryFileSystem files = await first.StopAsync(isCrash: false);
+
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
+        node.Silences.Mute("id=a");
+        await node.LoadAsync(("f", Plain));
+        await node.StepAsync(new KeyValuePair<string, int>("a", 3));
+        await UntilClosedAsync(node, value: 0);
+
+        Assert.That(_receiver.Alerts, Is.EqualTo(["Warm a firing", "Warm a resolved"]));
     }
 
     private static Task UntilClosedAsync(AlertingNode node, int value, int left = 0) => Eventually.HoldsAsync(

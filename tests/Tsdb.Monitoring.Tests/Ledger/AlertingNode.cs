@@ -8,6 +8,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Ledger;
 using Tsdb.Monitoring.Notifying;
 using Tsdb.Monitoring.Sources;
+using Tsdb.Monitoring.Tests.Silences;
 using Tsdb.Monitoring.Webhooks;
 using Tsdb.Rules;
 using Tsdb.Rules.Evaluation;
@@ -41,9 +42,14 @@ internal sealed class AlertingNode : IAsyncDisposable
         WebhookOptions[] webhooks = url is null
             ? []
             : [new("hook", WebhookConfig.Parse(url), [""], TimeSpan.Zero, TimeSpan.FromHours(4), () => "http://localhost") { Timeout = TimeSpan.FromDays(7) }];
-        _notifier = new Notifier(services, [], webhooks);
+        _notifier = new Notifier(services, [], webhooks.Select(one => one with { Silences = Silences }));
         _notifier.Apply(AlertingConfig.Read(YamlValue.Parse("{}", "f.yml"), new ConfigSource(files, Path.GetFullPath("/"))), externalLabels);
-        var ledger = new AlertLedger(services, _notifier, new LedgerOptions(null, TenantId.Default) { State = () => State, IsResponsible = () => _isAlive });
+        var ledger = new AlertLedger(services, _notifier, new LedgerOptions(null, TenantId.Default)
+        {
+            State = () => State,
+            IsResponsible = () => _isAlive,
+            Silences = Silences,
+        });
         _scheduler = new RuleScheduler(new RuleEnvironment(new DatabaseRuleHost(database))
         {
             Time = time,
@@ -56,6 +62,8 @@ internal sealed class AlertingNode : IAsyncDisposable
     }
 
     public TimeSeriesDatabase Database { get; }
+
+    public SettableSilences Silences { get; } = new();
 
     public StateLog State => Database.Storage.Stored.State;
 

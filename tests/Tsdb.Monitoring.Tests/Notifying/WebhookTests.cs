@@ -346,6 +346,9 @@ public sealed class WebhookTests : IDisposable
     [TestCase("tenant=a,tenant=b,https://a.example/hunter")]
     [TestCase("https://a.example/hunter,tenant=shop")]
     [TestCase("format=ntfy,https://hunter.example")]
+    [TestCase("match=hunter,https://a.example/")]
+    [TestCase("match=a=~(hunter,https://a.example/")]
+    [TestCase("match={a=hunter,https://a.example/")]
     public void Parse_Invalid_QuotesNothing(string text) =>
         Assert.That(() => WebhookConfig.Parse(text), Throws.TypeOf<FormatException>().With.Message.Not.Contains("hunter"));
 

@@ -74,6 +74,7 @@ public sealed partial class EverySettingTests
         ["Prometheus:Ignore"] = "consul_sd_configs",
         ["Alertmanager:Url"] = "http://alertmanager.example:9093",
         ["Webhook:Url"] = "https://hooks.example/alerts",
+        ["Webhook:GroupInterval"] = "2m",
         ["Http:ExternalUrl"] = "https://metrics.example",
         ["Query:LogFile"] = "queries.log",
         ["Dashboards:Directory"] = "dashboards",
