@@ -1,3 +1,4 @@
+using Tsdb.Monitoring.Silences;
 using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Notifying;
@@ -5,6 +6,9 @@ namespace Tsdb.Monitoring.Notifying;
 /// <summary>What a <see cref="WebhookQueue"/> knows about one alert. Not thread-safe.</summary>
 internal sealed class AlertHistory(QueuedAlert first, WebhookGroup group)
 {
+    private ActiveSilences? _comparedWith;
+    private bool _isSilenced;
+
     public WebhookGroup Group => group;
 
     /// <summary>The alert as a rule last sent it.</summary>
@@ -14,7 +18,15 @@ internal sealed class AlertHistory(QueuedAlert first, WebhookGroup group)
     public bool IsFiring { get; set; }
 
     /// <summary>True if it fires according to the last message.</summary>
-    public bool IsOpen { get; set; }
+    public bool IsOpen
+    {
+        get;
+        set
+        {
+            field = value;
+            UpdateGroup();
+        }
+    }
 
     public bool IsAccepted { get; set; }
 
@@ -37,7 +49,26 @@ internal sealed class AlertHistory(QueuedAlert first, WebhookGroup group)
     public DateTimeOffset StaleAt { get; set; }
 
     /// <summary>The number of its entries in the queue.</summary>
-    public int Queued { get; set; }
+    public int Queued
+    {
+        get;
+        set
+        {
+            field = value;
+            UpdateGroup();
+        }
+    }
+
+    /// <summary>Returns true if one of some silences mutes it. Its rule resends it often, so the last result is kept.</summary>
+    public bool IsSilencedBy(ActiveSilences silences)
+    {
+        if (_comparedWith != silences)
+        {
+            (_comparedWith, _isSilenced) = (silences, silences.Mutes(Last.Alert.Labels));
+        }
+
+        return _isSilenced;
+    }
 
     /// <summary>Takes note of a state that is queued.</summary>
     public void Record(QueuedAlert queued, DateTimeOffset now)
@@ -51,4 +82,6 @@ internal sealed class AlertHistory(QueuedAlert first, WebhookGroup group)
 
     /// <summary>Forgets the states that were queued, so that the next one is news.</summary>
     public void Reset() => (IsFiring, IsAccepted, StartsAt, ResolvedAt, RemindedAt) = (false, false, default, default, default);
+
+    private void UpdateGroup() => _ = IsPending ? group.Pending.Add(this) : group.Pending.Remove(this);
 }

@@ -7,7 +7,11 @@ internal sealed class WebhookGroup
     private DateTimeOffset? _turnAt; // null before the first message of an incident
     private long _turnEnd; // the number of the first entry after the turn
 
-    public HashSet<AlertHistory> Members { get; } = [];
+    /// <summary>The number of its alerts that the queue knows.</summary>
+    public int Count { get; set; }
+
+    /// <summary>Those that keep it open.</summary>
+    public HashSet<AlertHistory> Pending { get; } = [];
 
     /// <summary>Returns how long the entry with a number must wait; zero or less if it is due. A clock that steps back does not prolong that.</summary>
     public TimeSpan WaitOf(long number, TimeSpan interval, DateTimeOffset now) =>
@@ -23,5 +27,5 @@ internal sealed class WebhookGroup
     }
 
     /// <summary>Lets the next alert be sent at once if all have ended for the receiver, as Alertmanager does.</summary>
-    public void CloseIfEnded() => _turnAt = Members.Any(member => member.IsPending) ? _turnAt : null;
+    public void CloseIfEnded() => _turnAt = Pending.Count > 0 ? _turnAt : null;
 }

@@ -60,7 +60,7 @@ internal sealed class WebhookQueue(WebhookOptions options)
         {
             AlertNotification alert = queued.Alert;
             AlertHistory known = HistoryOf(queued);
-            bool isMuted = alert.IsResolved ? !known.NeedsEnd && (known.IsMuted || IsSilenced(queued, now)) : IsSilenced(queued, now);
+            bool isMuted = alert.IsResolved ? !known.NeedsEnd && (known.IsMuted || IsSilenced(known, now)) : IsSilenced(known, now);
             if (isMuted)
             {
                 (known.IsMuted, known.Last) = (true, queued);
@@ -110,7 +110,7 @@ internal sealed class WebhookQueue(WebhookOptions options)
     public WebhookBatch? Peek(int maxCount, bool listsUnchanged, DateTimeOffset now)
     {
         Entry[] changes = SelectDue(maxCount, now);
-        if (Array.Exists(changes, entry => !IsOwedEnd(entry) && IsSilenced(entry.Queued, now)))
+        if (Array.Exists(changes, entry => !IsOwedEnd(entry) && IsSilenced(entry.History, now)))
         {
             RemoveSilenced(now);
             changes = SelectDue(maxCount, now);
@@ -128,11 +128,11 @@ internal sealed class WebhookQueue(WebhookOptions options)
             return new WebhookBatch(options.Config.IsPerAlert ? first.Queued.Alert.Labels : LabelSet.Empty, alerts, Unlisted: 0);
         }
 
-        AlertHistory[] others = [.. first.History.Group.Members.Where(known => known.IsPending).Except(changes.Select(entry => entry.History))];
-        QueuedAlert[] unchanged = listsUnchanged && changes.Length + others.Length <= MaxListedGroup
-            ? [.. others.Where(known => IsListed(known, now)).Select(known => known.Last)]
+        HashSet<AlertHistory> pending = first.History.Group.Pending; // includes the changes
+        QueuedAlert[] unchanged = listsUnchanged && pending.Count <= MaxListedGroup
+            ? [.. pending.Where(known => IsListed(known, now)).Select(known => known.Last)]
             : [];
-        return new WebhookBatch(first.Queued.GroupLabels, [.. alerts, .. unchanged], others.Length - unchanged.Length);
+        return new WebhookBatch(first.Queued.GroupLabels, [.. alerts, .. unchanged], pending.Count - alerts.Length - unchanged.Length);
     }
 
     /// <summary>Removes the first entries of a batch, which the receiver has accepted or finally rejected.</summary>
@@ -157,10 +157,11 @@ internal sealed class WebhookQueue(WebhookOptions options)
 
     private bool IsDue(Entry entry, DateTimeOffset now) => WaitOf(entry, now) <= TimeSpan.Zero;
 
-    private bool IsSilenced(QueuedAlert queued, DateTimeOffset now) => options.Silences?.Of(queued.Tenant).ActiveAt(now).Mutes(queued.Alert.Labels) == true;
+    private bool IsSilenced(AlertHistory known, DateTimeOffset now) =>
+        options.Silences is { } silences && known.IsSilencedBy(silences.Of(known.Last.Tenant).ActiveAt(now));
 
     private bool IsListed(AlertHistory known, DateTimeOffset now) =>
-        known is { Queued: 0, IsAccepted: true } && known.StaleAt >= now && !IsSilenced(known.Last, now);
+        known is { Queued: 0, IsAccepted: true } && known.StaleAt >= now && !IsSilenced(known, now);
 
     private AlertHistory HistoryOf(QueuedAlert queued)
     {
@@ -168,7 +169,8 @@ internal sealed class WebhookQueue(WebhookOptions options)
         {
             LabelSet key = options.Config.IsPerAlert ? queued.Alert.Labels : queued.GroupLabels;
             WebhookGroup group = CollectionsMarshal.GetValueRefOrAddDefault(_groups, key, out _) ??= new WebhookGroup();
-            group.Members.Add(_known[queued.Alert.Labels] = known = new AlertHistory(queued, group));
+            group.Count++;
+            _known[queued.Alert.Labels] = known = new AlertHistory(queued, group);
         }
 
         return known;
@@ -211,7 +213,7 @@ internal sealed class WebhookQueue(WebhookOptions options)
     {
         HashSet<AlertHistory> ending = [];
         HashSet<Entry> muted = [];
-        foreach (Entry entry in _queue.Where(entry => IsSilenced(entry.Queued, now)))
+        foreach (Entry entry in _queue.Where(entry => IsSilenced(entry.History, now)))
         {
             if (IsOwedEnd(entry) && ending.Add(entry.History))
             {
@@ -262,7 +264,7 @@ internal sealed class WebhookQueue(WebhookOptions options)
         // A muted alert stays until its end, which would otherwise be news after the silence.
         _sweptAt = now;
         Forget(known => known is { IsPending: false } and not { IsMuted: true, Last.Alert.IsResolved: false } && known.StaleAt < now);
-        foreach ((LabelSet labels, _) in _groups.Where(group => group.Value.Members.Count == 0))
+        foreach ((LabelSet labels, _) in _groups.Where(group => group.Value.Count == 0))
         {
             _groups.Remove(labels);
         }
@@ -273,7 +275,8 @@ internal sealed class WebhookQueue(WebhookOptions options)
         foreach ((LabelSet labels, AlertHistory known) in _known.Where(entry => match(entry.Value)))
         {
             _known.Remove(labels);
-            known.Group.Members.Remove(known);
+            known.Group.Pending.Remove(known);
+            known.Group.Count--;
         }
     }
 

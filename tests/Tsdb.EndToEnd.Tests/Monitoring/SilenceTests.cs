@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Clients;
+using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 

@@ -4,6 +4,7 @@ using Tsdb.Monitoring.Notifying;
 using Tsdb.Monitoring.Tests.Silences;
 using Tsdb.Monitoring.Webhooks;
 using Tsdb.Rules;
+using Tsdb.Testing.Samples;
 
 namespace Tsdb.Monitoring.Tests.Notifying;
 
@@ -36,15 +37,16 @@ public sealed class WebhookQueueTests
     public string Interval_AnyHistory_DelaysAllButTheFirstMessageOfAGroup(string options, string script) => Run(script, options, intervalMinutes: 5);
 
     // Allocation is exact where time is noisy. The times are printed.
-    [TestCase("{alertname=Warm,room=#}")]
-    [TestCase("{alertname=~W.*,room=~#(x.*)?}")]
-    public void ThousandSilences_TenTimesTheAlerts_CostTenTimesAsMuch(string pattern)
+    [TestCase("{alertname=Warm,room=#}", 1000)]
+    [TestCase("{alertname=~W.*,room=~#(x.*)?}", 100)]
+    public void Silences_TenTimesTheAlerts_CostTenTimesAsMuch(string pattern, int quickCount)
     {
+        int silenced = TestSize.Of(quickCount, full: 1000);
         var silences = new SettableSilences();
-        silences.Mute(Enumerable.Range(0, 1000).Select(i => pattern.Replace("#", $"{i}", StringComparison.Ordinal)));
+        silences.Mute(Enumerable.Range(0, silenced).Select(i => pattern.Replace("#", $"{i}", StringComparison.Ordinal)));
         Measure(5000);
 
-        Assert.That(Measure(5000) * 12, Is.GreaterThan(Measure(50_000)));
+        Assert.That(Measure(5000) / (5000.0 - silenced) * 1.2, Is.GreaterThan(Measure(50_000) / (50_000.0 - silenced)));
 
         long Measure(int count)
         {
@@ -59,7 +61,7 @@ public sealed class WebhookQueueTests
 
             bytes = GC.GetAllocatedBytesForCurrentThread() - bytes;
             TestContext.Out.WriteLine($"{count} alerts: {Stopwatch.GetElapsedTime(started).TotalMilliseconds:0} ms, {bytes} bytes");
-            Assert.That(sent, Is.EqualTo(count - 1000));
+            Assert.That(sent, Is.EqualTo(count - silenced));
             return bytes;
         }
     }

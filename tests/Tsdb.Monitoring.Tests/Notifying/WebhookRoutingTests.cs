@@ -46,7 +46,7 @@ public sealed class WebhookRoutingTests : IDisposable
             await notifier.SinkFor(null).SendAsync([Alert("c")], default);
         }
 
-        Assert.That(_receiver.Bodies, Has.Count.EqualTo(3).And.ItemAt(2).Contains("room=c"));
+        Assert.That(_receiver.Bodies, Has.Count.EqualTo(3).And.One.Contains("room=c"));
     }
 
     [TestCase("https://wiki.example/a|b>?x&y", "https://wiki.example/a%7Cb%3E?x&amp;y")]

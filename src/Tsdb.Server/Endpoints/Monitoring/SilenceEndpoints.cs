@@ -28,14 +28,17 @@ internal sealed class SilenceEndpoints(IServiceProvider services, TimeProvider t
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
-        Reads(routes.MapGet(All, ListAsync)).Documented(
+        Reads(routes.MapGet(All, Hide(ListAsync))).Documented(
             "Monitoring", "Lists silences", "The active ones, then the pending ones, then those that expired in the last 5 days.",
             new DocumentedParameter(FilterParameter.Name, "A matcher that the silence must have. Repeat it to require several.") { IsRepeatable = true });
-        Reads(routes.MapGet(One, GetAsync)).Documented("Monitoring", "Returns a silence", "Also an expired one, for 5 days.");
-        Changes(routes.MapPost(All, PostAsync))
+        Reads(routes.MapGet(One, Hide(GetAsync))).Documented("Monitoring", "Returns a silence", "Also an expired one, for 5 days.");
+        Changes(routes.MapPost(All, Hide(PostAsync)))
             .Documented("Monitoring", "Creates or changes a silence", "The change is durable and replicated before the response.")
             .WithBody(new DocumentedBody(["application/json"], "The silence."));
-        Changes(routes.MapDelete(One, DeleteAsync)).Documented("Monitoring", "Expires a silence", "The alerts that it has muted are announced.");
+        Changes(routes.MapDelete(One, Hide(DeleteAsync))).Documented("Monitoring", "Expires a silence", "The alerts that it has muted are announced.");
+
+        // Routing reads the attributes of a handler. Those of an async method name its state machine, whose fields would load Tsdb.Monitoring.
+        static RequestDelegate Hide(Func<HttpContext, Task> handler) => context => handler(context);
 
         static IEndpointConventionBuilder Reads(IEndpointConventionBuilder endpoint) =>
             endpoint.WithMetadata(RoutePolicy.TenantRead, AlertmanagerErrorForm.Instance);
