@@ -20,6 +20,7 @@ internal static class OpenApiSetup
 
     private static readonly Dictionary<string, string> PathParts = new()
     {
+        ["silenceID"] = "The ID of the silence.",
         ["id"] = "The ID of a dashboard.",
         ["name"] = "The label name.",
         ["orgID"] = "The ID of the organization.",
