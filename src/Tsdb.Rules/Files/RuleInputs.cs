@@ -16,6 +16,9 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
     /// <summary>True if it reads the series of alerts, so that an alert can keep itself firing.</summary>
     public bool ReadsAlerts => Metrics.Any(IsAlerts);
 
+    /// <summary>True if missing series can give it a result, as with <c>absent(up)</c>, <c>x or vector(0)</c> or <c>a unless b</c>.</summary>
+    public bool ReactsToAbsence { get; private init; }
+
     /// <summary>Its selectors, without ranges and modifiers.</summary>
     public IReadOnlyList<string> Selectors { get; private init; } = [];
 
@@ -39,6 +42,8 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
             LongestOf(nodes), LongestOf(nodes.Except<Expression>(lastOnly, ReferenceEqualityComparer.Instance)), [.. probes.Distinct()])
         {
             Selectors = [.. selectors.Select(one => ExpressionPrinter.Print(new VectorSelector(one.Span, one.Name, one.Matchers))).Distinct()],
+            ReactsToAbsence = selectors is not []
+                && nodes.Any(node => node is Call { Function: "absent" or "absent_over_time" or "vector" } or Binary { Operator: BinaryOperator.Unless }),
             Bounds = NamedBound.AllIn(selectors),
         };
     }

@@ -223,6 +223,9 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         var run = new EvaluationRun(environment, evaluator.Group, evaluator.ExternalLabels, timeMs)
         {
             ResumedMs = _resumedMs,
+
+            // Until the scrapes have resumed, such a rule would take this server's downtime for an outage of the monitored service.
+            Admits = timeMs < _resumedMs ? static (rule, _, _) => Task.FromResult(!rule.Inputs.ReactsToAbsence) : null,
             AllGroups = () => allGroups().Select(other => other.Group),
             IsRestoring = IsRestoring,
         };

@@ -54,6 +54,21 @@ public sealed class CatchUpTests
         Assert.That((Count(rules, "r", 400), Count(rules, "s", 400)), Is.EqualTo((359, 0)));
     }
 
+    [Test]
+    public async Task Start_BeforeTheScrapesHaveResumed_RecordsNoZeroAndRaisesNoAlert()
+    {
+        await using RuleHarness rules = await StartAsync("{record: r, expr: 'max(scraped) or vector(0)'}, {alert: Gone, expr: 'absent(scraped)'}");
+        rules.MayResolveRestored = false;
+        await rules.RestartAsync(12);
+
+        await rules.StepAsync();
+        Assert.That((rules.Query("r"), rules.Alerts.Length), Is.EqualTo(("", 0)));
+
+        rules.MayResolveRestored = true;
+        await rules.StepAsync();
+        Assert.That((rules.Query("r"), rules.Alerts.Length), Is.EqualTo(("r 0", 1)), "the series has not returned");
+    }
+
     private static async Task<RuleHarness> StartAsync(string definitions)
     {
         RuleHarness rules = await RuleHarness.StartAsync(definitions);
