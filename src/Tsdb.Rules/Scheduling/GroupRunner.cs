@@ -29,6 +29,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
     private long _catchUpAtMs = Never;
     private long? _gapFoundMs; // set until a complete evaluation closes the gap
     private long _resumedMs;
+    private long _backlogDueMs; // senders may still be delivering the samples of a downtime before this time
     private int _failedRestores; // in a row
     private string? _lastError; // logged once, although the work is repeated
     private long? _lastSampleMs;
@@ -156,6 +157,9 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         try
         {
             _lastSampleMs = await EvaluationLog.ReadLastAsync(now, cancellationToken).ConfigureAwait(false);
+            _backlogDueMs = evaluator.Group.Rules.Any(rule => rule.Inputs.ReactsToAbsence)
+                ? now.TimeMs + await BacklogDelayAsync(now, cancellationToken).ConfigureAwait(false)
+                : 0;
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
@@ -173,6 +177,13 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         }
 
         return true;
+    }
+
+    // A sender's pause between its retries is at most about as long as the downtime. A new group has had none.
+    private async Task<long> BacklogDelayAsync(EvaluationRun now, CancellationToken cancellationToken)
+    {
+        long? stoppedMs = _lastSampleMs ?? await EvaluationLog.ReadAtOrBeforeAsync(now, cancellationToken).ConfigureAwait(false);
+        return Math.Clamp((now.SampleMs - stoppedMs - now.Group.IntervalMs) ?? 0, 0, (long)environment.CatchUpDelay.TotalMilliseconds);
     }
 
     // A rule that cannot be restored at the moment does not hold up the others.
@@ -224,8 +235,8 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
         {
             ResumedMs = _resumedMs,
 
-            // Until the scrapes have resumed, such a rule would take this server's downtime for an outage of the monitored service.
-            Admits = timeMs < _resumedMs ? static (rule, _, _) => Task.FromResult(!rule.Inputs.ReactsToAbsence) : null,
+            // Until the samples arrive again, such a rule would take this server's downtime for an outage of the monitored service.
+            Admits = timeMs < Math.Max(_resumedMs, _backlogDueMs) ? static (rule, _, _) => Task.FromResult(!rule.Inputs.ReactsToAbsence) : null,
             AllGroups = () => allGroups().Select(other => other.Group),
             IsRestoring = IsRestoring,
         };

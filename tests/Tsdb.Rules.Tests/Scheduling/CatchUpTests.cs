@@ -69,6 +69,19 @@ public sealed class CatchUpTests
         Assert.That((rules.Query("r"), rules.Alerts.Length), Is.EqualTo(("r 0", 1)), "the series has not returned");
     }
 
+    [Test]
+    public async Task Start_BeforeASenderCanHaveDeliveredItsBacklog_RecordsNoZero([Values(12, 90)] int downtime)
+    {
+        await using RuleHarness rules = await StartAsync("{record: r, expr: 'max(m) or vector(0)'}");
+        rules.CatchUpDelay = TimeSpan.FromMinutes(2);
+        await rules.RestartAsync(downtime);
+
+        await rules.StepAsync();
+        await rules.StepAsync(("a", 1));
+
+        Assert.That(rules.Query("r[5m]"), Is.EqualTo("r 1"));
+    }
+
     private static async Task<RuleHarness> StartAsync(string definitions)
     {
         RuleHarness rules = await RuleHarness.StartAsync(definitions);

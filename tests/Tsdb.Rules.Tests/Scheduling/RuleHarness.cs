@@ -36,6 +36,8 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     public bool MayResolveRestored { get; set; } = true;
 
     /// <summary>Takes effect at the next restart, as do the next three.</summary>
+    public TimeSpan CatchUpDelay { get; set; }
+
     public bool ResolvesRemoved { get; set; }
 
     public Func<DateTimeOffset?>? OldestUndelivered { get; set; }
@@ -83,7 +85,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
         {
             Time = _time,
             Sink = this,
-            CatchUpDelay = TimeSpan.Zero,
+            CatchUpDelay = CatchUpDelay,
             ResolvesRemoved = ResolvesRemoved,
             OldestUndelivered = OldestUndelivered,
             Memory = Memory,
