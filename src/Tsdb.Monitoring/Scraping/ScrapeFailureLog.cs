@@ -13,6 +13,7 @@ namespace Tsdb.Monitoring.Scraping;
 internal sealed partial class ScrapeFailureLog(MonitoringServices services)
 {
     private const int LinesPerTargetAndHour = 6;
+    private const int IncompleteLinesPerTargetAndHour = 2; // their counts of samples keep changing, and must leave room for a failure
     private const int LinesPerMinute = 100; // of all targets
 
     private readonly ILogger _log = services.Logging.CreateLogger<ScrapeManager>();
@@ -32,7 +33,7 @@ internal sealed partial class ScrapeFailureLog(MonitoringServices services)
 
         string? path = result.IsUp ? null : job.Settings.FailureLogFile;
         bool logsAll = path is "/dev/stdout" or "/dev/stderr"; // a stream has no end to write at
-        if (logsAll || IsDue(history, error))
+        if (logsAll || IsDue(history, error, result.IsUp ? IncompleteLinesPerTargetAndHour : LinesPerTargetAndHour))
         {
             (string url, string reason) = WithoutSecrets(target, error);
             LogError(_log, url, job.Name, result.IsUp ? "is incomplete" : "failed", reason);
@@ -55,7 +56,7 @@ internal sealed partial class ScrapeFailureLog(MonitoringServices services)
     }
 
     // An error that finds no room is logged by a later scrape, if it lasts.
-    private bool IsDue(History history, string error)
+    private bool IsDue(History history, string error, int linesPerHour)
     {
         lock (_gate)
         {
@@ -66,7 +67,7 @@ internal sealed partial class ScrapeFailureLog(MonitoringServices services)
 
             history.Lines = history.Lines.Renewed(services.Time, TimeSpan.FromHours(1));
             _lines = _lines.Renewed(services.Time, TimeSpan.FromMinutes(1));
-            if (history.Lines.Count == LinesPerTargetAndHour || _lines.Count == LinesPerMinute)
+            if (history.Lines.Count >= linesPerHour || _lines.Count == LinesPerMinute)
             {
                 return false;
             }

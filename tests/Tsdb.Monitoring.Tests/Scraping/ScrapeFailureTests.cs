@@ -125,6 +125,22 @@ public sealed class ScrapeFailureTests : IAsyncDisposable
         }
     }
 
+    [Test]
+    public async Task Scrape_FailureAfterManyIncompleteOnes_IsStillLogged()
+    {
+        await StartAsync();
+        Target target = TargetOf();
+        _bench.Database.Tenant.MaxSeries = 10;
+        for (int count = 20; count < 30; count++)
+        {
+            await ScrapeAsync(target, Lines(count));
+        }
+
+        await ScrapeAsync(target, "", status: 503);
+
+        Assert.That(_bench.Log.Messages.Select(entry => entry.Message), Has.One.Contains("HTTP status 503"));
+    }
+
     private static string Lines(int count) => string.Concat(Enumerable.Range(0, count).Select(i => $"hits{{path=\"{i}\"}} 1\n"));
 
     private static ScrapeJob JobOf(ScrapeConfig config, HttpMessageInvoker client)
