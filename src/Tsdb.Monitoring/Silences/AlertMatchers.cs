@@ -96,7 +96,8 @@ internal static partial class AlertMatchers
 
     private static LabelMatcher ParseOne(string text)
     {
-        if (Matcher().Match(text.Trim()) is not { Success: true } match)
+        // In severity==page, the value would be "=page", which no alert has.
+        if (Matcher().Match(text.Trim()) is not { Success: true } match || match.Groups["value"].ValueSpan is ['=', ..])
         {
             throw new FormatException("a matcher is a label name, one of = != =~ !~, and a value");
         }

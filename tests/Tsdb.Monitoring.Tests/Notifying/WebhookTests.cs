@@ -346,6 +346,7 @@ public sealed class WebhookTests : IDisposable
     [TestCase("tenant=a,tenant=b,https://a.example/hunter")]
     [TestCase("https://a.example/hunter,tenant=shop")]
     [TestCase("format=ntfy,https://hunter.example")]
+    [TestCase("match=a==hunter,https://a.example/")]
     [TestCase("match=hunter,https://a.example/")]
     [TestCase("match=a=~(hunter,https://a.example/")]
     [TestCase("match={a=hunter,https://a.example/")]
