@@ -150,6 +150,6 @@ public sealed class RoutePermissionTests
         Assert.That(
             tenantScoped.Distinct(),
             Is.EquivalentTo(
-                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha", "labels"]));
+                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha"]));
     }
 }

@@ -17,7 +17,7 @@ public sealed class SqlQueryTests
     {
         _server = await RunningServer.StartAsync();
         _client = new FlightSqlClient(_server, ("database", "d"));
-        const string lines = "m,rack=1 f=1,u=18446744073709551615u,s=\"é\" 86400000000000\nm f=2.5 2000000000\nN\"x v=1 1\nN\"x,k=a v=\"one\" 2";
+        const string lines = "m,rack=1 f=1,u=18446744073709551615u,s=\"é\" 86400000000000\nm f=2.5 2000000000\nN\"x v=1 1\nN\"x,k=a v=true 2";
         Assert.That((await _server.WriteAsync("/write?db=d", lines)).Status, Is.EqualTo(204));
     }
 
