@@ -60,7 +60,7 @@ public sealed class IntegersBesideStringsTests
         Assert.That(await SelectAsync(repaired, "v::string FROM m WHERE v::string = 'text'"), Has.Count.EqualTo(devices));
         Assert.That(await SelectAsync(repaired, "v::integer FROM mixed WHERE time = 1"), Is.EqualTo([$"{Wide}"]));
         Assert.That(await SelectAsync(repaired, "v FROM (SELECT v::integer FROM mixed WHERE time = 1)"), Is.EqualTo([$"{Wide}"]));
-        Assert.That(await repaired.QuerySqlAsync<long>("SELECT v FROM m", onWarning: _ => { }).ToListAsync(), Has.Count.EqualTo(devices).And.All.EqualTo(Wide));
+        Assert.That(await repaired.QuerySqlAsync<long>("SELECT v::bigint FROM m").ToListAsync(), Has.Count.EqualTo(devices).And.All.EqualTo(Wide));
 
         IEnumerable<string> PathsIn(string directory) => disk.List(directory).Select(name => $"{directory}/{name}");
     }
@@ -88,8 +88,9 @@ public sealed class IntegersBesideStringsTests
         Assert.That(await SelectAsync(upgraded, "v::string FROM m"), Has.Count.EqualTo(devices - 1));
         Assert.That(await SelectAsync(upgraded, "v::integer FROM mixed"), Is.EqualTo(["3", "1000000000000000000"]));
         Assert.That(await SelectAsync(upgraded, "v FROM signs"), Is.EqualTo(["3"]));
-        Assert.That(await SqlAsync("v FROM m WHERE v IS NOT NULL"), Is.EqualTo([Wide]));
-        Assert.That(await SqlAsync("count(v) FROM m"), Is.EqualTo([1]));
+        Assert.That(await SqlAsync("v::bigint FROM m WHERE v::bigint IS NOT NULL"), Is.EqualTo([Wide]));
+        Assert.That(await SqlAsync("count(v::bigint) FROM m"), Is.EqualTo([1]));
+        Assert.That(await SqlAsync("count(v) FROM m"), Is.EqualTo([devices]));
         Assert.That(await SqlAsync("count(*) FROM m"), Is.EqualTo([devices]));
         Assert.That(await SqlAsync("coalesce(v::bigint, -1) FROM mixed ORDER BY time"), Is.EqualTo([-1, 3, 1_000_000_000_000_000_000]));
 
