@@ -18,6 +18,7 @@ internal sealed class ChangeJournal
     private readonly Lock _gate = new(); // no other lock is taken inside it
     private readonly List<Change> _changes = []; // ascending and disjoint; guarded by _gate
     private long _version; // the number of marks taken, and the version of new changes
+    private double _mergedCost; // of the last pair that was merged; guarded by _gate
 
     // Until a reader takes a mark, no change needs recording. The barrier keeps this read from overtaking the stores of the change.
     private bool IsWatched
@@ -110,12 +111,34 @@ internal sealed class ChangeJournal
         lock (_gate)
         {
             long version = Volatile.Read(ref _version);
+            if (TryExtendLast(range, version))
+            {
+                return;
+            }
+
             Overwrite(new Change(range.MinTimeNs, range.MaxTimeNs, version));
             while (_changes.Count > MaxRanges)
             {
                 MergeNeighbors(version);
             }
         }
+    }
+
+    // Single writes of current samples would each search a full journal for the pair to merge. A merge that is no worse than the last one needs no search.
+    private bool TryExtendLast(TimeRange range, long version)
+    {
+        if (_changes is not [.., var last] || last.Version != version || range.MinTimeNs < last.MinTimeNs)
+        {
+            return false;
+        }
+
+        bool isCheap = _changes.Count == MaxRanges && (double)range.MaxTimeNs - last.MinTimeNs <= _mergedCost;
+        if (isCheap && range.MaxTimeNs > last.MaxTimeNs)
+        {
+            _changes[^1] = last with { MaxTimeNs = range.MaxTimeNs };
+        }
+
+        return range.MaxTimeNs <= _changes[^1].MaxTimeNs;
     }
 
     // Searches from the end, where current samples are.
@@ -160,6 +183,7 @@ internal sealed class ChangeJournal
 
         _changes[best] = new Change(_changes[best].MinTimeNs, _changes[best + 1].MaxTimeNs, Math.Max(_changes[best].Version, _changes[best + 1].Version));
         _changes.RemoveAt(best + 1);
+        _mergedCost = lowest;
     }
 
     private readonly record struct Change(long MinTimeNs, long MaxTimeNs, long Version);

@@ -72,7 +72,7 @@ internal sealed class PolicyRetention(PolicyEnforcement enforcement, RetentionHi
 
     /// <summary>The oldest timestamp that one policy of a database keeps now.</summary>
     public long OldestKeptNs(DatabaseSchema schema, string database, string label) =>
-        schema.DeclaredPolicies.Values.FirstOrDefault(policy => policy.Label == label) is { DurationNs: > 0 } found && Applies(database, found)
+        schema.Policies.FirstOrDefault(policy => policy.Label == label) is { DurationNs: > 0 } found && Applies(database, found)
             ? OldestKeptNs(found)
             : long.MinValue;
 
