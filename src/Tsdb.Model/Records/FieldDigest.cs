@@ -24,6 +24,18 @@ internal readonly record struct FieldDigest(ulong Key, ulong Value)
         return fields;
     }
 
+    /// <summary>Returns a hash of fields that does not depend on their order.</summary>
+    public static ulong SumOf(ReadOnlySpan<FieldDigest> fields)
+    {
+        ulong sum = 0;
+        foreach (FieldDigest field in fields)
+        {
+            sum += RecordHash.Mix(RecordHash.Mix(field.Value) ^ field.Key);
+        }
+
+        return sum;
+    }
+
     public static ulong KeyOf(string column) => RecordHash.Of(Encoding.UTF8.GetBytes($"{LineSyntax.EscapeName(column)}="), 0);
 
     public static ulong ValueOf(object cell) => cell switch

@@ -78,12 +78,20 @@ internal sealed class StoredRows(IStoredTables tables, DuplicateGuard guard, Tim
     private static IEnumerable<KeyValuePair<long, FieldDigest[]>> RowsOf(RecordTable table)
     {
         ulong[] keys = [.. table.Columns.Select(FieldDigest.KeyOf)];
-        return
-            from row in table.Rows
-            let fields = from cell in row.Index().Skip(1)
-                         where cell.Item is not null
-                         select new FieldDigest(keys[cell.Index], FieldDigest.ValueOf(cell.Item!))
-            select KeyValuePair.Create((long)row[0]!, fields.ToArray());
+        List<FieldDigest> fields = [];
+        foreach (object?[] row in table.Rows)
+        {
+            fields.Clear();
+            for (int column = 1; column < row.Length; column++)
+            {
+                if (row[column] is { } cell)
+                {
+                    fields.Add(new FieldDigest(keys[column], FieldDigest.ValueOf(cell)));
+                }
+            }
+
+            yield return KeyValuePair.Create((long)row[0]!, fields.ToArray());
+        }
     }
 
     private Window? WindowOf(ulong series, long timeNs) => _windows.TryGetValue(series, out Window? known) && known.Range.Contains(timeNs) ? known : null;
@@ -128,9 +136,13 @@ internal sealed class StoredRows(IStoredTables tables, DuplicateGuard guard, Tim
 
         // The query also finds the series that have further tags.
         Dictionary<long, FieldDigest[]> rows = new(found.Where(table => table.Tags.All(IsOwn)).SelectMany(RowsOf));
-        TimeRange range = descends
-            ? new TimeRange(rows.Count < limit ? long.MinValue : rows.Keys.Min(), timeNs)
-            : new TimeRange(timeNs, rows.Count < limit ? long.MaxValue : rows.Keys.Max());
+        TimeRange range = (descends, IsWhole: rows.Count < limit) switch
+        {
+            (true, true) => new TimeRange(long.MinValue, timeNs),
+            (true, false) => new TimeRange(rows.Keys.Min(), timeNs),
+            (false, true) => new TimeRange(timeNs, long.MaxValue),
+            (false, false) => new TimeRange(timeNs, rows.Keys.Max()),
+        };
         if (seriesCount >= MaxSeries)
         {
             _windows.Clear();
@@ -157,6 +169,11 @@ internal sealed class StoredRows(IStoredTables tables, DuplicateGuard guard, Tim
 
             UsedRows++;
             List<FieldDigest> own = FieldDigest.Of(line);
+            if (FieldDigest.SumOf(CollectionsMarshal.AsSpan(own)) == FieldDigest.SumOf(stored))
+            {
+                return false; // the usual case of a repeated import, which needs no sets
+            }
+
             bool merges = line is { AddsFields: true, Duplicates: TsdbDuplicates.Reject };
             return stored.Except(own).Any(other => !merges || own.Exists(field => field.Key == other.Key));
         }
