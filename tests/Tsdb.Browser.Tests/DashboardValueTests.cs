@@ -13,6 +13,7 @@ public sealed class DashboardValueTests : DashboardServerTest
         .. Enumerable.Range(1, 2000).Select(i => Line($"power,room=a watts={(i == 777 ? 3000 : 100)}", i * 40)),
         .. Enumerable.Range(0, 30).Select(i => Line($"shop level={10 + i},sales=10", (30 - i) * 60)),
         .. Enumerable.Range(1, 2000).Select(i => Line($"mixed v={(i == 1 ? "\"unavailable\"" : i == 777 ? "840" : "7")},n={2 * i}i", i * 40)),
+        .. Enumerable.Range(1, 6000).Select(i => Line($"meter,id=m{i % 600} kwh={(i == 1 ? 9000 : i == 599 ? 8000 : i % 100)}", 1 + (i / 600))),
         Line("edge value=1", 3600), Line("edge value=2", 60), Line("edge value=4", 0),
         .. Hosts.Concat(["web eu", "a-b", "$__interval"]).Select((host, i) =>
             Line($"load,site={(i < 2 ? "north" : "south")},host={host.Replace(" ", "\\ ", StringComparison.Ordinal)} value={1 << i}", 30)),
@@ -70,6 +71,37 @@ public sealed class DashboardValueTests : DashboardServerTest
         await Expect(Values).ToHaveTextAsync(["3000", "132.2"]); // the hour has 3,000 and 89 times 100
 
         static object[] Queries() => [new { query = means }];
+    }
+
+    [Test]
+    public async Task Figures_OfMeansWhoseGapsAreFilled_AreThoseOfTheSamples()
+    {
+        const string means = "SELECT mean(watts) FROM power WHERE $timeFilter GROUP BY time($__interval)";
+        const string sql = "SELECT date_bin_gapfill($__interval, time) AS time, locf(avg(watts)) AS watts FROM power WHERE $__timeFilter(time) GROUP BY 1";
+        await PutAsync("filled",
+        [
+            Stat($"{means} fill(0)", "max"), Stat($"{means} fill(0)", "min"), Stat($"{means} fill(0)", "mean"), Stat($"{means} FILL( previous )", "sum"),
+            Stat(sql, "max", language: "sql"), Stat(sql, "sum", language: "sql"),
+        ]);
+        await OpenAsync(UrlOf("filled", "7d"));
+        await Expect(Values).ToHaveTextAsync(["3000", "100", "101.5", "202.9 k", "3000", "202.9 k"]);
+    }
+
+    [Test]
+    public async Task Table_OfMoreRowsThanItShows_IsSortedAsAWhole_OrNotAtAll()
+    {
+        static object Table(string query) => new { type = "table", sortBy = "kwh", descending = true, queries = new[] { new { query, legend = "kwh" } } };
+        await PutAsync("top", [Table("SELECT kwh FROM meter WHERE $timeFilter"), Table("meter_kwh")]);
+        await OpenAsync(UrlOf("top", "2h"));
+        ILocator rows = Page.Locator(".panel").First;
+        await Expect(rows).ToContainTextAsync("Showing the first 5,000 of 6,000 rows");
+        await Expect(rows.Locator("tbody tr").First).ToContainTextAsync("9000");
+        await Expect(rows.Locator("tbody tr").Nth(1)).ToContainTextAsync("8000");
+
+        // Only 500 of the 600 series are loaded.
+        ILocator series = Page.Locator(".panel").Last;
+        await Expect(series.Locator("tbody tr").First).ToBeVisibleAsync();
+        await Expect(series.Locator("th[aria-sort], th button")).ToHaveCountAsync(0);
     }
 
     [Test]

@@ -54,6 +54,26 @@ public sealed class QueryPageTests : WebPageTest
     }
 
     [Test]
+    public async Task Back_WithAQueryThatWasTypedAndNotRun_AsksFirst()
+    {
+        await OpenAsync("?query=vector(1)");
+        await RunAsync("vector(2)");
+        await WriteAsync("vector(3)");
+        var asked = new TaskCompletionSource<IDialog>();
+        Page.Dialog += (_, dialog) => asked.SetResult(dialog);
+
+        await Page.EvaluateAsync("setTimeout(() => history.back())");
+        await (await asked.Task.WaitAsync(WaitTimeout)).DismissAsync();
+        await WaitUntilAsync("new URLSearchParams(location.search).get('query') === 'vector(2)'");
+        await Expect(Editor).ToHaveTextAsync("vector(3)");
+
+        asked = new TaskCompletionSource<IDialog>();
+        await Page.EvaluateAsync("setTimeout(() => history.back())");
+        await (await asked.Task.WaitAsync(WaitTimeout)).AcceptAsync();
+        await Expect(Editor).ToHaveTextAsync("vector(1)");
+    }
+
+    [Test]
     public async Task GraphControls_Used_ChangeAxisStepAndTimeRange()
     {
         await OpenAsync(CpuQuery);

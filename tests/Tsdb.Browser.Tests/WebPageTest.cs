@@ -15,7 +15,7 @@ public abstract class WebPageTest : BrowserTest
     /// <summary>The name of a website, which the browser resolves to 127.0.0.1.</summary>
     protected const string ForeignName = "news.example";
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+    protected static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentQueue<string> _errors = [];
     private string[] _expectedErrors = [];

@@ -10,11 +10,12 @@ const maxExportedCells = 20_000_000;
 interface Collector {
   cellCount: number;
   warnings: string[];
+  lacksRows: boolean;
   add(line: string): void;
 }
 
-/** Returns false if the response is too large to read to its end. The collector then has a warning with the `advice`. An export fails instead. */
-export async function collectLines(response: Response, collector: Collector, advice: string, isExport = false): Promise<boolean> {
+/** If the response is too large to read to its end, the collector `lacksRows`, and has a warning with the `advice`. An export fails instead. */
+export async function collectLines(response: Response, collector: Collector, advice: string, isExport = false) {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
   const maybeYield = createTimeSlicer();
   let unfinished = "";
@@ -31,11 +32,11 @@ export async function collectLines(response: Response, collector: Collector, adv
         collector.warnings.push(`Only the first ${formatCount(collector.cellCount)} values were loaded. ${advice}`);
         await reader.cancel();
         if (isExport) throw new Error(`The result has more than ${formatCount(maxExportedCells)} values. ${advice}`);
-        return false;
+        collector.lacksRows = true;
+        return;
       }
       collector.add(line);
     }
     await maybeYield();
   }
-  return true;
 }

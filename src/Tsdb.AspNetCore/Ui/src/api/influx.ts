@@ -24,8 +24,8 @@ export const needsConfirmation = (error: Error) => error instanceof ApiError && 
 /** The server runs statements that change something only if `isConfirmed`: a link, a reload or a refresh must never delete data. */
 export async function queryInflux(query: string, database: string, grid: Grid, isConfirmed: boolean, signal?: AbortSignal): Promise<QueryResponse> {
   const db = database || defaultDatabase(await listDatabases(signal));
-  const { tables, warnings } = await collect({ q: expandMacros(query, grid), db, read_only: String(!isConfirmed) }, signal);
-  return { tables, series: tables.flatMap(seriesOf), usesRange: usesTimeFilter(query), isTruncated: false, samplesRead: 0, warnings, infos: [] };
+  const { tables, warnings, lacksRows } = await collect({ q: expandMacros(query, grid), db, read_only: String(!isConfirmed) }, signal);
+  return { tables, series: tables.flatMap(seriesOf), usesRange: usesTimeFilter(query), isTruncated: false, lacksRows, samplesRead: 0, warnings, infos: [] };
 }
 
 /** Adds to each series of a response the time of its newest stored row. */

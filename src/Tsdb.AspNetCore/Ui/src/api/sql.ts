@@ -27,8 +27,8 @@ export async function querySql({ query, database, grid, variables, explains, wit
   const body = new Blob([JSON.stringify({ q: statement.text, params: statement.parameters, db, format: "typed" })], { type: "application/json" });
   const rows = new RowCollector();
   try {
-    const isRead = await collectLines(await send("POST", "api/v3/query_sql", body, signal), rows, "Add $__timeFilter(time), GROUP BY or LIMIT.", isExport);
-    if (isRead && !rows.isComplete) throw serverUnreachable();
+    await collectLines(await send("POST", "api/v3/query_sql", body, signal), rows, "Add $__timeFilter(time), GROUP BY or LIMIT.", isExport);
+    if (!rows.lacksRows && !rows.isComplete) throw serverUnreachable();
   } catch (error) {
     throw Object.assign(error as Error, { message: statement.located((error as Error).message) });
   }
@@ -38,6 +38,7 @@ export async function querySql({ query, database, grid, variables, explains, wit
     series: isExport ? [] : rows.series(grid.end, withAges),
     usesRange,
     isTruncated: false,
+    lacksRows: rows.lacksRows,
     samplesRead: 0,
     warnings: rows.warnings,
     infos: [],

@@ -19,7 +19,6 @@ test("the means that the field picker writes get the figures of their numbers", 
 test.each([
   "SELECT mean(v) FROM t WHERE $timeFilter GROUP BY time(1h)",
   "SELECT mean(v) * 2 FROM t WHERE $timeFilter GROUP BY time($__interval)",
-  "SELECT mean(v) FROM t WHERE $timeFilter GROUP BY time($__interval) fill(0)",
   "SELECT mean(v) FROM  (SELECT max(v) AS v FROM t GROUP BY time($__interval)) GROUP BY time($__interval)",
 ])("%s keeps its own values", (query) => expect(withFigureColumns(query, false, ["max"])).toBeUndefined());
 

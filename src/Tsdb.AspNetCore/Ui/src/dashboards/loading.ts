@@ -167,6 +167,7 @@ export async function loadPanel(request: PanelRequest, signal: AbortSignal): Pro
         ? (await import("../api/sql")).querySql({ query: text, database: db, grid, variables, withAges }, signal)
         : queryInflux(text, db, grid, false, signal);
     const plain = await run(query, filter);
+    if (plain.lacksRows && figures.length) throw new Error(`The result is too large to compute a figure from it. ${plain.warnings.at(-1)}`);
     const aged = withAges && !sql ? await orPlain(withRowAges(plain, query, db, filter, signal), plain, "The age of the values is unknown", signal) : plain;
     return request.keepsBins ? aged : withRowFigures(aged, query, sql, figures, filter, run);
   };

@@ -99,7 +99,7 @@ test("a step stands for the nearest row, or for the extreme that it shows", () =
 test("only a plain mean for each step gets the figures of its rows", () => {
   const extended = (selected: string, rest: string) => withFigureColumns(`SELECT ${selected} FROM m GROUP BY ${rest}`, false, ["min", "max"]);
   expect(extended('max(a), mean("b, c") AS "x y"', "time($__interval)")).toContain(`AS "x y" , min("b, c") AS "min 1", max("b, c") AS "max 1"`);
-  expect(["time(1h)", "time($__interval) fill(0)", "time($__interval) LIMIT 3"].map((rest) => extended("mean(a)", rest)).filter(Boolean)).toEqual([]);
+  expect(["time(1h)", "time($__interval) LIMIT 3"].map((rest) => extended("mean(a)", rest)).filter(Boolean)).toEqual([]);
   expect(["mean(a) + 1", "derivative(mean(a))", "mean(*), mean(a)"].map((selected) => extended(selected, "time($interval)")).filter(Boolean)).toEqual([]);
 });
 

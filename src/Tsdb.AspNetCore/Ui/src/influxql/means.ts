@@ -4,9 +4,10 @@ import { type Figure, summarize } from "../series/thinning";
 import { itemsOf, masked } from "./ages";
 import { ascending } from "./drawing";
 
-const byStep = /\b(time|date_bin)\s*\(\s*\$\{?(__)?interval\b|\$__dateBin/i;
-const changesGroups = /\bselect\b.*\bselect\b|\b(s?limit|s?offset|having|distinct|join|over|into)\b|\bfill\s*\((?!\s*(null|none))|;\s*\S/is;
-const plainMean = /^\s*(?:mean|avg)\s*\(\s*(\w+(?:::\w+)?)\s*\)\s*(?:as\s+\w+\s*)?$/di;
+const byStep = /\b(time|date_bin|date_bin_gapfill)\s*\(\s*\$\{?(__)?interval\b|\$__dateBin/i;
+const changesGroups = /\bselect\b.*\bselect\b|\b(s?limit|s?offset|having|distinct|join|over|into)\b|;\s*\S/is;
+const plainMean = /^\s*(?:(?:locf|interpolate)\s*\(\s*)?(?:mean|avg)\s*\(\s*(\w+(?:::\w+)?)\s*\)\s*\)?\s*(?:as\s+\w+\s*)?$/di;
+const fill = /\bfill\s*\(([^)]*)\)/di;
 
 /** The columns that yield a figure. The mean of several groups is weighted by their rows. It does not use `sum`, which can overflow for integers. */
 function callsOf(figure: Figure, field: string, sql: boolean): Record<string, string> {
@@ -29,7 +30,12 @@ export function withFigureColumns(query: string, sql: boolean, figures: Figure[]
     const calls = span ? figures.flatMap((figure) => Object.entries(callsOf(figure, item.slice(...span), sql))) : [];
     return calls.map(([name, call]) => `${call} AS "${name} ${position}"`);
   });
-  return columns.length ? `${query.slice(0, selected[1])}, ${columns.join(", ")} ${query.slice(selected[1])}` : undefined;
+  if (!columns.length) return undefined;
+
+  // A value that fills a step is no row.
+  const filling = fill.exec(syntax)?.indices?.[1];
+  const rest = filling ? `${query.slice(selected[1], filling[0])}none${query.slice(filling[1])}` : query.slice(selected[1]);
+  return `${query.slice(0, selected[1])}, ${columns.join(", ")} ${rest}`;
 }
 
 /** @param figured The response to `withFigureColumns`, in groups of any length. */

@@ -26,6 +26,7 @@ export class TableCollector {
   readonly tables: Table[] = [];
   readonly warnings: string[] = [];
   cellCount = 0;
+  lacksRows = false;
   private continued: Table | undefined;
 
   /** Throws the error of a failed statement. */

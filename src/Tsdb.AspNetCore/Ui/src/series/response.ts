@@ -69,6 +69,8 @@ export interface QueryResponse {
   /** True if a statement refers to the time range. */
   usesRange?: boolean;
   isTruncated: boolean;
+  /** True if the result of a statement was too large to load to its end. The last warning says so. */
+  lacksRows?: boolean;
   samplesRead: number;
   warnings: string[];
   infos: string[];

@@ -43,6 +43,7 @@ function cellOf(value: unknown, { type, fields = [] }: Column): Cell {
 export class RowCollector {
   /** With the hints, which start with `hint:`, as in InfluxQL. */
   warnings: string[] = [];
+  lacksRows = false;
   isComplete = false;
   private columns: Column[] = [];
   private readonly rows: Cell[][] = [];

@@ -21,6 +21,10 @@ interface Props<Row> {
   columns: Column<Row>[];
   /** Applies until the user sorts. Its column need not be shown. */
   defaultSort?: Pick<Column<Row>, "key" | "sortBy"> & { direction: number };
+  /** How many rows are shown, after sorting. */
+  limit?: number;
+  /** True if the result has further rows. Such a table is not sorted, which would pass off its largest value as that of all. */
+  isPart?: boolean;
   rowProps?: (row: Row) => ComponentProps<"tr">;
 }
 
@@ -36,14 +40,15 @@ function sortedBy<Row>(rows: Row[], sortBy: Column<Row>["sortBy"], direction: nu
 }
 
 /** A sortable, virtualized table with its own scroll area. */
-export function VirtualTable<Row>({ label, rows, columns, defaultSort, rowProps }: Props<Row>) {
+export function VirtualTable<Row>({ label, rows: all, columns: stated, defaultSort, limit, isPart, rowProps }: Props<Row>) {
+  const columns = isPart ? stated.map((column) => ({ ...column, sortBy: undefined })) : stated;
   const area = useRef<HTMLDivElement>(null);
   const [scrolledPx, setScrolled] = useState(0);
   const [heightPx, setHeight] = useState(0);
   const [chosen, setSort] = useState<Props<Row>["defaultSort"]>();
-  const sort = chosen ?? defaultSort ?? { key: "", direction: 1 };
+  const sort = (isPart ? undefined : (chosen ?? defaultSort)) ?? { key: "", direction: 1 };
   const sortBy = columns.find((column) => column.key === sort.key)?.sortBy ?? sort.sortBy;
-  const sorted = useMemo(() => sortedBy(rows, sortBy, sort.direction), [rows, sortBy, sort.direction]);
+  const rows = useMemo(() => sortedBy(all, sortBy, sort.direction).slice(0, limit), [all, sortBy, sort.direction, limit]);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(([{ contentRect }]) => setHeight(contentRect.height));
     if (area.current) observer.observe(area.current);
@@ -84,7 +89,7 @@ export function VirtualTable<Row>({ label, rows, columns, defaultSort, rowProps 
             <tr aria-rowindex={1}>{columns.map(head)}</tr>
           </thead>
           <tbody>
-            {sorted.slice(first, first + count).map((row, i) => (
+            {rows.slice(first, first + count).map((row, i) => (
               <tr key={first + i} aria-rowindex={first + i + 2} {...rowProps?.(row)}>
                 {columns.map(({ key, isNumber, cell }) => (
                   <td key={key} class={isNumber ? "number" : undefined}>

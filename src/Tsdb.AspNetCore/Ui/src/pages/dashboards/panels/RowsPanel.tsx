@@ -16,9 +16,9 @@ type Row = Map<string, Cell>;
 
 /** A table of the rows of InfluxQL or SQL. */
 export function RowsPanel({ panel, bindings, data }: BodyProps) {
-  const { rows, columns, sort, count } = useMemo(() => {
+  const { rows, columns, sort } = useMemo(() => {
     const merged = mergedRows(data.responses);
-    const rows = merged.rows.slice(0, maxRows);
+    const { rows } = merged;
     const resolve = fieldResolver(panel, bindings);
     const columns = merged.columns.map(({ key, name, position, type }) => {
       const field = resolve({ name, position });
@@ -39,18 +39,25 @@ export function RowsPanel({ panel, bindings, data }: BodyProps) {
         if (type === "timestamp") return Date.parse(String(cellOf(row)));
         return isNumeric ? Number(cellOf(row) ?? NaN) : String(cellOf(row) ?? "");
       };
-      return { ...columnOf(key, field, rows, display), isNumber: isNumeric && key !== timeKey, sortBy };
+      return { ...columnOf(key, field, rows.slice(0, maxRows), display), isNumber: isNumeric && key !== timeKey, sortBy };
     });
-    return { rows, count: merged.rows.length, ...arranged(columns, panel, columns.find((_, i) => panel.sortBy === `#${i + 1}`)?.key) };
+    return { rows, ...arranged(columns, panel, columns.find((_, i) => panel.sortBy === `#${i + 1}`)?.key) };
   }, [panel, bindings, data, utc.value]);
   return (
     <>
-      {count > maxRows && (
+      {rows.length > maxRows && (
         <p class="muted">
-          Showing the first {formatCount(maxRows)} of {formatCount(count)} rows.
+          Showing the first {formatCount(maxRows)} of {formatCount(rows.length)} rows.
         </p>
       )}
-      <VirtualTable label={panel.title || "Rows"} rows={rows} columns={columns} defaultSort={sort} />
+      <VirtualTable
+        label={panel.title || "Rows"}
+        rows={rows}
+        columns={columns}
+        defaultSort={sort}
+        limit={maxRows}
+        isPart={data.responses.some(({ lacksRows }) => lacksRows)}
+      />
     </>
   );
 }

@@ -48,5 +48,6 @@ export function TablePanel(props: BodyProps) {
     });
     return { rows, ...arranged([...labelColumns, ...valueColumns], panel, numberedColumn(lines, panel.sortBy)) };
   }, [lines, utc.value]);
-  return <VirtualTable label={panel.title || "Values"} rows={rows} columns={columns} defaultSort={sort} />;
+  const isPart = data.responses.some(({ isTruncated }) => isTruncated) || data.responses.flatMap(({ series }) => series).length > lines.length;
+  return <VirtualTable label={panel.title || "Values"} rows={rows} columns={columns} defaultSort={sort} isPart={isPart} />;
 }

@@ -3,8 +3,8 @@ import { formatQuery } from "../../../api/queries";
 import { isInfluxQL } from "../../../influxql/statements";
 import { keepingMacros } from "../../../promql/macros";
 import { addToHistory } from "../../../state/preferences";
-import { navigate, view } from "../../../state/url";
-import type { View } from "../../../state/view";
+import { beforeTraversal, navigate, view } from "../../../state/url";
+import { parseView, type View } from "../../../state/view";
 import { QueryFailure } from "./evaluate";
 import { failure, requestKey, run } from "./runner";
 
@@ -12,6 +12,14 @@ import { failure, requestKey, run } from "./runner";
 export const drafts = signal<string[]>([]);
 computed(() => JSON.stringify(view.value.queries)).subscribe(() => {
   drafts.value = view.value.queries;
+});
+
+const hasUnrunText = () => drafts.value.some((draft) => draft.trim() && !view.value.queries.includes(draft));
+
+addEventListener("beforeunload", (event) => hasUnrunText() && event.preventDefault());
+addEventListener(beforeTraversal, (event) => {
+  const keepsDrafts = JSON.stringify(parseView(location.search).queries) === JSON.stringify(view.value.queries); // as when a zoom is undone
+  if (!keepsDrafts && hasUnrunText() && !confirm("This discards the query that you have typed and not run. Continue?")) event.preventDefault();
 });
 
 /** The index of the query field that was focused last, and of the field to focus next. */

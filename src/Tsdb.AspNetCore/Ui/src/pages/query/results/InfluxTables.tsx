@@ -41,7 +41,7 @@ function fieldOf({ columns, types }: Table, index: number, rows: Row[]): Column<
   return { ...column, key, cell: (row) => hasValue(row) && <span title={String(row.cells[index])}>{column.cell(row)}</span> };
 }
 
-function layoutOf(tables: Table[], isPage: boolean) {
+function layoutOf(tables: Table[]) {
   const all = tables.flatMap((table) => table.rows.map((cells) => ({ table, cells })));
   const rows = all.slice(0, maxRows);
   const { common, differing } = splitLabels(tables.map(labelsOf));
@@ -49,17 +49,14 @@ function layoutOf(tables: Table[], isPage: boolean) {
   const fields = tables[0].columns.map((_, i) => fieldOf(tables[0], i, rows)).slice(Number(hasTime(tables[0])));
   const time = hasTime(tables[0]) ? [timeColumn(tables[0].columns[0], rows, (row) => Number(row.cells[0]))] : [];
   const columns = isPhone.value ? [...time, ...tags, ...fields] : [...tags, ...time, ...fields];
-  const isCut = all.length > rows.length;
-
-  // Sorting a part of the rows would pass off its largest value as that of all.
-  return { common, columns: isPage || isCut ? columns.map((column) => ({ ...column, sortBy: undefined })) : columns, rows, isCut };
+  return { common, columns, rows, isCut: all.length > rows.length };
 }
 
 /** The rows of an InfluxQL or SQL response. The series of a statement share a table if they have the same columns. */
-export function InfluxTables({ tables, isPage }: { tables: Table[]; isPage: boolean }) {
+export function InfluxTables({ tables, isPart }: { tables: Table[]; isPart: boolean }) {
   const layouts = useMemo(
-    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map((group) => layoutOf(group, isPage)),
-    [tables, isPage, isPhone.value, utc.value],
+    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),
+    [tables, isPhone.value, utc.value],
   );
   return (
     <>
@@ -69,7 +66,7 @@ export function InfluxTables({ tables, isPage }: { tables: Table[]; isPage: bool
             <CommonLabels labels={common} />
             {isCut && <span class="muted">Showing the first {formatCount(maxRows)} rows.</span>}
           </div>
-          <VirtualTable label="Rows" rows={rows} columns={columns} />
+          <VirtualTable label="Rows" rows={rows} columns={columns} isPart={isPart || isCut} />
         </div>
       ))}
     </>

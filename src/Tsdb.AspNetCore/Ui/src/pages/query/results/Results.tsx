@@ -57,7 +57,9 @@ function Tables({ responses }: Pick<Result, "responses">) {
   return (
     <>
       {samples.length > 0 && <SampleTable responses={samples} />}
-      {responses.map(({ position, query, tables }) => tables && <InfluxTables key={position} tables={tables} isPage={isPaged(query)} />)}
+      {responses.map(
+        ({ position, query, tables, lacksRows = false }) => tables && <InfluxTables key={position} tables={tables} isPart={lacksRows || isPaged(query)} />,
+      )}
     </>
   );
 }

@@ -77,7 +77,13 @@ export function SampleTable({ responses }: { responses: TargetResponse[] }) {
         {rows.length > maxRows && <span class="muted">Showing the first {formatCount(maxRows)} rows. Search for a series, or export all rows.</span>}
         <Search label="Search series" value={search} onInput={setSearch} />
       </div>
-      <VirtualTable label="Samples" rows={rows.slice(0, maxRows)} columns={columns} />
+      <VirtualTable
+        label="Samples"
+        rows={rows}
+        columns={columns}
+        limit={maxRows}
+        isPart={rows.length > maxRows || responses.some(({ isTruncated }) => isTruncated)}
+      />
     </div>
   );
 }
