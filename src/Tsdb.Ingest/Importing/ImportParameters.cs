@@ -6,6 +6,7 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Importing;
 
 /// <summary>The query parameters that describe the format of imported text. The options of <c>tsdb import</c> accept the same values.</summary>
+/// <remarks>A message names one only as <c>parameter=value</c>, outside quotes. The tool and the web UI rewrite that in their own terms.</remarks>
 internal static class ImportParameters
 {
     /// <summary>Sets <see cref="ImportRequest.Columns"/>.</summary>

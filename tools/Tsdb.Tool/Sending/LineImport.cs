@@ -83,7 +83,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         {
             await target.CompleteAsync();
             string extent = isParquet ? " to its end (some rows were sent)" : $" after line {lines} (earlier lines were sent)";
-            throw new IOException($"{name} cannot be read{(lines == 0 ? "" : extent)}: {failure.Message.TrimEnd('.')}.", failure);
+            throw new IOException($"{name} cannot be read{(lines == 0 ? "" : extent)}: {OptionText.Of(failure.Message).TrimEnd('.')}.", failure);
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed partial class TableAdvice(string name, IEnumerable<string> targe
 {
     /// <summary>Returns parameters as options for a shell.</summary>
     public static string Options(IEnumerable<KeyValuePair<string, string>> parameters) =>
-        Join(parameters.SelectMany(parameter => (string[])[OptionOf(parameter.Key), parameter.Value]));
+        Join(parameters.SelectMany(parameter => (string[])[OptionText.OptionOf(parameter.Key), parameter.Value]));
 
     public string Describe(TablePlan plan, TableMode mode)
     {
@@ -22,7 +22,7 @@ internal sealed partial class TableAdvice(string name, IEnumerable<string> targe
         foreach ((string parameter, string message, IReadOnlyList<string> known) in plan.Questions)
         {
             IEnumerable<string> choices = known.DefaultIfEmpty(parameter == TableRequest.ColumnsParameter ? "COLUMN:time" : "FORMAT");
-            lines.Add($"  {message} Use {string.Join(" or ", choices.Select(choice => Options([new(parameter, choice)])))}.");
+            lines.Add($"  {OptionText.Of(message)} Use {string.Join(" or ", choices.Select(choice => Options([new(parameter, choice)])))}.");
         }
 
         if (plan.Suggestions is [var only])
@@ -37,8 +37,6 @@ internal sealed partial class TableAdvice(string name, IEnumerable<string> targe
 
         return string.Join('\n', lines);
     }
-
-    private static string OptionOf(string parameter) => parameter == ImportParameters.Columns ? "--columns" : $"--{parameter.Replace('_', '-')}";
 
     private static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(word => PlainWord().IsMatch(word) ? word : Quote(word)));
 

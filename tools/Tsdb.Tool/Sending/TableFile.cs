@@ -89,10 +89,10 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         string range = outcome.Extent.Rows > 0 ? $", {TableSuggestion.Describe(outcome.Extent.Range)}" : "";
         foreach (string message in plan.Notes(Tables.Mode).Prepend($"{outcome.Extent.Rows:N0} rows read, {outcome.RejectedRows:N0} rejected{range}"))
         {
-            note(message);
+            note(OptionText.Of(message));
         }
 
-        string[] errors = [.. outcome.Errors.Select(error => $"line {error.Line}: {error.Reason}: {error.Text}")];
+        string[] errors = [.. outcome.Errors.Select(error => $"line {error.Line}: {OptionText.Of(error.Reason)}: {error.Text}")];
         if (!plan.IsReady)
         {
             Tables.RejectedRows += outcome.RejectedRows;

@@ -29,7 +29,7 @@ internal static class WriteErrors
     private static string DescribeOne(JsonElement error, ChunkOrigin? origin)
     {
         long line = error.GetProperty("line").GetInt64();
-        string? reason = error.GetProperty("reason").GetString();
+        string reason = OptionText.Of(error.GetProperty("reason").GetString() ?? "");
         string? text = error.GetProperty("text").GetString();
         return origin?.Describe(line, reason, text) ?? $"line {line} of the request: {reason}: {text}";
     }

@@ -10,7 +10,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <summary>Converts the rows of one table of InfluxDB's annotated CSV to typed points. An invalid cell rejects its row.</summary>
 internal sealed class AnnotatedRows : ICsvRows
 {
-    private const string DescribeRemedy = "or describe the columns with format (tsdb import: --columns)";
+    private const string DescribeRemedy = "or describe the columns with format=COLUMNS";
 
     private readonly ImportRequest _request;
     private readonly int _width;
@@ -102,7 +102,7 @@ internal sealed class AnnotatedRows : ICsvRows
     {
         TimeZoneInfo? zone = headers.Annotations("#timezone").Select(cells => string.Concat(cells).Trim()).LastOrDefault() is { } name
             ? LocalTimes.FindZone(name) ?? _request.Csv.TimeZone
-                ?? throw new MalformedMessageException($"#timezone {name} is not an offset or a known zone; specify timezone (tsdb import: --timezone)")
+                ?? throw new MalformedMessageException($"#timezone {name} is not an offset or a known zone; specify timezone=ZONE")
             : _request.Csv.TimeZone;
         string format = column.Format.Trim() is "RFC3339" or "RFC3339Nano" or "number" ? "" : column.Format;
         var table = new CsvLayout(headers.Delimiter, [new CsvColumn(CsvColumnKind.Time, format, Math.Max(0, column.Index))], _request.Csv.TimeFormat)

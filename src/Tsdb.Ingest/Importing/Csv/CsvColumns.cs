@@ -72,7 +72,7 @@ internal sealed class CsvColumns
         if (!header.Contains(TimestampName) && Array.Find(header, name => TimeNames.Contains(name.Split(':')[0].Trim('_'))) is { } misnamed)
         {
             throw new MalformedMessageException(
-                $"The column \"{misnamed}\" looks like a time column; name it {TimestampName}, or define the columns with format (tsdb import: --columns).");
+                $"The column \"{misnamed}\" looks like a time column; name it {TimestampName}, or define the columns with format=COLUMNS.");
         }
 
         return header.Where(name => name.Length > 0).CountBy(name => name).FirstOrDefault(name => name.Value > 1).Key is { } repeated

@@ -11,7 +11,7 @@ internal static partial class CsvDates
 
     /// <summary>The error message for an ambiguous date.</summary>
     public const string Ambiguity =
-        "may be day first or month first; specify date_order=dmy or date_order=mdy, or a time_format (tsdb import: --date-order, --time-format)";
+        "may be day first or month first; specify date_order=dmy or date_order=mdy";
 
     private const DateTimeStyles Styles = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
     private const int FractionDigits = 9;

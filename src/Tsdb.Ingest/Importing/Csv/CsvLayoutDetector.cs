@@ -90,7 +90,7 @@ internal static class CsvLayoutDetector
             : ", only " + string.Join(", ", names.Take(MaxNamesShown).Select(name => $"\"{LineResults.Excerpt(System.Text.Encoding.UTF8.GetBytes(name))}\""));
         string remedy = !hasLineFeed ? $"The body is a single line. If you sent multiple lines: {TextSample.MissingLineFeeds}"
             : Array.Exists(names, name => name.Contains('\uFFFD', StringComparison.Ordinal)) ? $"It is not valid UTF-8; {ImportText.EncodingRemedy}"
-            : missing == CsvColumns.ValueName ? "Describe other columns with format=time:time,host:label,temperature:metric (tsdb import: --columns)"
+            : missing == CsvColumns.ValueName ? "Describe other columns with format=time:time,host:label,temperature:metric"
             : missing.All(char.IsAsciiDigit) ? "Identify all columns by name, or all by number"
             : "Check the names, or specify the delimiter if it is not a comma, semicolon, tab or pipe";
         return new MalformedMessageException($"The header has no column \"{missing}\"{found}. {remedy}.");
@@ -132,7 +132,7 @@ internal static class CsvLayoutDetector
         CsvLayout[] best = [.. candidates.Where(candidate => candidate.Rows == maxRows).Select(candidate => candidate.Table)];
         return best.Length == 1 || maxRows == 0 ? SkipHeader(best[0], text, ref start) : throw new MalformedMessageException(
             $"The delimiter is ambiguous: the rows fit the columns with '{(char)best[0].Delimiter}' and with '{(char)best[1].Delimiter}'. " +
-            "Specify delimiter=comma, semicolon, tab or pipe (tsdb import: --delimiter).");
+            "Specify delimiter=comma, semicolon, tab or pipe.");
     }
 
     // Numbered columns may have a header too: a row of words before the first row of data.

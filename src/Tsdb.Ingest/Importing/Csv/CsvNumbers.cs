@@ -9,7 +9,7 @@ internal static class CsvNumbers
 {
     /// <summary>The error message for an ambiguous number.</summary>
     public const string Ambiguity =
-        "is ambiguous: it may contain a decimal or a thousands separator; specify decimal=point or decimal=comma (tsdb import: --decimal)";
+        "is ambiguous: it may contain a decimal or a thousands separator; specify decimal=point or decimal=comma";
 
     private const int MaxBytes = 400; // the largest double, written out
     private const int GroupDigits = 3;

@@ -12,7 +12,7 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="unit">Converts numeric timestamps.</param>
 internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, TimestampUnit unit)
 {
-    private const string FormatRemedy = "specify time_format, such as dd.MM.yy HH:mm or yyyyMMdd (tsdb import: --time-format)";
+    private const string FormatRemedy = "specify its format, such as time_format=dd.MM.yy";
     private const int MinYear = 1677;
     private const int MaxYear = 2262;
     private const int MaxRoundedMantissaBytes = 7; // spreadsheets save long numbers as 1.71455E+12
@@ -85,7 +85,7 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
 
         if (unit.Current is null && IsHourStamp(text, number))
         {
-            return "may be Unix seconds or a date and hour; specify precision=s or time_format=yyyyMMddHH (tsdb import: --precision, --time-format)";
+            return "may be Unix seconds or a date and hour; specify precision=s or time_format=yyyyMMddHH";
         }
 
         return unit.TryConvert(number, out timestampNs) ? null
@@ -121,7 +121,7 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
         if (RequiresZone && time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is null && (time.TimeOfDay != TimeSpan.Zero || text.Contains((byte)':')))
         {
             LacksZone = true;
-            return "has no time zone; specify timezone (tsdb import: --timezone)";
+            return "has no time zone; specify timezone=ZONE";
         }
 
         if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time, out TimeSpan repeatsAfter) is { } fault)

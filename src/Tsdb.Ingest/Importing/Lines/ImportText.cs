@@ -11,7 +11,7 @@ internal sealed class ImportText : IAsyncDisposable
     public const int MaxSampleBytes = 1 << 20;
 
     /// <summary>The remedy shown for text that is not valid UTF-8.</summary>
-    public const string EncodingRemedy = "save the file as UTF-8, or specify its encoding, such as encoding=windows-1252 (tsdb import: --encoding)";
+    public const string EncodingRemedy = "save the file as UTF-8, or specify its encoding, such as encoding=windows-1252";
 
     private static readonly StreamPipeReaderOptions Buffered = new(bufferSize: 128 << 10);
 

@@ -33,7 +33,7 @@ internal sealed class TimestampUnit
     public LineProtocolPrecision? Detected => _isStated || Current == _default ? null : Current;
 
     /// <summary>The advice at the end of a <see cref="Fault"/>.</summary>
-    public string Remedy { get; set; } = "specify the unit with precision=s, ms, us or ns (tsdb import: --precision)";
+    public string Remedy { get; set; } = "specify the unit with precision=s, ms, us or ns";
 
     /// <summary>Why the last timestamp was rejected, as part of a sentence.</summary>
     public string Fault { get; private set; } = "";

@@ -53,7 +53,7 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
         string range = TableSuggestion.Describe(stored.Range);
         yield return mode.Replaces
             ? $"stored rows that these replace, {range}: {Count(stored.Rows)}"
-            : $"stored rows in their place, {range}, which replace=true (tsdb import: --replace) would delete: {Count(stored.Rows)}";
+            : $"stored rows in their place, {range}, which replace=true would delete: {Count(stored.Rows)}";
         if (!mode.Replaces)
         {
             yield return $"stored values that these rows overwrite with other ones: {Count(stored.ChangedValues)}";

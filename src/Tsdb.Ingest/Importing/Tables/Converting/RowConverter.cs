@@ -78,7 +78,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         (string different, string identical) = mapping.Request.Overwrites
             ? ("overwrote it", "are stored once")
             : ("were moved to later nanoseconds; if a column tells them apart, make it a tag",
-                "were moved to later nanoseconds, and so count twice; duplicates=overwrite (tsdb import: --duplicates) stores them once");
+                "were moved to later nanoseconds, and so count twice; duplicates=overwrite stores them once");
         string[] empty = [.. mapping.Columns.Samples.Select(sample => sample.Key).Where(key => mapping.Columns[key].IsField && !_fields.ContainsKey(key))];
         (long Count, string Text)[] notes =
         [
@@ -163,7 +163,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
 
         if (hours?.Choose(_repeatedRows++, series, both.FirstNs, both.SecondNs) is not { } chosenNs)
         {
-            return $"{_times.Fault}; or specify {TableRequest.RepeatedHourParameter}=first or second (tsdb import: --repeated-hour)";
+            return $"{_times.Fault}; or specify {TableRequest.RepeatedHourParameter}=first or second";
         }
 
         (timeNs, _placedRows) = (chosenNs, _placedRows + 1);

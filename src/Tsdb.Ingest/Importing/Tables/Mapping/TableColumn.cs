@@ -36,7 +36,7 @@ internal sealed record TableColumn(string Key, ColumnRole Role, string? Name = n
 
         if (role == ColumnRole.Time && name is not null)
         {
-            throw new MalformedMessageException($"Invalid column definition \"{definition}\". Specify a format with time_format (tsdb import: --time-format).");
+            throw new MalformedMessageException($"Invalid column definition \"{definition}\". Specify a format with time_format=FORMAT.");
         }
 
         return name is null || (LineSyntax.IsKey(name) && name != "time")

@@ -44,7 +44,7 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
 
         return best ?? throw new MalformedMessageException(
             "No rows were found. A table is JSON objects, or CSV with at least 2 columns and as many cells in each row as in the header. " +
-            "Specify a delimiter other than a comma, semicolon, tab or pipe with delimiter (tsdb import: --delimiter).");
+            "Specify a delimiter other than a comma, semicolon, tab or pipe with delimiter=CHARACTER.");
     }
 
     // Reads the text with one delimiter. In this file, the rows have 2 cells with the time first, line 2 is the header, and line 1 is a title:
