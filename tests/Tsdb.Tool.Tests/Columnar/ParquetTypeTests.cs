@@ -29,6 +29,8 @@ public sealed class ParquetTypeTests
         write("last", dict(row_group_size=10_000), amount=pa.array([1] * 60_000 + [10**25 + 1], pa.decimal128(38, 0)))
         write("gaps", level=[float("nan"), 1.0], other=[1.5, 2.5])
         pq.write_table(pa.table({"v": pa.nulls(12_000_000, pa.float64())}), "huge.parquet", row_group_size=10**8)
+        write("roof", power=[1.5, 2.5])
+        write("garage", power=[10.5, 20.5])
         write("single", level=pa.array([21.1], pa.float32()))
         write("twins", **{"a b": [[1]], "a_b": [[2]], "v": [1.5]})
         write("unread", v=[1.5], Text=pa.array([b"\xff"]).view(pa.string()))
@@ -69,7 +71,8 @@ public sealed class ParquetTypeTests
     [TestCase("late", "", "SELECT octets FROM late WHERE octets > 0 ORDER BY time", "7 9007199254740993")]
     [TestCase("ledger", "amount:string", "SELECT amount FROM ledger ORDER BY time", "1.5 0.1234567890123456789")]
     [TestCase("rounded", "amount:float", "SELECT amount FROM rounded ORDER BY time", "1.5 0.12345678901234568")]
-    [TestCase("gaps", "level:float", "SELECT count(level), count(*) FROM gaps", "1,2")]
+    [TestCase("gaps", "", "SELECT count(level), count(*) FROM gaps", "1,2")]
+    [TestCase("gaps", "level:field", "SELECT count(level), count(*) FROM gaps", "1,2")]
     [TestCase("single", "", "SELECT level FROM single", "21.100000381469727")]
     [TestCase("unread", "3:ignore", "SELECT v FROM unread", "1.5")]
     public async Task Import_Table_IsReadExactlyBySql(string name, string columns, string sql, string expected)
@@ -84,7 +87,7 @@ public sealed class ParquetTypeTests
 
     [TestCase("counter", "", 200, "counter octets=18446744073709551615u 2000000000")]
     [TestCase("gaps", "level:float", 200, "gaps other=1.5 0")]
-    [TestCase("gaps", "", 400, "Specify columns=level:float")]
+    [TestCase("gaps", "", 200, "gaps other=1.5 0")]
     [TestCase("twins", "", 400, "Specify columns=a_b:ignore,a_b_2:ignore")]
     [TestCase("unread", "", 400, "has a string that is not UTF-8")]
     [TestCase("huge", "", 413, "Http:MaxTotalRequestBytes")]
@@ -113,7 +116,6 @@ public sealed class ParquetTypeTests
     [TestCase("ledger", true, "The role string keeps them, and float rounds them. Use --columns amount:string or")]
     [TestCase("ledger", false, "the decimal 0.1234567890123456789 in the column \"amount\" would be rounded")]
     [TestCase("last", true, "The decimal 10000000000000000000000001 in the column \"amount\"")]
-    [TestCase("gaps", true, "\"level\" has NaN, which a field cannot hold. The role float makes it null. Use --columns level:float")]
     public async Task Import_ValueThatWouldChange_NamesItsColumnAndStoresNothing(string name, bool isTable, string expected)
     {
         await using var target = new HttpTarget(_server.Client, _server.Client.BaseAddress!, connections: 1, new SendStats()) { OwnsClient = false };
@@ -129,13 +131,29 @@ public sealed class ParquetTypeTests
     }
 
     [TestCase("ledger", "amount:field")]
-    [TestCase("gaps", "level:field")]
     public async Task Import_RoleThatStatesNoType_DoesNotAllowAValueToChange(string name, string columns)
     {
         IOException? failure = await Assert.CatchAsync<IOException>(
             () => ImportAsync(_directory[$"{name}.parquet"], "--db", "untyped", "--measurement", name, "--columns", columns));
 
         Assert.That(failure!.Message, Does.Contain(columns.Replace(":field", ":float", StringComparison.Ordinal)));
+    }
+
+    [Test]
+    public async Task Import_FloatsIntoADatabase_AreATableForEachFile()
+    {
+        Assert.That(await ImportAsync(_directory["roof.parquet"], "--db", "solar", "--dry-run"), Is.Zero);
+        Assert.That(await ImportAsync(_directory["roof.parquet"], _directory["garage.parquet"], "--db", "solar"), Is.Zero);
+
+        Assert.That(await StoredAsync("solar"), Does.Contain("roof power=1.5 0\n").And.Contain("garage power=10.5 0\n"));
+    }
+
+    [Test]
+    public async Task Import_LongDecimalStatedAsMetric_IsRounded()
+    {
+        Assert.That(await ImportAsync(_directory["ledger.parquet"], "--db", "stated", "--columns", "time:time,amount:metric"), Is.Zero);
+
+        Assert.That(await StoredAsync("stated"), Does.Contain("=0.12345678901234568 1000000000\n"));
     }
 
     [Test]

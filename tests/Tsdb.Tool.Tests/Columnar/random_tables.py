@@ -243,12 +243,6 @@ def is_rounded(column):
     return is_fraction and any(value is not None and decimal.Decimal(repr(float(value))) != value for value in column.to_pylist())
 
 
-def needs_role(column):
-    """True if a table takes the column only as its user says: with NaN as null, or with its decimals rounded."""
-    has_nan = pa.types.is_floating(column.type) and any(value is not None and math.isnan(value) for value in column.to_pylist())
-    return has_nan or is_rounded(column)
-
-
 def is_metric(column):
     if pa.types.is_integer(column.type) or (pa.types.is_decimal(column.type) and column.type.scale == 0):
         return all(value is None or float(value) == value for value in column.to_pylist())
@@ -264,7 +258,7 @@ def generate(directory, seed):
     fields = ["n"] + [name for name in table.column_names if name.endswith("_state")]
     metrics = [name for name in fields if is_metric(table[name])] + ["faulty"] * (fault == "infinity")
     table_roles = ["time:time", "tags:ignore"] + ["skipped:ignore"] * ("skipped" in table.column_names)
-    table_roles += [f"{name}:float" for name in fields if needs_role(table[name])]
+    table_roles += [f"{name}:float" for name in fields if is_rounded(table[name])]
     metric_roles = ["time:time", "host:label", "tags:label"] + [f"{name}:metric:m{seed}_{name}" for name in metrics]
     expected = {
         "fault": fault,

@@ -13,7 +13,6 @@ namespace Tsdb.Tool.Tests.Sending;
 public sealed class DuplicateImportTests
 {
     private const string Padding = "{padding}"; // placeholder for blank lines that push the rest of the file into another request
-    private const string Moved = "f: rows with equal times that were moved to later nanoseconds: ";
 
     private static readonly (string Text, string? Columns, string Kept)[] Files =
     [
@@ -30,7 +29,7 @@ public sealed class DuplicateImportTests
         (string samples, List<string> notes, _) = await ImportAsync(Bytes(file.Text), "keep", file.Columns);
 
         Assert.That(samples, Is.EqualTo(file.Kept));
-        Assert.That(notes, Has.One.StartsWith(Moved + 2));
+        Assert.That(notes, Has.One.StartsWith("f: 2 rows repeated a time, and moved"));
     }
 
     [TestCaseSource(nameof(Files))]
@@ -39,7 +38,7 @@ public sealed class DuplicateImportTests
         (string samples, List<string> notes, _) = await ImportAsync(Bytes(file.Text), "", file.Columns);
 
         Assert.That(samples, Does.StartWith("5=4"));
-        Assert.That(notes, Has.One.Contains("the same series and time: 2;"));
+        Assert.That(notes, Has.One.Contains("f: 2 rows overwrote an earlier one"));
     }
 
     [Test]
@@ -107,7 +106,7 @@ public sealed class DuplicateImportTests
             counter.Count(group: 1, time, series: [2]);
         }
 
-        Assert.That(counter.Describe(), Does.Contain("at least 2;"));
+        Assert.That(counter.Describe(), Does.Contain("At least 2 rows overwrote"));
     }
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(

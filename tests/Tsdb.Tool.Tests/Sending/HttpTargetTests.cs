@@ -72,10 +72,14 @@ public sealed class HttpTargetTests
     }
 
     [TestCase("unable to parse", "unable to parse")]
-    [TestCase("{\"error\":\"x\"}", "{\"error\":\"x\"}")]
+    [TestCase("{\"message\":\"x\"}", "{\"message\":\"x\"}")]
     [TestCase("[1]", "[1]")]
     public void Describe_UnknownResponseFormat_ReturnsBody(string body, string expected) =>
         Assert.That(WriteErrors.Describe(body, origin: null), Is.EqualTo(new[] { expected }));
+
+    [Test]
+    public void Describe_RefusedRequest_NamesTheOptionOfTheTool() =>
+        Assert.That(WriteErrors.Describe("""{"error":"specify decimal=point"}""", origin: null), Is.EqualTo(["specify --decimal point"]));
 
     private static HttpTarget Connect(FakeServer server, SendStats stats) =>
         new(new HttpClient(server), new Uri("http://server"), connections: 3, stats);

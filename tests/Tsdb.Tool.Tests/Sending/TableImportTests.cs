@@ -119,6 +119,33 @@ public sealed class TableImportTests
     }
 
     [Test]
+    public async Task Import_SecondMemberAtTheSameTimes_IsSentToATableOfItsOwn()
+    {
+        await WriteRoomsAsync("rooms.json", kitchen: [21, 22, 23], cellar: [9, 22, 10]);
+        Assert.That(await ImportAsync("rooms.json", "--rows", "kitchen", "--timezone", "+01:00"), Is.Zero);
+        await WriteRoomsAsync("rooms.json", kitchen: [21, 22, 23, 24], cellar: [9, 22, 10, 11]);
+
+        string message = (await Assert.ThrowsAsync<IOException>(() => ImportAsync("rooms.json", "--rows", "cellar")))!.Message;
+
+        Assert.That(message, Does.Contain("2 values of \"kitchen\" would be overwritten").And.Contain("Use --measurement rooms_cellar."));
+        Assert.That(await ImportVerb.Create().Parse(message.Split("tsdb import ")[^1].Replace('\'', '"')).InvokeAsync(), Is.Zero);
+        Assert.That(await StoredAsync("rooms.json"), Does.Contain("rooms t=21 82800000000000\n").And.Contain("rooms_cellar t=9 82800000000000\n"));
+    }
+
+    [TestCase("one.json", new[] { 21, 30, 23 })] // the cellar has the old value by chance
+    [TestCase("all.json", new[] { 31, 30, 33 })]
+    public async Task Import_CorrectedMember_Overwrites(string name, int[] corrected)
+    {
+        await WriteRoomsAsync(name, kitchen: [21, 22, 23], cellar: [9, 22, 10]);
+        Assert.That(await ImportAsync(name, "--rows", "kitchen", "--timezone", "UTC"), Is.Zero);
+        await WriteRoomsAsync(name, corrected, cellar: [9, 22, 10]);
+
+        Assert.That(await ImportAsync(name, "--rows", "kitchen"), Is.Zero);
+
+        Assert.That(await StoredAsync(name), Does.Contain("t=30 ").And.Not.Contain("t=22 "));
+    }
+
+    [Test]
     public async Task Mapping_SetAndForgotten_DecidesLaterImports()
     {
         await File.WriteAllTextAsync(_directory["edit.csv"], "ts,Lane,v\n1713009600,3,1\n");
@@ -135,6 +162,13 @@ public sealed class TableImportTests
     }
 
     private static Task<int> RunAsync(Command verb, string[] arguments) => verb.Parse(arguments).InvokeAsync(new() { EnableDefaultExceptionHandler = false });
+
+    private Task WriteRoomsAsync(string name, int[] kitchen, int[] cellar)
+    {
+        return File.WriteAllTextAsync(_directory[name], $$"""{"kitchen":[{{Rows(kitchen)}}],"cellar":[{{Rows(cellar)}}]}""");
+
+        static string Rows(int[] values) => string.Join(',', values.Select((t, hour) => $$"""{"time":"1970-01-02 0{{hour}}:00","t":{{t}}}"""));
+    }
 
     private Task<int> ImportAsync(string name, params string[] options) =>
         RunAsync(ImportVerb.Create(), [_directory[name], "--db", name, "--to", _server.Client.BaseAddress!.ToString(), .. options]);

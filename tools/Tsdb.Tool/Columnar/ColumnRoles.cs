@@ -32,6 +32,12 @@ internal sealed class ColumnRoles
     /// <summary>The column of strings and wide integers, if any.</summary>
     public ParquetColumn? Typed { get; private set; }
 
+    /// <summary>True if the user has described the columns.</summary>
+    public bool AreStated { get; private init; }
+
+    /// <summary>True if the file itself says which series it has, by a column of metric names or a map of labels.</summary>
+    public bool NamesSeries => Maps.Count > 0 || Metrics.TrueForAll(metric => metric.Name is null);
+
     /// <summary>Determines the roles.</summary>
     /// <param name="fields">The file's columns.</param>
     /// <param name="path">Its full path, whose Hive partitions (<c>host=a</c>) are further columns.</param>
@@ -39,7 +45,7 @@ internal sealed class ColumnRoles
     /// <exception cref="InvalidDataException">They are ambiguous, or do not fit the description.</exception>
     public static ColumnRoles Of(IReadOnlyList<ParquetColumn> fields, string path, string? described)
     {
-        var roles = new ColumnRoles();
+        var roles = new ColumnRoles { AreStated = described is not null };
         roles.AddPartitions(fields, path);
         if (described is null)
         {

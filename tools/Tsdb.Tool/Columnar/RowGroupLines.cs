@@ -38,7 +38,8 @@ internal sealed class RowGroupLines
         var rows = new RowGroupLines(columns.ReadTimes(roles.Time, integerUnitNs), roles.PathLabels);
         rows._labels.AddRange(roles.Labels.Select(label => (label.Name, columns.ReadTexts(label.Column))));
         rows._maps.AddRange(roles.Maps.Select(columns.ReadMap));
-        rows._metrics.AddRange(roles.Metrics.Select(metric => (metric.Name, columns.ReadValues(metric.Column))));
+        Func<ParquetColumn, double?[]> read = roles.AreStated ? columns.ReadRoundedValues : columns.ReadValues;
+        rows._metrics.AddRange(roles.Metrics.Select(metric => (metric.Name, read(metric.Column))));
         rows._histograms = roles.Histogram is null ? [] : columns.ReadTexts(roles.Histogram);
         rows._typed = roles.Typed is null ? [] : columns.ReadTexts(roles.Typed);
         return rows;

@@ -1,4 +1,5 @@
 using Spectre.Console;
+using Tsdb.Ingest.Importing;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Display;
@@ -7,6 +8,7 @@ namespace Tsdb.Tool.Display;
 internal static class LoadProgress
 {
     private const int RedirectedWidth = 1_000_000;
+    private const int MinTimedBytes = 1_000_000; // the speed of less is that of starting the program
 
     /// <summary>The console for everything but results.</summary>
     public static IAnsiConsole Console { get; } = CreateConsole();
@@ -26,13 +28,14 @@ internal static class LoadProgress
         }
         catch when (stats.Bytes > 0)
         {
-            Console.WriteLine($"Delivered before the interruption: {Quantity(stats)}");
+            Console.WriteLine($"Sent {Quantity(stats)} before the interruption.");
             ShowErrors(stats);
             throw;
         }
 
-        string retries = stats.Retries > 0 ? $", {stats.Retries} requests retried" : "";
-        Console.WriteLine($"{Quantity(stats)} in {elapsed.TotalSeconds:F1} s: {Rate(stats, elapsed)}{retries}");
+        string speed = stats.Bytes < MinTimedBytes ? "" : $", {Megabytes(stats.Bytes)} in {elapsed.TotalSeconds:F1} s: {Rate(stats, elapsed)}";
+        string retries = stats.Retries > 0 ? $", with {Counted.Of(stats.Retries, "retry", "retries")}" : "";
+        Console.WriteLine($"Sent {Quantity(stats)}{speed}{retries}.");
         ShowErrors(stats);
     }
 
@@ -55,16 +58,15 @@ internal static class LoadProgress
             return;
         }
 
-        Console.MarkupLine($"[yellow]{stats.PartialRequests} requests had rejected lines; first errors:[/]");
+        Console.MarkupLine($"[yellow]Rejected lines, up to the first {SendStats.MaxErrors}:[/]");
         foreach (string error in stats.Errors)
         {
             Console.WriteLine($"  {error}");
         }
     }
 
-    private static string Quantity(SendStats stats) => stats.Samples > 0
-        ? $"{stats.Samples:N0} samples, {Megabytes(stats.Bytes)}"
-        : $"{stats.Lines:N0} lines, {Megabytes(stats.Bytes)}";
+    private static string Quantity(SendStats stats) =>
+        stats.Samples > 0 ? Counted.Of(stats.Samples, "sample", "samples") : Counted.Of(stats.Lines, "line", "lines");
 
     private static string Rate(SendStats stats, TimeSpan elapsed)
     {

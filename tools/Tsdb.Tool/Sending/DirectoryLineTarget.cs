@@ -35,7 +35,7 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             if (!report.IsComplete)
             {
                 stats.AddPartial(report.Errors.Select(error =>
-                    chunk.Origin?.Describe(error.Line, error.Reason, error.Text) ?? $"{error.Reason}: {error.Text}"));
+                    chunk.Origin?.Describe(error.Line, OptionText.Of(error.Reason), error.Text) ?? $"{error.Reason}: {error.Text}"));
             }
         }
     }

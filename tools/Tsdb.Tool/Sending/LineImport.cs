@@ -91,7 +91,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     public Task CompleteAsync() => target.CompleteAsync();
 
     private static string DescribeUnit(LineProtocolPrecision unit) =>
-        $"timestamps were read as {unit.ToString().ToLowerInvariant()}, based on the first one; use --precision to override";
+        $"The timestamps were read as {unit.ToString().ToLowerInvariant()}, as the first one suggests. For another unit, use --precision.";
 
     private ValueTask SendAsync(TextChunk chunk, ImportProgress? progress, long start, long end, CancellationToken cancellationToken)
     {
@@ -126,7 +126,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         ImportText text = await OpenTextAsync(bytes, cancellationToken);
         if (text.SourceEncoding is { } detected && !Parameters.ContainsKey(ImportParameters.TextEncoding))
         {
-            Note(name, $"detected encoding {detected.WebName.ToUpperInvariant()}");
+            Note(name, $"The encoding is {detected.WebName.ToUpperInvariant()}.");
         }
 
         return IsTable(name, text.Sample) ? table.ReadAsync(bytes, text, cancellationToken) : ReadTextAsync(bytes, name, text, cancellationToken);

@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Importing;
 using Tsdb.Model.Collections;
 
 namespace Tsdb.Tool.Sending;
@@ -24,6 +25,6 @@ internal sealed class OverwriteCounter(int minSamples = 1_000_000)
 
     /// <summary>A notice for the user; null if no row was seen to overwrite another.</summary>
     public string? Describe() => _rows == 0 ? null
-        : $"rows that overwrote an earlier one with the same series and time: {(_samples.HasForgotten ? "at least " : "")}{_rows:N0}; "
-            + "--duplicates keep retains them";
+        : $"{(_samples.HasForgotten ? "At least " : "")}{Counted.Rows(_rows)} overwrote an earlier one of the same series and time. "
+            + "To keep all, use --duplicates keep.";
 }

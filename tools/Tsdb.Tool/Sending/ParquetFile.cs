@@ -31,7 +31,7 @@ internal sealed class ParquetFile
         _groups = _footer.ReadGroups(file, _memory, cancellationToken);
     }
 
-    /// <summary>True if the user has said so, or if the file is for a database and cannot be read as metrics.</summary>
+    /// <summary>True if the user has said so, or if the file is for a database and does not name its series.</summary>
     public bool IsTable => _metrics is null;
 
     /// <param name="file">The file.</param>
@@ -54,7 +54,7 @@ internal sealed class ParquetFile
     {
         if (_footer.RowGroups.Count == 0)
         {
-            table.Note("it has no rows"); // Spark writes such a file for an empty partition
+            table.Note("The file has no rows."); // Spark writes such a file for an empty partition
             return AsyncEnumerable.Empty<TextChunk>();
         }
 
@@ -66,11 +66,13 @@ internal sealed class ParquetFile
 
     private ColumnRoles? FindMetrics()
     {
+        bool prefersTable = _parameters.ContainsKey(ImportParameters.Database) && !_parameters.ContainsKey(ImportParameters.Columns);
         try
         {
-            return ColumnRoles.Of(_footer.Columns, Path.GetFullPath(_name), _parameters.GetValueOrDefault(ImportParameters.Columns));
+            var roles = ColumnRoles.Of(_footer.Columns, Path.GetFullPath(_name), _parameters.GetValueOrDefault(ImportParameters.Columns));
+            return prefersTable && !roles.NamesSeries ? null : roles;
         }
-        catch (InvalidDataException) when (_parameters.ContainsKey(ImportParameters.Database) && !_parameters.ContainsKey(ImportParameters.Columns))
+        catch (InvalidDataException) when (prefersTable)
         {
             return null;
         }
@@ -80,17 +82,12 @@ internal sealed class ParquetFile
     {
         if (_parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
         {
-            throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet without --measurement");
-        }
-
-        if (_parameters.ContainsKey(ImportParameters.Database) && roles.Metrics.Exists(metric => metric.Name is not null))
-        {
-            pass.Note("read as one metric per column; for rows with fields, specify --measurement");
+            throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet that is read as metrics");
         }
 
         if (roles.PathLabels.Count > 0)
         {
-            pass.Note($"labels from the path: {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}");
+            pass.Note($"The path gives the labels {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}.");
         }
 
         long rowsBefore = 0;

@@ -51,7 +51,7 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
         }
         catch (UnreadableTableException)
         {
-            note($"not compared with the stored table, which cannot be read; to add further files to {request.Measurement}, reuse --columns");
+            note($"The stored rows cannot be read, and were not compared. To add further files to {request.Measurement}, use the same --columns.");
             return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping);
         }
     }

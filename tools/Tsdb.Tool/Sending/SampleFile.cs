@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Tool.Sending;
@@ -43,7 +44,7 @@ internal static class SampleFile
 
     private static string? DescribeMoves(long rows, bool omitsMetadata)
     {
-        string omitted = omitsMetadata ? "; the requests that contain them have only samples, without types, help texts and exemplars" : "";
-        return rows > 0 ? $"rows with equal times that were moved to later nanoseconds: {rows:N0}{omitted}" : null;
+        string omitted = omitsMetadata ? " The types, help texts and exemplars in those parts of the file were left out." : "";
+        return rows > 0 ? $"{Counted.Rows(rows)} repeated a time, and moved to a later nanosecond.{omitted}" : null;
     }
 }

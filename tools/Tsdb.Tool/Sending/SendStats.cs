@@ -3,7 +3,7 @@ namespace Tsdb.Tool.Sending;
 /// <summary>Counts sent data and rejections. Safe for concurrent use.</summary>
 internal sealed class SendStats
 {
-    private const int MaxErrors = 20;
+    public const int MaxErrors = 20;
 
     private readonly Lock _gate = new();
     private readonly List<string> _errors = []; // guarded by _gate
@@ -44,7 +44,7 @@ internal sealed class SendStats
     public void AddSent(TextChunk chunk)
     {
         chunk.OnAcknowledged?.Invoke();
-        Interlocked.Add(ref _lines, chunk.LineCount);
+        Interlocked.Add(ref _lines, chunk.Origin?.SourceLines?.Count ?? chunk.LineCount);
         AddSent(chunk.SampleCount, chunk.Text.Length);
         if (chunk.Errors.Count > 0)
         {

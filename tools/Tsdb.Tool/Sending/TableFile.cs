@@ -22,6 +22,8 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     /// <summary>The name of the file <c>-</c>.</summary>
     public const string StandardInput = "standard input";
 
+    private const int MaxListedFields = 12;
+
     private long _reservedBytes;
 
     public required TargetTables Tables { get; init; }
@@ -58,6 +60,11 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     /// <summary>Reads a file whose text has been opened to detect its format.</summary>
     public async IAsyncEnumerable<TextChunk> ReadAsync(Stream bytes, ImportText text, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        if (!bytes.CanSeek && !text.Sample.IsComplete)
+        {
+            note("The rows are written when the input ends, after all have been checked.");
+        }
+
         // The copy of a pipe is UTF-8 whatever encoding is stated, as its byte order mark says.
         byte[] mark = text.SourceEncoding is not null || parameters.ContainsKey(ImportParameters.TextEncoding) ? [0xEF, 0xBB, 0xBF] : [];
         await using Stream? copy = bytes.CanSeek ? null : await Scratch.CopyAsync(text.Reader.AsStream(leaveOpen: true), mark, cancellationToken);
@@ -85,9 +92,9 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         using TablePlan plan = await Tables.PrepareAsync(request, input, note, cancellationToken);
         CheckedTable rows = plan.Rows ?? throw new IOException(new TableAdvice(name, target, parameters, request.Measurement).Describe(plan, Tables.Mode));
         RowConverter outcome = rows.Outcome;
-        note($"read as {TableAdvice.Options([new(TableRequest.MeasurementParameter, request.Measurement), .. rows.Mapping.ToParameters()])}");
+        note(Describe(rows.Mapping));
         string range = outcome.Extent.Rows > 0 ? $", {TableSuggestion.Describe(outcome.Extent.Range)}" : "";
-        foreach (string message in plan.Notes(Tables.Mode).Prepend($"{outcome.Extent.Rows:N0} rows read, {outcome.RejectedRows:N0} rejected{range}"))
+        foreach (string message in plan.Notes(Tables.Mode).Prepend($"{Counted.Rows(outcome.Extent.Rows)} read, {outcome.RejectedRows:N0} rejected{range}"))
         {
             note(OptionText.Of(message));
         }
@@ -96,7 +103,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         if (!plan.IsReady)
         {
             Tables.RejectedRows += outcome.RejectedRows;
-            Array.ForEach([.. errors, "nothing was written (--dry-run)"], note);
+            Array.ForEach([.. errors, "Nothing was written (--dry-run)."], note);
             yield break;
         }
 
@@ -115,6 +122,20 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         // The last chunk has all errors, so that a resumed import reports them too.
         held!.Errors = [.. errors.Select(error => $"{name}, {error}")];
         yield return held;
+    }
+
+    private static string Describe(TableMapping mapping)
+    {
+        TableColumn[] columns = [.. mapping.Columns.TimeKeys.Union(mapping.Columns.Samples.Select(sample => sample.Key)).Select(key => mapping.Columns[key])];
+        (Dictionary<string, string> options, int fields) = (mapping.ToParameters(), columns.Count(column => column.IsField));
+        string unlisted = "";
+        if (fields > MaxListedFields && fields < columns.Length)
+        {
+            options[TableRequest.ColumnsParameter] = string.Join(',', columns.Where(column => !column.IsField));
+            unlisted = $", with {fields:N0} fields";
+        }
+
+        return $"read as {TableAdvice.Options([new(TableRequest.MeasurementParameter, mapping.Request.Measurement), .. options])}{unlisted}";
     }
 
     private TextChunk ChunkOf(LineBatch batch, TableRequest request, long sentLines)

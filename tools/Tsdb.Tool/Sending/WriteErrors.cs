@@ -17,6 +17,11 @@ internal static class WriteErrors
             {
                 return [.. errors.EnumerateArray().Select(error => DescribeOne(error, origin))];
             }
+
+            if (document.RootElement.ValueKind == JsonValueKind.Object && document.RootElement.TryGetProperty("error", out JsonElement message))
+            {
+                body = OptionText.Of($"{message}");
+            }
         }
         catch (JsonException)
         {

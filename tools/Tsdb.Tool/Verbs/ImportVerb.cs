@@ -117,7 +117,7 @@ internal static class ImportVerb
         ILookup<bool, string> byIsMarker = files.ToLookup(file => FileFormat.IsJobMarker(new FileInfo(file)));
         foreach (string marker in byIsMarker[true])
         {
-            LoadProgress.Console.WriteLine($"{marker}: skipped, because it only describes the job that wrote its directory");
+            LoadProgress.Console.WriteLine($"{marker}: Skipped, because it only describes the job that wrote its directory.");
         }
 
         return [.. byIsMarker[false]];
@@ -149,7 +149,7 @@ internal static class ImportVerb
                 ImportProgress? progress = trackers.ElementAtOrDefault(index);
                 if (progress is { Lines: > 0 })
                 {
-                    LoadProgress.Console.WriteLine($"{file}: resuming after line {progress.Lines}; use --again to start from the beginning");
+                    LoadProgress.Console.WriteLine($"{file}: Resuming after line {progress.Lines}. To start from the beginning, use --again.");
                 }
 
                 await using Stream bytes = file == StandardInput ? Console.OpenStandardInput() : new FileInfo(file).OpenRead();

@@ -50,7 +50,7 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
 
         long unitNs = column.Kind == ColumnKind.Time
             ? column.Type.UnitNs
-            : integerUnitNs ?? throw Invalid(column, "has integers; state their unit with --precision");
+            : integerUnitNs ?? throw Invalid(column, "has integers; specify their unit with precision=s, ms, us or ns");
         return ReadRows<Int128?>(column, bytes => ToInteger(column, bytes) * unitNs);
     }
 
@@ -62,6 +62,10 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
         { Form: ValueForm.Decimal } => ReadRows<double?>(column, bytes => WithoutRounding(column, ToUnscaled(column, bytes))),
         _ => ReadRows<double?>(column, bytes => WithoutRounding(column, ToInteger(column, bytes))),
     };
+
+    /// <summary>Reads numbers as <see cref="ReadValues"/> does, but rounds the fractions of decimals.</summary>
+    public double?[] ReadRoundedValues(ParquetColumn column) =>
+        column.Type is { Form: ValueForm.Decimal, Scale: > 0 } ? Array.ConvertAll(ReadDecimals(column), number => number?.Nearest) : ReadValues(column);
 
     public DecimalNumber?[] ReadDecimals(ParquetColumn column) =>
         ReadRows<DecimalNumber?>(column, bytes => DecimalNumber.Of(ToUnscaled(column, bytes), column.Type.Scale));
@@ -129,7 +133,8 @@ internal sealed class ColumnReader(Stream file, RowGroupChunks group, long rowsB
     }
 
     private static double? WithoutRounding(ParquetColumn column, DecimalNumber? number) => number?.ExactText is { } text
-        ? throw new InvalidDataException($"the decimal {text} in the column \"{column.Name}\" would be rounded; cast the column to DOUBLE")
+        ? throw new InvalidDataException(
+            $"the decimal {text} in the column \"{column.Name}\" would be rounded; to accept that, give it the role metric with format=COLUMNS")
         : number?.Nearest;
 
     private static string ToText(ParquetColumn column, ReadOnlySpan<byte> bytes) => column.Type.Form switch

@@ -31,6 +31,9 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     private long _allowedRows;
     private bool _isExact = true;
 
+    /// <summary>Receives the <see cref="KeyOf"/> and the hash of each stored value that the import writes again, and whether that changes it.</summary>
+    public Action<ulong, ulong, bool>? OnCompared { private get; init; }
+
     /// <param name="own">The place of the import's rows.</param>
     /// <param name="selections">The rows to count.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -69,7 +72,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
         return _series.WithoutOthers(selection, stored);
     }
 
-    private static ulong KeyOf(ulong series, long timeNs, string field) =>
+    public static ulong KeyOf(ulong series, long timeNs, string field) =>
         XxHash3.HashToUInt64(MemoryMarshal.AsBytes<ulong>([series, (ulong)timeNs, XxHash3.HashToUInt64(MemoryMarshal.AsBytes(field.AsSpan()))]));
 
     private void Allow() => _allowedRows = MinScannedRows + (ScannedRowsPerRow * rows.Outcome.Extent.Rows);
@@ -104,10 +107,12 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
             (series, tags) = (row.Tags == tags ? series : _series.HashOf(row.Tags), row.Tags);
             for (int i = 0; i < row.Values.Length; i++)
             {
-                string field = _request.Stored.TypedFields[i].Name;
-                if (!row.Values[i].IsNull && _values.Remove(KeyOf(series, row.TimeNs, field), out ulong hash) && hash != ValueHash.Of(row.Values[i]))
+                ulong key = KeyOf(series, row.TimeNs, _request.Stored.TypedFields[i].Name);
+                if (!row.Values[i].IsNull && _values.Remove(key, out ulong hash))
                 {
-                    changed++;
+                    ulong stored = ValueHash.Of(row.Values[i]);
+                    changed += hash == stored ? 0 : 1;
+                    OnCompared?.Invoke(key, stored, hash != stored);
                 }
             }
         }

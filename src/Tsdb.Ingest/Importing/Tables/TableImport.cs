@@ -138,6 +138,12 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 $"was changed. Line {rows.Outcome.Errors[0].Line}: {rows.Outcome.Errors[0].Reason}.");
         }
 
+        if (!mode.Replaces && await new OtherParts(table, CheckAsync, cancellationToken).FindConflictAsync(plan).ConfigureAwait(false) is { } conflict)
+        {
+            plan.Dispose();
+            return conflict;
+        }
+
         if (mode.IsDryRun || !mode.Allows(replaced.Own is null ? 0 : plan.Stored?.Rows))
         {
             return plan;

@@ -20,23 +20,13 @@ internal static class ColumnCells
         _ => null,
     };
 
-    /// <summary>Returns why the field of <see cref="RoleOf"/> cannot hold a number of a column, and the roles that can; null if it can.</summary>
+    /// <summary>Returns the first decimal of a column that the field of <see cref="RoleOf"/> cannot hold; null if there is none.</summary>
     /// <exception cref="InvalidDataException">The column cannot be read.</exception>
-    public static (string Message, string[] Roles)? FindInexact(ColumnReader reader, ParquetColumn column)
+    public static DecimalNumber? FindInexact(ColumnReader reader, ParquetColumn column)
     {
-        if (column is { Kind: ColumnKind.Real, Type.Form: ValueForm.Half or ValueForm.Float } && reader.ReadValues(column).Contains(double.NaN))
-        {
-            return ($"The column \"{column.Name}\" has NaN, which a field cannot hold. The role float makes it null.", ["float"]);
-        }
-
-        if (column is { Kind: ColumnKind.Real, Type: { Form: ValueForm.Decimal, Precision: > DecimalNumber.SafeDigits } }
-            && Array.Find(reader.ReadDecimals(column), number => IsTooLong(number?.ExactText, column.Type.Scale)) is { } tooLong)
-        {
-            string excess = $"The decimal {tooLong} in the column \"{column.Name}\" has more digits than a numeric field.";
-            return ($"{excess} The role string keeps them, and float rounds them.", ["string", "float"]);
-        }
-
-        return null;
+        return column is { Kind: ColumnKind.Real, Type: { Form: ValueForm.Decimal, Precision: > DecimalNumber.SafeDigits } }
+            ? Array.Find(reader.ReadDecimals(column), number => IsTooLong(number?.ExactText, column.Type.Scale))
+            : null;
 
         static bool IsTooLong(string? digits, int scale) => digits is not null && (scale > 0 || !long.TryParse(digits, CultureInfo.InvariantCulture, out _));
     }

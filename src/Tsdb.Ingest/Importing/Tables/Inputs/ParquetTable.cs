@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.Importing.Tables.Inputs;
 internal sealed class ParquetTable(Stream file, ParquetFooter footer, Dictionary<string, string> partitions, PassMemory memory) : ITableInput
 {
     private readonly string[] _names = [.. footer.Columns.Select(column => column.Name), .. partitions.Keys];
-    private readonly Dictionary<int, (string Message, string[] Roles)?> _inexact = []; // by the index of the column
+    private readonly Dictionary<int, DecimalNumber?> _inexact = []; // by the index of the column
 
     /// <inheritdoc/>
     public Stream Bytes => file;
@@ -70,15 +70,17 @@ internal sealed class ParquetTable(Stream file, ParquetFooter footer, Dictionary
     {
         foreach ((int index, ParquetColumn column) in footer.Columns.Index().Where(column => roles[column.Index] is null or ColumnRole.Field))
         {
-            if (!_inexact.TryGetValue(index, out (string Message, string[] Roles)? inexact))
+            if (!_inexact.TryGetValue(index, out DecimalNumber? inexact))
             {
                 _inexact[index] = inexact = footer.ReadGroups(file, memory, cancellationToken).Select(group => ColumnCells.FindInexact(group, column))
                     .FirstOrDefault(found => found is not null);
             }
 
-            if (inexact is var (message, remedies))
+            if (inexact is not null)
             {
-                throw new TableQuestionException(new(TableRequest.ColumnsParameter, message, [.. remedies.Select(role => $"{keys[index]}:{role}")]));
+                string message = $"The decimal {inexact} in the column \"{column.Name}\" has more digits than a numeric field. "
+                    + "The role string keeps them, and float rounds them.";
+                throw new TableQuestionException(new(TableRequest.ColumnsParameter, message, [$"{keys[index]}:string", $"{keys[index]}:float"]));
             }
         }
     }

@@ -6,8 +6,8 @@ import { pluralize } from "../../text/numbers";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice, Notice } from "../../widgets/Notice";
-import { describeRows } from "./Findings";
+import { Notice } from "../../widgets/Notice";
+import { describeRows, ImportError } from "./Findings";
 import { returnToPreview, startImport, type Transfer } from "./state";
 
 /** An import that was canceled or has failed. No report says how far it came, so the table's rows are counted. */
@@ -21,7 +21,7 @@ export function Interrupted({ draft, replaced, error }: Extract<Transfer, { stat
   const isTooLarge = error instanceof ApiError && error.status === 413;
   return (
     <Card title={error ? "Import failed" : "Import canceled"} actions={<Button onClick={returnToPreview}>Back to preview</Button>}>
-      <ErrorNotice error={error} />
+      <ImportError error={error} />
       {isTooLarge && (
         <p>
           Use <code>tsdb import</code> for a file of this size.

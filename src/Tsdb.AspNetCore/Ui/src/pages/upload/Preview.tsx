@@ -3,9 +3,8 @@ import { previewTable } from "../../api/tables";
 import { Button } from "../../widgets/Button";
 import { Card } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
-import { ErrorNotice } from "../../widgets/Notice";
 import { Columns } from "./Columns";
-import { describeRows, Findings } from "./Findings";
+import { describeRows, Findings, ImportError } from "./Findings";
 import { type ColumnEdit, inFileOrder, type Mapping, queryOf, withColumn, withOption } from "./mapping";
 import { FormatOptions, Questions, TextOption } from "./options";
 import { type Draft, draft, startImport } from "./state";
@@ -42,7 +41,7 @@ export function Preview({ file, mapping }: Draft) {
       </div>
       {report && report.columns.length > 0 && <Columns columns={report.columns} edits={mapping.columns} onChange={changeColumn} />}
       <FormatOptions inferred={report?.options ?? {}} {...options} />
-      <ErrorNotice error={error} />
+      <ImportError error={error} />
       {report && !error && <Findings report={report} verb="would be" />}
       <div class="row wrapping">
         <Button class="primary" disabled={!isCurrent || hasQuestions} onClick={() => startImport({ file, mapping })}>

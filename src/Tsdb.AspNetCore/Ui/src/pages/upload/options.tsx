@@ -4,32 +4,12 @@ import { describeExtent } from "../../series/extent";
 import { Button } from "../../widgets/Button";
 import { Notice } from "../../widgets/Notice";
 import { Select } from "../dashboards/editing/inputs";
+import { formatOptions, inPageTerms, type Option, titleOf } from "./optionNames";
 
 interface Options {
   values: Record<string, string>;
   onChange: (parameter: string, value: string) => void;
 }
-
-interface Option {
-  label: string;
-  /** The title of each possible value. Without them, the value is free text. */
-  titles?: Record<string, string>;
-  suggest?: () => string[];
-}
-
-const formatOptions: Record<string, Option> = {
-  timezone: { label: "Time zone", suggest: () => Intl.supportedValuesOf("timeZone") },
-  date_order: { label: "Date order", titles: { dmy: "Day first", mdy: "Month first" } },
-  time_format: { label: "Time format" },
-  precision: { label: "Unit of Unix times", titles: { s: "Seconds", ms: "Milliseconds", us: "Microseconds", ns: "Nanoseconds" } },
-  decimal: { label: "Decimal mark", titles: { point: "Point (1,234.5)", comma: "Comma (1.234,5)" } },
-  delimiter: { label: "Delimiter", titles: { ",": "Comma", ";": "Semicolon", tab: "Tab", "|": "Vertical bar" } },
-  encoding: { label: "Encoding" },
-  sheet: { label: "Sheet" },
-  rows: { label: "JSON member with the rows" },
-  repeated_hour: { label: "Repeated autumn hour", titles: { first: "The first", second: "The second" } },
-  duplicates: { label: "Rows with equal tags and time", titles: { keep: "Keep all", overwrite: "Keep the last" } },
-};
 
 export function TextOption(props: Options & { label: string; parameter: string; placeholder?: string; suggestions?: string[] }) {
   const { label, parameter, placeholder, suggestions, values, onChange } = props;
@@ -54,8 +34,6 @@ export function TextOption(props: Options & { label: string; parameter: string; 
     </label>
   );
 }
-
-const titleOf = (parameter: string, value: string) => formatOptions[parameter]?.titles?.[value] ?? value;
 
 /** Every option of the file's format, including the answers to questions. */
 export function FormatOptions({ inferred, values, onChange }: Options & { inferred: TableReport["options"] }) {
@@ -92,10 +70,11 @@ export function FormatOptions({ inferred, values, onChange }: Options & { inferr
 export const Questions = ({ report: { questions, suggestions = [] }, onChange }: Options & { report: TableReport }) =>
   questions.map(({ parameter, message, choices }) => {
     const option: Option | undefined = formatOptions[parameter];
+    const [title, place] = parameter === "measurement" ? ["Table", "Table"] : ["Columns", "Import as"];
     const answers = parameter === "timezone" ? [...new Set([Intl.DateTimeFormat().resolvedOptions().timeZone, ...choices])] : choices;
     return (
-      <Notice key={message} kind="warning" title={`${option?.label ?? "Columns"}?`}>
-        <bdi>{message}</bdi>
+      <Notice key={message} kind="warning" title={`${option?.label ?? title}?`}>
+        <bdi>{inPageTerms(message)}</bdi>
         {suggestions
           .filter(({ options }) => parameter in options && /^(date_order|time_format)$/.test(parameter))
           .map(({ options, ...rows }) => (
@@ -109,7 +88,7 @@ export const Questions = ({ report: { questions, suggestions = [] }, onChange }:
               {option ? titleOf(parameter, answer) : answer.replaceAll(":", " as ")}
             </Button>
           ))}
-          {!option?.titles && `${answers.length ? "Or set" : "Set"} it under ${option ? "File format" : "Import as"}.`}
+          {!option?.titles && `${answers.length ? "Or set" : "Set"} it under ${option ? "File format" : place}.`}
         </div>
       </Notice>
     );

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { TableReport } from "../../api/tables";
 import { graphOf } from "./graphOf";
 import { inFileOrder, initialMapping, type Mapping, queryOf, withColumn, withOption } from "./mapping";
+import { inPageTerms } from "./optionNames";
 import { adviceFor } from "./otherFormats";
 
 const initial = initialMapping("Küche (2).CSV", "home");
@@ -12,6 +13,13 @@ test("only what the user chose is sent", () => {
   const edited = withOption(withColumn(initial, "t", { role: "float", name: "a&b " }), "columns", "start:time");
   expect(parametersOf(edited).columns).toBe("t:float:a&b,start:time");
   expect(parametersOf(withOption(edited, "delimiter", ";")).columns).toBeUndefined();
+});
+
+test("messages name the controls of the page", () => {
+  expect(inPageTerms('"a sheet=b" is odd; specify date_order=dmy, or timezone=ZONE.')).toBe(
+    '"a sheet=b" is odd; specify “Date order: Day first”, or “Time zone”.',
+  );
+  expect(inPageTerms("Use time_format=dd.MM.yy or replace=true with room=a.")).toBe("Use “Time format: dd.MM.yy” or “Replace” with room=a.");
 });
 
 test("time columns are joined in the order of the file", () => {
