@@ -46,7 +46,8 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
             "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
             "Importing/Columnar/Decoding", "Importing/Columnar",
-            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables", "Messages"],
+            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables",
+            "Importing/Series", "Messages"],
         ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Rows", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [

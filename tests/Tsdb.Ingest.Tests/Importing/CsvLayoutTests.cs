@@ -109,7 +109,8 @@ public sealed class CsvLayoutTests
     }
 
     [TestCase("n/a", true)]
-    [TestCase("#DIV/0!", false)]
+    [TestCase("#DIV/0!", true)]
+    [TestCase("broken", false)]
     public void Write_CellWithoutNumber_KeepsTheValuesBesideIt(string cell, bool isComplete)
     {
         using var fixture = new ImportFixture();

@@ -23,6 +23,10 @@ public sealed class FormattedFileTests
     [TestCase("# UNIT up_bytes bytes\nup_bytes 1\n# EOF\n", "metrics", ImportFormat.OpenMetrics)]
     [TestCase("at,room,temperature\n", "a.CSV.gz", ImportFormat.Csv)]
     [TestCase("cpu,host=a usage=1\n", "a.txt", null)]
+    [TestCase("Serial: 4711\n\nTime\tWind\n2025-03-01 10:00\t4.5\n", "a.txt", ImportFormat.Csv)]
+    [TestCase("Mast height=10\nTime;Wind\n2025-03-01 10:00;4,5\n", "a.dat", ImportFormat.Csv)]
+    [TestCase("up\t1\nup\t1\t1700000000000\n", "metrics", ImportFormat.PrometheusText)]
+    [TestCase("log text=\"\nday,v\n2025-03-01,4\n\"\n", "a.txt", null)]
     [TestCase("# DDL\nCREATE DATABASE x\n", "dump", null)]
     [TestCase("", "empty", null)]
     public void Detect_StartOfFile_ReturnsFormat(string text, string name, ImportFormat? expected) =>
@@ -47,6 +51,15 @@ public sealed class FormattedFileTests
         int context = prefix.Count(c => c == '\n');
         string second = chunks[1].Text[prefix.Length..].Split('\n')[0];
         Assert.That(chunks[1].Origin.Describe(context + 1, "", ""), Does.Contain($"line {int.Parse(second.Split(' ')[1]) + context + 1}:"));
+    }
+
+    [Test]
+    public async Task ReadAsync_NamesJoinedFromTwoRows_RepeatsBothInEachChunk()
+    {
+        const string header = "time,In,\n,t,rh\n";
+        string rows = string.Concat(Enumerable.Repeat("1713009600,21.5,40\n", LinesOfSeveralChunks));
+        (string Text, ChunkOrigin Origin, int Lines)[] chunks = await ReadAsync(header + rows, ImportFormat.Csv, "time:time,In rh:metric:rh");
+        Assert.That(chunks.Select(chunk => chunk.Text[..(header.Length + 1)]), Is.EqualTo([header + "1", header + "1"]));
     }
 
     [Test]

@@ -31,7 +31,8 @@ internal static partial class FileFormat
         }
 
         bool isAnnotated = CsvHeaders.DetectAnnotated(sample, statedDelimiter: null) is { SkippedLines: <= 1 };
-        if (!StartsWithMetadata().IsMatch(text) && (hasColumns || isAnnotated || CsvName().IsMatch(name) || StartsWithExportHeader().IsMatch(text)))
+        bool isCsv = hasColumns || isAnnotated || CsvName().IsMatch(name) || StartsWithExportHeader().IsMatch(text);
+        if (!StartsWithMetadata().IsMatch(text) && (isCsv || HasTimedRows(sample)))
         {
             return ImportFormat.Csv;
         }
@@ -84,6 +85,19 @@ internal static partial class FileFormat
     {
         Match first = (format == ImportFormat.JsonLines ? JsonTimestamp() : SampleTimestamp()).Match(TextOf(sample));
         return long.TryParse(first.Groups["time"].ValueSpan, CultureInfo.InvariantCulture, out long timestamp) ? TimestampUnit.Detect(timestamp) : null;
+    }
+
+    // The rows decide, since a title such as "Serial: 4711" or "Mast height=10" passes for a sample or a point. Rows within a string field do not count.
+    private static bool HasTimedRows(TextSample sample)
+    {
+        if (JsonRowParser.IsJson(sample) || TableLayout.Find(sample, statedDelimiter: null) is not { Score.TimedRows: > 0, Table.Header: [_, ..] } table)
+        {
+            return false;
+        }
+
+        string row = System.Text.Encoding.Latin1.GetString(table.FirstRow.Text);
+        bool isSeries = row.StartsWith('#') || StartsWithSample().IsMatch(row) || LineProtocolField().IsMatch(row);
+        return table.FirstRow.HasTime && !isSeries && sample.Lines[..table.FirstRow.End.Bytes].IndexOf("=\""u8) < 0;
     }
 
     private static bool HasParquetMagic(Stream file, long offset)

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Series;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;

@@ -14,6 +14,7 @@ internal sealed partial class CsvHeaders
     private readonly List<string[]> _annotations = [];
     private readonly ArrayBufferWriter<byte> _text = new(); // the current annotations and header
     private readonly byte[] _keyName = []; // a name that marks a header without annotations
+    private readonly byte[][] _subheads = [];
     private byte[] _first = [];
     private bool _expectsHeader;
 
@@ -22,6 +23,7 @@ internal sealed partial class CsvHeaders
     {
         (Delimiter, SkippedLines, _keyName) = (table.Delimiter, table.SkippedLines, Encoding.UTF8.GetBytes(keyName));
         _first = table.Header.Length == 0 ? [] : [.. table.Header, (byte)'\n'];
+        _subheads = table.Subheads;
     }
 
     private CsvHeaders(byte delimiter, int skippedLines) => (Delimiter, SkippedLines, IsAnnotated, _expectsHeader) = (delimiter, skippedLines, true, true);
@@ -54,13 +56,27 @@ internal sealed partial class CsvHeaders
 
         string header = start.Groups["header"].Value;
         char delimiter = statedDelimiter
-            ?? (CsvLayoutDetector.MeasureSeparatorLine(sample.Lines, out byte declared) > 0 ? (char)declared
+            ?? (MeasureSeparatorLine(sample.Lines, out byte declared) > 0 ? (char)declared
                 : (header.AsSpan().ContainsAny(",;\t") ? ",;\t" : ",|").MaxBy(candidate => header.AsSpan().Count(candidate)));
         return new CsvHeaders((byte)delimiter, text.AsSpan(0, start.Index).Count('\n'));
     }
 
+    /// <summary>Returns the length of Excel's <c>sep=;</c> line; 0 if there is none.</summary>
+    public static int MeasureSeparatorLine(ReadOnlySpan<byte> text, out byte delimiter)
+    {
+        int length = text.IndexOf((byte)'\n') + 1;
+        ReadOnlySpan<byte> line = text[..length].TrimEnd("\r\n"u8).Trim((byte)'"');
+        bool isDeclared = line.Length == "sep=;".Length && Ascii.EqualsIgnoreCase(line[..^1], "sep="u8) && CsvOptions.IsDelimiter((char)line[^1]);
+        delimiter = isDeclared ? line[^1] : default;
+        return isDeclared ? length : 0;
+    }
+
     /// <summary>Returns the lines with which the rest of the file can be read on its own.</summary>
-    public byte[] Context() => _text.WrittenSpan.SequenceEqual(_first) ? _first : [.. _first, .. _text.WrittenSpan];
+    public byte[] Context()
+    {
+        ReadOnlySpan<byte> later = _text.WrittenSpan.SequenceEqual(_first) ? [] : _text.WrittenSpan;
+        return [.. _first, .. _subheads.SelectMany(line => line.Append((byte)'\n')), .. later];
+    }
 
     /// <summary>Returns the cells of the current table's annotations of a name, such as <c>#group</c>, without that name.</summary>
     public IEnumerable<string[]> Annotations(string name) => _annotations.Where(row => row[0].StartsWith(name, StringComparison.OrdinalIgnoreCase))
@@ -70,6 +86,11 @@ internal sealed partial class CsvHeaders
     /// <exception cref="MalformedMessageException">A table has too many annotations.</exception>
     public bool TryTake(CsvFields row, ReadOnlySpan<byte> record)
     {
+        if (RepeatsFirstHeader(record))
+        {
+            return true;
+        }
+
         bool isMarked = IsAnnotated && row[0].StartsWith((byte)'#');
         if (isMarked && !Annotation().IsMatch(row.Text(0)))
         {
@@ -126,11 +147,27 @@ internal sealed partial class CsvHeaders
     [GeneratedRegex(@"\A#(datatype|group|default|constant|concat|timezone)( |\z)", RegexOptions.IgnoreCase)]
     private static partial Regex Annotation();
 
+    // Concatenated downloads repeat the header and the units below it. The first table then goes on, with its joined names.
+    private bool RepeatsFirstHeader(ReadOnlySpan<byte> record)
+    {
+        foreach (byte[] subhead in _subheads)
+        {
+            if (record.SequenceEqual(subhead))
+            {
+                return true;
+            }
+        }
+
+        return Names.Length == 0 && IsFirstHeader(record);
+    }
+
+    private bool IsFirstHeader(ReadOnlySpan<byte> record) => _first.Length == record.Length + 1 && _first.AsSpan().StartsWith(record);
+
     private bool IsHeader(CsvFields row, ReadOnlySpan<byte> record)
     {
         bool hasName = (_text.WrittenCount > 0 ? _text.WrittenSpan : _first) is [.. var lines, _]
             && lines.EndsWith(record) && lines[..^record.Length] is [] or [.., (byte)'\n'];
-        if (hasName || (_first.Length == record.Length + 1 && _first.AsSpan().StartsWith(record)))
+        if (hasName || IsFirstHeader(record))
         {
             return true;
         }

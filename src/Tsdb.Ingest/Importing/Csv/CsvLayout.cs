@@ -3,7 +3,7 @@ using Tsdb.Ingest.RemoteWrite;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>The layout of a CSV file, as <see cref="CsvLayoutDetector"/> found it. Immutable.</summary>
+/// <summary>The layout of a CSV file, as its first records show it. Immutable.</summary>
 internal sealed record CsvLayout
 {
     /// <summary>Describes a table.</summary>
@@ -29,6 +29,9 @@ internal sealed record CsvLayout
     /// <summary>The columns that make up the time.</summary>
     public CsvColumn[] Times { get; }
 
+    /// <summary>The index of the first time column; -1 if there is none.</summary>
+    public int TimeAt => Times is [var first, ..] ? first.Index : -1;
+
     /// <summary>The columns of labels.</summary>
     public CsvColumn[] Labels { get; }
 
@@ -36,7 +39,7 @@ internal sealed record CsvLayout
     public CsvColumn[] Metrics { get; }
 
     /// <summary>How times are written.</summary>
-    public CsvTimeFormat TimeFormat { get; }
+    public CsvTimeFormat TimeFormat { get; init; }
 
     /// <summary>The minimum number of cells that covers all imported columns.</summary>
     public int MinWidth { get; }
@@ -49,6 +52,12 @@ internal sealed record CsvLayout
 
     /// <summary>The header as it is written, without its line ending; empty if there is none.</summary>
     public byte[] Header { get; init; } = [];
+
+    /// <summary>The records between the header and the first row, such as that of the units.</summary>
+    public byte[][] Subheads { get; init; } = [];
+
+    /// <summary>The zone that the header gives the times; null if it gives none.</summary>
+    public TimeZoneInfo? HeaderZone { get; init; }
 
     /// <summary>The values of empty cells, from the annotation <c>#default</c>.</summary>
     public string[] Defaults { get; init; } = [];
@@ -78,16 +87,6 @@ internal sealed record CsvLayout
         return text;
     }
 
-    /// <summary>Returns true if a row has a number in a metric column, and its time, if any, has digits and no other delimiter.</summary>
-    public bool IsData(CsvFields row) => row.Count >= MinWidth && HasNumber(row)
-        && (Times.Length == 0 || (TimeOf(row) is var time && time.ContainsAnyInRange((byte)'0', (byte)'9') && !time.ContainsAny(";\t|"u8)));
-
-    /// <summary>Returns true if a row has only words where the time and the values belong, and no number or date elsewhere.</summary>
-    /// <remarks>Without a time column, a header is indistinguishable from an invalid row.</remarks>
-    public bool IsHeader(CsvFields row) => row.Count >= MinWidth && Times.Length > 0 && !HasNumber(row)
-        && HasOnlyWords(row)
-        && TimeOf(row) is { IsEmpty: false } time && !time.ContainsAnyInRange((byte)'0', (byte)'9');
-
     /// <summary>Returns true if no cell of a row is a number or a date.</summary>
     public static bool HasOnlyWords(CsvFields row) => !Enumerable.Range(0, row.Count).Any(i => IsNumberOrDate(row.Trimmed(i)));
 
@@ -114,6 +113,4 @@ internal sealed record CsvLayout
 
     private static bool IsNumberOrDate(ReadOnlySpan<byte> cell) =>
         cell.ContainsAnyInRange((byte)'0', (byte)'9') && cell.TrimStart("0123456789+-.,:/ TZ"u8).IsEmpty;
-
-    private bool HasNumber(CsvFields row) => Array.Exists(Metrics, metric => CsvNumbers.Read(row.Trimmed(metric.Index), out _) != CsvNumberKind.None);
 }

@@ -69,6 +69,14 @@ internal sealed class CsvRecordReader(CsvHeaders headers, Func<ICsvRows> rows, I
         _open.ResetWrittenCount();
     }
 
+    /// <summary>Returns the cells of a record whose outcome is being reported, whatever its quotes; none if it is too long.</summary>
+    public string[] CellsOf(ReadOnlySpan<byte> record)
+    {
+        bool isSplit = record.Length <= CsvFields.MaxRecordBytes
+            && (_cells.Split(record) == CsvSplit.Complete || _cells.Split(record, ignoresQuotes: true) == CsvSplit.Complete);
+        return isSplit ? _cells.ToNames() : [];
+    }
+
     private bool TryHold(ReadOnlySpan<byte> line)
     {
         if (_open.WrittenCount > LineEnd.MaxLookaheadBytes)

@@ -34,7 +34,10 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private readonly Dictionary<string, FieldUse> _fields = [];
     private readonly List<(FieldUse Field, Range Text)> _written = []; // the values of the current row
     private readonly List<WriteError> _errors = [];
+    private readonly TableFooter _footer = new();
     private (RowShape? Shape, FieldUse?[] Fields) _last;
+    private long _unreadRows;
+    private long _invalidTimes;
     private long _emptyRows;
     private int _repeatedRows;
     private long _placedRows;
@@ -45,13 +48,13 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     /// <summary>The converted rows.</summary>
     public RowExtent Extent { get; } = new();
 
-    public long RejectedRows { get; private set; }
+    public long RejectedRows => _unreadRows - _footer.Count;
 
     /// <summary>Those that were rejected for a time that cannot be read.</summary>
-    public long InvalidTimes { get; private set; }
+    public long InvalidTimes => Math.Min(_invalidTimes, RejectedRows);
 
     /// <summary>The first rejected rows.</summary>
-    public IReadOnlyList<WriteError> Errors => _errors;
+    public IReadOnlyList<WriteError> Errors => _errors[..(int)Math.Min(_errors.Count, RejectedRows)];
 
     public ValueVisitor? OnValue { private get; init; }
 
@@ -64,7 +67,12 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             return _line.WrittenSpan;
         }
 
-        if (RejectedRows++ < MaxErrors)
+        if (mapping.MayHaveFooter)
+        {
+            _footer.AddRejected(row.Line, row.Error is null ? Array.ConvertAll(row.Cells, cell => cell.ToString()) : row.UnfitCells);
+        }
+
+        if (_unreadRows++ < MaxErrors)
         {
             _errors.Add(row.Error ?? row.Reject(fault));
         }
@@ -84,6 +92,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         [
             (mapping.Columns.TimeKeys.Count == 0 ? Extent.Rows : 0, $"rows that got the current time, because the table has none{DescribePossibleTime()}"),
             (mapping.TitleRows, "rows above the first time that are not the header, which were skipped"),
+            (_footer.Count, $"lines of notes or totals below the rows, from line {_footer.FirstLine} on, which were skipped"),
             (_emptyRows, "rows without a value, which were skipped"),
             (_placedRows, "rows whose local time occurs twice, which were placed by the order of the rows or the time of receipt"),
             (_futureRows, "rows with a time in the future, which alerts do not see until then; check the clock and the time zone"),
@@ -122,6 +131,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             return invalidTime;
         }
 
+        _footer.AddRow(row.Line, shape.TimeIndex);
         if (WriteFields(row, shape, out ulong fields) is { } invalidField)
         {
             return invalidField;
@@ -157,7 +167,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
 
         if (_times.Repeated is not { } both)
         {
-            InvalidTimes++;
+            _invalidTimes++;
             return _times.Fault;
         }
 

@@ -18,6 +18,9 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
     /// <inheritdoc cref="TableSource.TitleRows"/>
     public int TitleRows { get; private init; }
 
+    /// <summary>Whether the rows are CSV or a sheet, which may end with notes.</summary>
+    public bool MayHaveFooter { get; private init; }
+
     /// <summary>The ambiguities that remain.</summary>
     public TableQuestion[] Questions { get; private init; } = [];
 
@@ -60,10 +63,19 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
             notation.Add(rows.Current);
         }
 
+        TableQuestion[] questions = [.. notation.Questions()];
+        bool hasNoTime = columns.TimeKeys.Count == 0;
+        if (Array.Exists(questions, question => question.Choices.Count == 0)
+            && TimesAcross.FindInNames(readable[0], includesYears: hasNoTime) is { } time)
+        {
+            throw TimesAcross.Refuse(time);
+        }
+
         return new TableMapping(request, sample, columns, notation)
         {
             TitleRows = source.TitleRows,
-            Questions = [.. notation.Questions()],
+            MayHaveFooter = source.Delimiter is not null && !hasNoTime,
+            Questions = questions,
             Input = hasMore ? input : null,
         };
     }

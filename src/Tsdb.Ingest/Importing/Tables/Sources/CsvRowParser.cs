@@ -99,7 +99,7 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
     {
         if (status == ImportStatus.Rejected)
         {
-            Enqueue(TableRow.Unreadable(number, line, reason));
+            Enqueue(TableRow.Unreadable(number, line, reason) with { UnfitCells = _records.CellsOf(line) });
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed class CsvRowParser : IRowParser, ICsvRows, ILineResults
         if (_rows.Count > _mostQueued)
         {
             _mostQueued++;
-            _reserveMemory?.Invoke(QueuedCellBytes * (row.Cells.Length + 1));
+            _reserveMemory?.Invoke(QueuedCellBytes * (row.Cells.Length + row.UnfitCells.Length + 1));
         }
     }
 

@@ -19,6 +19,11 @@ internal sealed partial record JsonEnvelope(IEnumerable<List<JsonMember>> Rows, 
             return null;
         }
 
+        if (SplitFrame.FindRows(members, data => HoldsRows(data, hasOwnTime: false, options)) is { } frame)
+        {
+            return new JsonEnvelope(frame, []);
+        }
+
         JsonMember[] holders = [.. FindHolders(members, options)];
         JsonMember[] named = Array.FindAll(holders, holder => options.RowPaths.Contains(holder.Path));
         if ((named is [] ? holders : named) is not [var chosen])

@@ -12,6 +12,9 @@ internal sealed record TableRow(long Line, string[] Names, TableCell[] Cells)
     /// <summary>Why the row cannot be read; it then has no cells.</summary>
     public WriteError? Error { get; private init; }
 
+    /// <summary>The cells of a CSV record that does not fit its table.</summary>
+    public string[] UnfitCells { get; init; } = [];
+
     /// <summary>The number of its last cells that come from the JSON object around the rows.</summary>
     public int EnvelopeCells { get; init; }
 

@@ -1,7 +1,8 @@
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.RemoteWrite;
 
-namespace Tsdb.Ingest.Importing.Csv;
+namespace Tsdb.Ingest.Importing.Series;
 
 /// <summary>Reads each table of a file by its own header, and rejects the rows of one that cannot be read. Not thread-safe.</summary>
 /// <param name="headers">Has the current header.</param>
@@ -48,7 +49,8 @@ internal sealed class CsvTables(CsvHeaders headers, CsvColumns columns, CsvLayou
             throw new MalformedMessageException("this table has other columns than the first one; describe the columns by name");
         }
 
-        var table = new CsvLayout(headers.Delimiter, resolved, request.Csv.TimeFormat);
+        var table = new CsvLayout(headers.Delimiter, resolved, request.Csv.TimeFormat)
+            .WithTimeNames(_names, hasWholeTimes: first?.TimeFormat.Pattern is null);
         return table with
         {
             Width = Math.Max(table.MinWidth, Array.FindLastIndex(_names, name => name.Length > 0) + 1),

@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Text.Unicode;
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 
-namespace Tsdb.Ingest.Importing.Csv;
+namespace Tsdb.Ingest.Importing.Series;
 
 /// <summary>Converts the rows of one request to samples. An invalid value rejects only its own cell. Not thread-safe.</summary>
 /// <param name="table">The layout of the rows.</param>
@@ -14,9 +15,12 @@ namespace Tsdb.Ingest.Importing.Csv;
 /// <param name="series">Resolves series.</param>
 /// <param name="sink">Receives the samples.</param>
 /// <param name="request">The request.</param>
-internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, ImportedSeries series, SampleSink sink, ImportRequest request) : ICsvRows
+/// <param name="footer">Is told of each row with a time.</param>
+internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, ImportedSeries series, SampleSink sink, ImportRequest request, HeldFooter footer)
+    : ICsvRows
 {
     private readonly ArrayBufferWriter<byte> _key = new(256);
+    private readonly Dictionary<int, string> _symbols = []; // the first unit or currency of each column
     private readonly int? _typedIndex = table.Labels.FirstOrDefault(label => label.Name == TypedLine.Column)?.Index;
 
     /// <inheritdoc/>
@@ -50,6 +54,8 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
             return Reject(times.Fault);
         }
 
+        footer.AddRow(line, table.TimeAt);
+
         // The labels are joined by a byte that UTF-8 does not have.
         foreach (CsvColumn label in table.Labels)
         {
@@ -64,13 +70,13 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
         foreach (CsvColumn metric in table.Metrics)
         {
             ReadOnlySpan<byte> cell = row.Trimmed(metric.Index);
-            if (ReadValue(cell, out double value) is not { } problem)
+            if (ReadValue(cell, metric, out double value) is not { } problem)
             {
                 hasValue = true;
                 string? rejection = Add(row, metric, timestampNs, value);
                 fault ??= rejection;
             }
-            else if (!CsvNumbers.IsMissing(cell))
+            else if (!DescribedTables.IsMissing(cell))
             {
                 sink.Tally.SamplesRejected++;
                 fault ??= $"\"{LineResults.Excerpt(cell)}\" in column {metric.Index + 1} {problem}";
@@ -81,7 +87,23 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
         return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Accepted : ImportStatus.Blank;
     }
 
-    private string? ReadValue(ReadOnlySpan<byte> cell, out double value)
+    private string? ReadValue(ReadOnlySpan<byte> cell, CsvColumn metric, out double value)
+    {
+        if (ReadNumber(cell, out value) is null)
+        {
+            return null;
+        }
+
+        string? fault = ReadNumber(DescribedTables.NumberIn(cell, out string? symbol), out value);
+        if (fault is not null || symbol is null || _symbols.TryAdd(metric.Index, symbol))
+        {
+            return fault;
+        }
+
+        return symbol == _symbols[metric.Index] ? null : $"is in {symbol}, but earlier values are in {_symbols[metric.Index]}";
+    }
+
+    private string? ReadNumber(ReadOnlySpan<byte> cell, out double value)
     {
         if (table.DecimalSeparator is { } separator)
         {

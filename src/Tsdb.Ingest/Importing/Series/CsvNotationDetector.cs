@@ -1,9 +1,10 @@
 using System.Text;
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 
-namespace Tsdb.Ingest.Importing.Csv;
+namespace Tsdb.Ingest.Importing.Series;
 
 /// <summary>
 /// Detects the decimal separator and the order of day and month from unambiguous cells, such as <c>21,5</c> and <c>13.04.2024</c>. If a file needs either
@@ -71,7 +72,7 @@ internal sealed class CsvNotationDetector
     {
         foreach (CsvColumn metric in _needsNumbers ? _table.Metrics : [])
         {
-            _evidence.AddNumber(row.Trimmed(metric.Index), line, metric.Index);
+            _evidence.AddNumber(DescribedTables.NumberIn(row.Trimmed(metric.Index), out _), line, metric.Index);
         }
     }
 

@@ -5,6 +5,7 @@ using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
 using Tsdb.Ingest.Importing.JsonLines;
 using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Ingest.Importing.Series;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.SeriesKeys;

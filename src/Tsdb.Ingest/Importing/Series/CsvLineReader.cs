@@ -1,7 +1,8 @@
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Writing;
 
-namespace Tsdb.Ingest.Importing.Csv;
+namespace Tsdb.Ingest.Importing.Series;
 
 /// <summary>
 /// Reads CSV, as <see cref="CsvColumns"/> describe it: each row has a time, labels, and the values of one or more metrics. Not thread-safe; reused from
@@ -43,7 +44,12 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         headers ??= table is null ? null : new CsvHeaders(table, columns.KeyName);
         if (headers is not null)
         {
-            _records = new CsvRecordReader(headers, new CsvTables(headers, columns, table, request, RowsOf).Current, results, request.ReserveMemory);
+            var footer = new HeldFooter(results, record => _records!.CellsOf(record));
+            var tables = new CsvTables(headers, columns, table, request, layout => RowsOf(layout, footer));
+
+            // Exports and the results of queries have no footer, so each unreadable line of them is damage.
+            bool mayHaveFooter = table is not null && !string.IsNullOrEmpty(request.Columns);
+            _records = new CsvRecordReader(headers, tables.Current, mayHaveFooter ? footer : results, request.ReserveMemory);
             _skippedLines = headers.SkippedLines;
         }
     }
@@ -73,13 +79,14 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         (_request, _records) = (null, null);
     }
 
-    private CsvRowWriter RowsOf(CsvLayout table)
+    private CsvRowWriter RowsOf(CsvLayout table, HeldFooter footer)
     {
         if (table.TimeFormat.Unit is { } unit)
         {
             Unit.Begin(unit, byDefault: null);
         }
 
-        return new CsvRowWriter(table, new CsvTimeReader(table, _request!, Unit), series, sink, _request!);
+        ImportRequest request = _request! with { Csv = _request.Csv with { TimeZone = _request.Csv.TimeZone ?? table.HeaderZone } };
+        return new CsvRowWriter(table, new CsvTimeReader(table, request, Unit), series, sink, request, footer);
     }
 }
