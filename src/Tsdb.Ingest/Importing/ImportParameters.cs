@@ -70,7 +70,7 @@ internal static class ImportParameters
                 DecimalSeparator = Get<char?>(DecimalSeparator, text => text is "point" or "." ? '.' : text is "comma" or "," ? ',' : null, "point or comma"),
                 DateOrder = Get(DateOrder, ParseDateOrder, "dmy or mdy"),
                 TimeFormat = Get(TimeFormat, text => CsvTimeFormat.Parse(text) is null ? null : text, CsvTimeFormat.Spellings),
-                TimeZone = Get(TimeZone, LocalTimes.FindZone, "an offset such as +01:00, or a zone in this system's time zone database, such as Europe/Berlin"),
+                Zone = Get(TimeZone, LocalTimes.FindZone, "an offset such as +01:00, or a zone such as Europe/Berlin"),
             },
         };
 

@@ -36,7 +36,7 @@ public sealed class TableFileTests
         var parameters = new Dictionary<string, string>
         {
             ["columns"] = columns,
-            ["timezone"] = OperatingSystem.IsWindows() ? "W. Europe Standard Time" : "Europe/Berlin",
+            ["timezone"] = "Europe/Berlin",
         };
         TimeSeriesDatabase database = await TimeSeriesDatabase.OpenTemporaryAsync();
         await using var target = new DirectoryLineTarget(database, new SendStats(), TimeProvider.System);

@@ -45,6 +45,7 @@ internal sealed class FormattedFile
         AddParameter(ImportParameters.DefaultPrecision, DetectedUnit is { } unit ? WriteAddress.FormatUnit(unit) : null);
         AddParameter(ImportParameters.Delimiter, _headers is null ? null : ((char)_headers.Delimiter).ToString());
         AddParameter(ImportParameters.DecimalSeparator, table?.DecimalSeparator?.ToString());
+        AddParameter(ImportParameters.TimeFormat, table is { TimeFormat.IsInterval: true } ? CsvTimeFormat.Interval : null);
         AddParameter(ImportParameters.DateOrder, table?.DateOrder is { } order ? (order == CsvDateOrder.DayFirst ? "dmy" : "mdy") : null);
     }
 

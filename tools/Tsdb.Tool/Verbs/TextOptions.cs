@@ -21,7 +21,7 @@ internal sealed class TextOptions
             "Column roles by name or number, such as at:time,room:tag,3:field:temperature,note:ignore [default: inferred]"),
         ("--measurement", TableRequest.MeasurementParameter, "Measurement of a table's rows [default: the name of the file]"),
         ("--time-format", ImportParameters.TimeFormat,
-            "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern or a Go layout [default: detected]"),
+            "unix_s, unix_ms, unix_us, unix_ns, rfc3339, interval, excel, a .NET pattern or a Go layout [default: detected]"),
         ("--date-order", ImportParameters.DateOrder, "dmy or mdy, for dates such as 03.04.2024 [default: detected from a day above 12]"),
         ("--timezone", ImportParameters.TimeZone, "Zone of times without an offset, such as America/Chicago or +01:00 [default: UTC; tables need it]"),
         ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),

@@ -100,10 +100,10 @@ internal sealed class AnnotatedRows : ICsvRows
 
     private CsvTimeReader TimesOf(AnnotatedColumn column, CsvHeaders headers)
     {
-        TimeZoneInfo? zone = headers.Annotations("#timezone").Select(cells => string.Concat(cells).Trim()).LastOrDefault() is { } name
-            ? LocalTimes.FindZone(name) ?? _request.Csv.TimeZone
+        NamedZone? zone = headers.Annotations("#timezone").Select(cells => string.Concat(cells).Trim()).LastOrDefault() is { } name
+            ? LocalTimes.FindZone(name) ?? _request.Csv.Zone
                 ?? throw new MalformedMessageException($"#timezone {name} is not an offset or a known zone; specify timezone=ZONE")
-            : _request.Csv.TimeZone;
+            : _request.Csv.Zone;
         string format = column.Format.Trim() is "RFC3339" or "RFC3339Nano" or "number" ? "" : column.Format;
         var table = new CsvLayout(headers.Delimiter, [new CsvColumn(CsvColumnKind.Time, format, Math.Max(0, column.Index))], _request.Csv.TimeFormat)
         {
@@ -111,7 +111,7 @@ internal sealed class AnnotatedRows : ICsvRows
         };
         var unit = new TimestampUnit();
         unit.Begin(table.TimeFormat.Unit ?? _request.Precision, LineProtocolPrecision.Nanoseconds);
-        return new CsvTimeReader(table, _request with { Csv = _request.Csv with { TimeZone = zone } }, unit);
+        return new CsvTimeReader(table, _request with { Csv = _request.Csv with { Zone = zone } }, unit);
     }
 
     private string? AppendSeries(CsvFields row)

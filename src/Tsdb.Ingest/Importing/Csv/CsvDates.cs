@@ -13,6 +13,12 @@ internal static partial class CsvDates
     public const string Ambiguity =
         "may be day first or month first; specify date_order=dmy or date_order=mdy";
 
+    /// <summary>The day 0 of a spreadsheet's serial numbers, for the dates from March 1900 on.</summary>
+    public static readonly DateTime SerialEpoch = new(1899, 12, 30);
+
+    private const int MinSerial = 61;
+    private const int MaxSerial = 999_999;
+    private const int MillisecondDecimals = 8;
     private const DateTimeStyles Styles = DateTimeStyles.AdjustToUniversal | DateTimeStyles.AllowWhiteSpaces;
     private const int FractionDigits = 9;
 
@@ -47,12 +53,43 @@ internal static partial class CsvDates
     {
         text.Replace('\u202F', ' '); // before AM and PM, since Unicode CLDR 42
         text = RemoveFraction(text, out fractionNs);
-        if (pattern is not null)
+        ReadOnlySpan<char> date = pattern is null && text.EndsWith("UTC", StringComparison.Ordinal) ? ReplaceUtc(text) : text;
+        return TryParse(date, pattern, order, out time) || (fractionNs == 0 && TryParseEndOfDay(date, pattern, order, out time));
+    }
+
+    /// <summary>Converts a spreadsheet's number of days. With few decimals it is rounded to a second, so that 45717.04167 is 01:00:00.</summary>
+    public static bool TryReadSerial(decimal days, out DateTime time)
+    {
+        long step = days.Scale < MillisecondDecimals ? TimeSpan.TicksPerSecond : TimeSpan.TicksPerMillisecond;
+        bool isDate = days is >= MinSerial and <= MaxSerial;
+        time = isDate ? SerialEpoch.AddTicks((long)Math.Round(days * TimeSpan.TicksPerDay / step) * step) : default;
+        return isDate;
+    }
+
+    // 24:00 is an hour after 23:00. Whatever the pattern, a number is the hour if lowering it by 1 moves the time by an hour.
+    private static bool TryParseEndOfDay(ReadOnlySpan<char> text, string? pattern, CsvDateOrder? order, out DateTime time)
+    {
+        foreach (ValueMatch hour in Hour24().EnumerateMatches(text))
         {
-            return DateTime.TryParseExact(text, pattern, CultureInfo.InvariantCulture, Styles, out time);
+            if (TryParse($"{text[..hour.Index]}23{text[(hour.Index + 2)..]}", pattern, order, out DateTime last) && last.Year < DateTime.MaxValue.Year
+                && TryParse($"{text[..hour.Index]}22{text[(hour.Index + 2)..]}", pattern, order, out DateTime before) && last - before == TimeSpan.FromHours(1))
+            {
+                time = last.AddHours(1);
+                return true;
+            }
         }
 
-        ReadOnlySpan<char> date = text.EndsWith("UTC", StringComparison.Ordinal) ? ReplaceUtc(text) : text;
+        time = default;
+        return false;
+    }
+
+    private static bool TryParse(ReadOnlySpan<char> date, string? pattern, CsvDateOrder? order, out DateTime time)
+    {
+        if (pattern is not null)
+        {
+            return DateTime.TryParseExact(date, pattern, CultureInfo.InvariantCulture, Styles, out time);
+        }
+
         if (YearFirst().IsMatch(date) || TimeFirst().IsMatch(date) || (MonthName().IsMatch(date) && FullYear().IsMatch(date)))
         {
             return DateTime.TryParse(date, CultureInfo.InvariantCulture, Styles, out time);
@@ -112,6 +149,9 @@ internal static partial class CsvDates
 
     [GeneratedRegex("(?<![0-9])(1[6-9]|2[0-2])[0-9]{2}(?![0-9])")]
     private static partial Regex FullYear();
+
+    [GeneratedRegex("24(?=(:?00){0,2}(?!:?[0-9]))")]
+    private static partial Regex Hour24();
 
     [GeneratedRegex(":[0-9]{2}:[0-9]{2}[.,][0-9]+")]
     private static partial Regex SecondsWithFraction();

@@ -57,7 +57,7 @@ internal sealed record CsvLayout
     public byte[][] Subheads { get; init; } = [];
 
     /// <summary>The zone that the header gives the times; null if it gives none.</summary>
-    public TimeZoneInfo? HeaderZone { get; init; }
+    public NamedZone? HeaderZone { get; init; }
 
     /// <summary>The values of empty cells, from the annotation <c>#default</c>.</summary>
     public string[] Defaults { get; init; } = [];

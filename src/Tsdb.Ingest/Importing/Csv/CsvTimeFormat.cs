@@ -11,11 +11,17 @@ internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null,
 {
     /// <summary>The valid formats, for messages.</summary>
     public const string Spellings =
-        "unix_s, unix_ms, unix_us, unix_ns, rfc3339, a .NET pattern such as dd.MM.yy HH:mm (MM is the month, mm the minute, hh needs tt), " +
+        "unix_s, unix_ms, unix_us, unix_ns, rfc3339, interval, excel, a .NET pattern such as dd.MM.yy HH:mm (MM is the month, mm the minute, hh needs tt), " +
         "or a Go layout such as 02.01.06 15:04";
 
     /// <summary>The prefix of a layout in VictoriaMetrics; optional here.</summary>
     public const string LayoutPrefix = "custom:";
+
+    /// <summary>The format in which <c>08:00-09:00</c> is an interval, and not a time with an offset.</summary>
+    public const string Interval = "interval";
+
+    /// <summary>The format of the numbers of days that spreadsheets have for dates.</summary>
+    public const string Serial = "excel";
 
     // The parts of Go's reference time, longest first where one starts with another.
     private static readonly (string Go, string Pattern)[] GoParts =
@@ -27,6 +33,12 @@ internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null,
 
     private static readonly Regex GoPart = new(@"[.,](0+|9+)(?!\d)|" + string.Join('|', GoParts.Select(part => Regex.Escape(part.Go))));
 
+    /// <inheritdoc cref="Interval"/>
+    public bool IsInterval { get; private init; }
+
+    /// <inheritdoc cref="Serial"/>
+    public bool IsSerial { get; private init; }
+
     /// <summary>Parses a format; returns null if it is invalid. An empty format accepts any number or unambiguous date.</summary>
     public static CsvTimeFormat? Parse(string text) => text switch
     {
@@ -36,6 +48,8 @@ internal sealed partial record CsvTimeFormat(LineProtocolPrecision? Unit = null,
         "unix_us" => new CsvTimeFormat(LineProtocolPrecision.Microseconds),
         "unix_ns" => new CsvTimeFormat(LineProtocolPrecision.Nanoseconds),
         "rfc3339" => new CsvTimeFormat(IsDate: true),
+        Interval => new CsvTimeFormat(IsDate: true) { IsInterval = true },
+        Serial => new CsvTimeFormat(IsDate: true) { IsSerial = true },
         _ => ToPattern(text.Replace(LayoutPrefix, "", StringComparison.Ordinal)) is { } pattern ? new CsvTimeFormat(IsDate: true, Pattern: pattern) : null,
     };
 

@@ -89,7 +89,7 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
         }
 
         return unit.TryConvert(number, out timestampNs) ? null
-            : $"is not a valid time: {unit.Fault}; if it is a date, {FormatRemedy}, and save spreadsheet serial numbers as dates";
+            : $"is not a valid time: {unit.Fault}; if it is a date, {FormatRemedy}, or {CsvTimeFormat.Serial} for the serial numbers of a spreadsheet";
     }
 
     // 2024040306 is also a number of seconds, in 2034.
@@ -97,17 +97,39 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
         && text is [(byte)'1', (byte)'9', ..] or [(byte)'2', (byte)'0', ..]
         && DateTime.TryParseExact(LineResults.Excerpt(text), "yyyyMMddHH", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
+    private bool TryParse(ReadOnlySpan<byte> bytes, Span<char> text, out DateTime time, out long fractionNs)
+    {
+        (time, fractionNs) = (default, 0);
+        CsvTimeFormat format = table.TimeFormat;
+        if (format.IsSerial)
+        {
+            return TryReadNumber(bytes, out decimal days) && CsvDates.TryReadSerial(days, out time);
+        }
+
+        if (format.Pattern is not null)
+        {
+            return CsvDates.TryRead(text, format.Pattern, table.DateOrder, out time, out fractionNs);
+        }
+
+        return CsvDates.TryRead(CsvPeriods.StartOf(text, table.DateOrder, format.IsInterval), null, table.DateOrder, out time, out fractionNs)
+            || CsvPeriods.TryReadQuarter(text, out time);
+    }
+
     private string? ReadDate(ReadOnlySpan<byte> text, out long timestampNs)
     {
         timestampNs = 0;
         Span<char> characters = stackalloc char[CsvDates.MaxLength];
         string? pattern = table.TimeFormat.Pattern;
-        if (!Encoding.UTF8.TryGetChars(text, characters, out int length)
-            || !CsvDates.TryRead(characters[..length], pattern, table.DateOrder, out DateTime time, out long fractionNs))
+        if (!Encoding.UTF8.TryGetChars(text, characters, out int length) || !TryParse(text, characters[..length], out DateTime time, out long fractionNs))
         {
+            if (table.TimeFormat.IsSerial)
+            {
+                return "is not the serial number of a date";
+            }
+
             return pattern is not null ? $"does not match the time format {pattern}"
                 : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
-                    ? "is not a valid time: expected a 4-digit year, an hour up to 23, and optionally UTC or an offset such as +02:00; " +
+                    ? "is not a valid time: expected a 4-digit year, a time up to 24:00, and optionally UTC or an offset such as +02:00; " +
                         $"write it as ISO 8601, or {FormatRemedy}"
                 : table.DateOrder is not { } order ? CsvDates.Ambiguity
                 : $"is not a valid time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
@@ -118,13 +140,13 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
             return $"is not between the years {MinYear} and {MaxYear}";
         }
 
-        if (RequiresZone && time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is null && (time.TimeOfDay != TimeSpan.Zero || text.Contains((byte)':')))
+        if (RequiresZone && time.Kind != DateTimeKind.Utc && request.Csv.Zone is null && (time.TimeOfDay != TimeSpan.Zero || text.Contains((byte)':')))
         {
             LacksZone = true;
             return "has no time zone; specify timezone=ZONE";
         }
 
-        if (time.Kind != DateTimeKind.Utc && request.Csv.TimeZone is { } zone && LocalTimes.ToUtc(time, zone, out time, out TimeSpan repeatsAfter) is { } fault)
+        if (time.Kind != DateTimeKind.Utc && request.Csv.Zone is { } zone && LocalTimes.ToUtc(time, zone, out time, out TimeSpan repeatsAfter) is { } fault)
         {
             Repeated = repeatsAfter > TimeSpan.Zero ? (ToNs(time), ToNs(time + repeatsAfter)) : null;
             return fault;

@@ -22,6 +22,8 @@ internal sealed class NotationEvidence(bool prefersPoint)
     public CsvDateOrder? DateOrder =>
         (_hasDayFirst, _hasMonthFirst) switch { (true, false) => CsvDateOrder.DayFirst, (false, true) => CsvDateOrder.MonthFirst, _ => null };
 
+    public IntervalEvidence Intervals { get; } = new();
+
     /// <summary>The first date that ends with its year, with its position.</summary>
     public string? YearLastDate { get; private set; }
 

@@ -1,3 +1,6 @@
+using NodaTime.TimeZones;
+using Tsdb.Ingest.Importing.Csv;
+
 namespace Tsdb.Ingest.Importing;
 
 /// <summary>The CSV dialect. Null properties are detected from the first 1 MiB of the file; an ambiguous file is rejected.</summary>
@@ -29,7 +32,14 @@ public sealed record CsvOptions
     public string? TimeFormat { get; init; }
 
     /// <summary>The zone of times without an offset. Default null: UTC. A time that daylight saving time skips or repeats is rejected.</summary>
-    public TimeZoneInfo? TimeZone { get; init; }
+    public TimeZoneInfo? TimeZone
+    {
+        get;
+        init => (field, Zone) = (value, value is null ? null : new NamedZone(value.Id, BclDateTimeZone.FromTimeZoneInfo(value)));
+    }
+
+    /// <summary>The zone in effect: <see cref="TimeZone"/>, or one that a parameter or the file names.</summary>
+    internal NamedZone? Zone { get; init; }
 
     /// <summary>Returns true if a character can be the <see cref="Delimiter"/>.</summary>
     internal static bool IsDelimiter(char character) => character is '\t' or (>= ' ' and <= '~' and not '"') && !char.IsAsciiLetterOrDigit(character);

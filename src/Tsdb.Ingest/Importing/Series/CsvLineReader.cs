@@ -86,7 +86,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
             Unit.Begin(unit, byDefault: null);
         }
 
-        ImportRequest request = _request! with { Csv = _request.Csv with { TimeZone = _request.Csv.TimeZone ?? table.HeaderZone } };
+        ImportRequest request = _request! with { Csv = _request.Csv with { Zone = _request.Csv.Zone ?? table.HeaderZone } };
         return new CsvRowWriter(table, new CsvTimeReader(table, request, Unit), series, sink, request, footer);
     }
 }

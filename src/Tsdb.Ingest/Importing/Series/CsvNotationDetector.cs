@@ -24,6 +24,8 @@ internal sealed class CsvNotationDetector
         _evidence = new NotationEvidence(prefersPoint: table.Delimiter == ',');
     }
 
+    private bool NeedsIntervals => _table.Times.Length > 0 && _table.TimeFormat is { Unit: null, IsDate: false } && _evidence.Intervals.NeedsMore;
+
     /// <summary>Completes the layout of a table.</summary>
     /// <param name="table">The table.</param>
     /// <param name="rows">The sample after its header.</param>
@@ -37,13 +39,14 @@ internal sealed class CsvNotationDetector
             _needsTimes = table.Times.Length > 0 && table.TimeFormat is { Unit: null, Pattern: null },
         };
         var row = new CsvFields(table.Delimiter);
-        for (long line = table.SkippedLines + 1; !rows.IsEmpty && (detector._needsNumbers || detector._needsTimes);)
+        for (long line = table.SkippedLines + 1; !rows.IsEmpty && (detector._needsNumbers || detector._needsTimes || detector.NeedsIntervals);)
         {
             ReadOnlySpan<byte> before = rows;
             if (row.Take(ref rows) == CsvSplit.Complete && table.Fits(row))
             {
                 detector.InspectNumbers(row, line);
                 detector.InspectTime(row, line);
+                detector._evidence.Intervals.Add(detector.NeedsIntervals ? table.TimeOf(row) : []);
             }
 
             line += before[..^rows.Length].Count((byte)'\n');
@@ -65,6 +68,7 @@ internal sealed class CsvNotationDetector
             DecimalSeparator = stated.DecimalSeparator ?? evidence.DecimalSeparator,
             DateOrder = stated.DateOrder ?? evidence.DateOrder,
             DetectedUnit = detector._unit,
+            TimeFormat = evidence.Intervals.AreIntervals ? CsvTimeFormat.Parse(CsvTimeFormat.Interval)! : table.TimeFormat,
         };
     }
 

@@ -29,7 +29,7 @@ internal static class DescribedTables
         }
 
         ReadOnlySpan<byte> time = table.TimeOf(row);
-        return HasDigit(time) ? ColumnNames.ZoneOf(Encoding.UTF8.GetString(time)) is not null : !time.IsEmpty;
+        return HasDigit(time) ? HeaderZones.Stated(Encoding.UTF8.GetString(time)) is not null : !time.IsEmpty;
     }
 
     /// <summary>Returns true if a row has all imported columns, and a number in that of a metric.</summary>
@@ -47,7 +47,7 @@ internal static class DescribedTables
         string? format = needsFormat ? TimeColumns.FormatOf(Array.ConvertAll(own, ColumnNames.Normalize)) : null;
         return table with
         {
-            HeaderZone = ColumnNames.ZoneOf(string.Join(' ', own)),
+            HeaderZone = HeaderZones.Stated(string.Join(' ', own)),
             TimeFormat = format is null ? table.TimeFormat : CsvTimeFormat.Parse(format)!,
         };
     }

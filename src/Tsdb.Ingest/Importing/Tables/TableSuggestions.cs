@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
@@ -20,6 +21,12 @@ internal sealed record TableSuggestion(KeyValuePair<string, string>[] Answers, l
 
     /// <inheritdoc cref="TableNotation.HasDottedDates"/>
     public bool HasDottedDates { get; init; }
+
+    /// <inheritdoc cref="RowConverter.InvalidTimes"/>
+    public long InvalidTimes { get; init; }
+
+    /// <summary>The rows with the tags and time of an earlier row.</summary>
+    public long EqualRows { get; init; }
 
     public static string Describe(TimeRange range) => $"from {Format(range.MinTimeNs)} to {Format(range.MaxTimeNs)} UTC";
 
@@ -94,18 +101,66 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
         static double SpanOf(TableSuggestion suggestion) => (double)suggestion.Range.MaxTimeNs - suggestion.Range.MinTimeNs;
     }
 
-    // Every zone, encoding and separator reads the rows, so only the user can choose among them.
+    // Every encoding and separator reads the rows, so only the likeliest is tried. A list of contents reads as well as the data, so no sheet is.
     private async Task TryChoicesAsync(TableRequest request, TableQuestion question, KeyValuePair<string, string>[] answers)
     {
         bool canBeTested = question.Parameter is ImportParameters.DateOrder or ImportParameters.TimeFormat or TableRequest.ColumnsParameter;
-        foreach (string choice in question.Choices.Take(canBeTested ? MaxTrials : 1))
+        if (question.Parameter == ImportParameters.TimeZone)
         {
-            if (answers.Length < MaxAnswers && _tried.Count < MaxTrials)
+            await TryZonesAsync(request, question.Choices, answers).ConfigureAwait(false);
+        }
+        else if (question.Parameter != SourceOptions.SheetParameter)
+        {
+            foreach (string choice in question.Choices.Take(canBeTested ? MaxTrials : 1))
             {
-                _tried.Add(new(question.Parameter, choice));
-                await TryAsync(request.With(question.Parameter, choice), [.. answers, new(question.Parameter, choice)]).ConfigureAwait(false);
+                await TryChoiceAsync(request, new(question.Parameter, choice), answers).ConfigureAwait(false);
             }
         }
+    }
+
+    // Rows in the hour that spring skips disprove daylight saving time, and rows that repeat an hour in autumn disprove a fixed offset.
+    private async Task TryZonesAsync(TableRequest request, IReadOnlyList<string> zones, KeyValuePair<string, string>[] answers)
+    {
+        TableSuggestion[] likeliest = await TryChoiceAsync(request, new(ImportParameters.TimeZone, zones[0]), answers).ConfigureAwait(false);
+        if (likeliest.MaxBy(DistinctRows) is not { Rows: > 0 } first || FindRival(zones, first) is not { } rival)
+        {
+            return;
+        }
+
+        TableSuggestion[] others = await TryChoiceAsync(request, new(ImportParameters.TimeZone, rival), answers).ConfigureAwait(false);
+        bool isDisproved = Array.Exists(others, other => DistinctRows(other) > DistinctRows(first));
+        _found.RemoveAll((isDisproved ? likeliest : others).Contains);
+        _tried.RemoveAll(answer => !isDisproved && answer.Value == rival); // it may still be right
+
+        static long DistinctRows(TableSuggestion one) => one.Rows - one.EqualRows;
+    }
+
+    // Returns the same zone without daylight saving time, or with it; null if the rows give no reason to try it.
+    private static string? FindRival(IReadOnlyList<string> zones, TableSuggestion tried)
+    {
+        if (LocalTimes.FindZone(zones[0]) is { IsFixed: false } zone)
+        {
+            return tried.InvalidTimes > 0 ? StandardOffsetOf(zone) : null;
+        }
+
+        return tried.EqualRows == 0
+            ? null
+            : zones.FirstOrDefault(name => LocalTimes.FindZone(name) is { IsFixed: false } other && StandardOffsetOf(other) == zones[0]);
+
+        string StandardOffsetOf(NamedZone named) => LocalTimes.StandardOffsetOf(named, tried.Range.MaxTimeNs);
+    }
+
+    // Returns the suggestions that the answer leads to.
+    private async Task<TableSuggestion[]> TryChoiceAsync(TableRequest request, KeyValuePair<string, string> answer, KeyValuePair<string, string>[] answers)
+    {
+        int before = _found.Count;
+        if (answers.Length < MaxAnswers && _tried.Count < MaxTrials)
+        {
+            _tried.Add(answer);
+            await TryAsync(request.With(answer.Key, answer.Value), [.. answers, answer]).ConfigureAwait(false);
+        }
+
+        return [.. _found.Skip(before)];
     }
 
     private async Task TryAsync(TableRequest request, KeyValuePair<string, string>[] answers)
@@ -119,8 +174,13 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
             {
                 using CheckedTable table = await CheckedTable.CheckAsync(mapping, createScratch: null, cancellationToken).ConfigureAwait(false);
                 RowExtent rows = table.Outcome.Extent;
-                var found = new TableSuggestion(answers, rows.Rows, table.Outcome.RejectedRows, rows.Range);
-                _found.Add(found with { Turns = rows.Turns, HasDottedDates = mapping.Notation.HasDottedDates });
+                _found.Add(new TableSuggestion(answers, rows.Rows, table.Outcome.RejectedRows, rows.Range)
+                {
+                    Turns = rows.Turns,
+                    HasDottedDates = mapping.Notation.HasDottedDates,
+                    InvalidTimes = table.Outcome.InvalidTimes,
+                    EqualRows = table.Outcome.Placer.DifferentRows + table.Outcome.Placer.IdenticalRows,
+                });
             }
         }
         catch (TableQuestionException asked)

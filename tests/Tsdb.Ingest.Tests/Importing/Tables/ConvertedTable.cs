@@ -12,7 +12,7 @@ internal sealed record ConvertedTable(TablePlan Plan, string[] Lines)
 {
     public const long ReceivedNs = 1_800_000_000_000_000_000;
 
-    public static string Berlin => OperatingSystem.IsWindows() ? "W. Europe Standard Time" : "Europe/Berlin";
+    public const string Berlin = "Europe/Berlin";
 
     public TableQuestion[] Questions => Plan.Questions;
 

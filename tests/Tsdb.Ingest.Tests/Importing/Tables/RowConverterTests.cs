@@ -23,6 +23,9 @@ public sealed class RowConverterTests
     [TestCase("01:00 01:30 02:30 02:00 02:30 03:00", "-60 -30 30 60 90 120")]
     [TestCase("01:07 02:41 02:05 03:19", "-53 41 65 139")]
     [TestCase("02:00 03:00", "120")]
+    [TestCase("01:30 02:00 02:00 02:30 02:30 03:00", "-30 0 60 30 90 120")]
+    [TestCase("03:00 02:30 02:30 02:00 02:00 01:30", "120 90 30 60 0 -30")]
+    [TestCase("02:10 02:10", "10 70")]
     public async Task Convert_RepeatedHour_IsPlacedOnlyByOrderOrStep(string times, string utcMinutes)
     {
         const long midnightNs = 1_729_987_200_000_000_000;

@@ -19,7 +19,7 @@ internal sealed class CheckedTable : IDisposable
     private CheckedTable(TableMapping mapping)
     {
         Mapping = mapping;
-        _hours = mapping.Notation.Options.TimeZone is { SupportsDaylightSavingTime: true } ? new RepeatedHours(mapping.Request) : null;
+        _hours = mapping.Notation.Options.Zone is { IsFixed: false } ? new RepeatedHours(mapping.Request) : null;
         _comparedRows = mapping.Request.ComparedRows;
         Outcome = CreateConverter(onValue: null);
     }

@@ -20,9 +20,17 @@ internal sealed class FieldWriter(char? decimalSeparator, bool prefersPoint)
     private const double ExactLimit = 1L << 53;
 
     /// <remarks>"none" is also a state, as of an alarm, while Python writes a missing number as "None".</remarks>
-    public static bool HasValue(TableCell cell, ColumnRole role) => role == ColumnRole.String
-        ? cell.Text.Length > 0 || cell.Kind == CellKind.String
-        : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
+    public static bool HasValue(TableCell cell, ColumnRole role)
+    {
+        if (cell.Kind == CellKind.Merged)
+        {
+            return false;
+        }
+
+        return role == ColumnRole.String
+            ? cell.Text.Length > 0 || cell.Kind == CellKind.String
+            : !CellValues.IsMissing(cell) || (role == ColumnRole.Field && "none"u8.SequenceEqual(cell.Text));
+    }
 
     /// <summary>Returns the role of a column, or that of strings for a code such as <c>007</c>.</summary>
     public static ColumnRole RoleOf(TableCell cell, TableColumn column) =>

@@ -5,7 +5,10 @@ using Tsdb.Model.Time;
 namespace Tsdb.Ingest.Importing.Tables.Converting;
 
 /// <summary>Tells which meaning a local time has when the clocks are set back. The first pass only collects the rows. Not thread-safe.</summary>
-/// <remarks>The evidence, best first: the clock jumps back in an ordered series; its step is constant; the row arrived minutes after one meaning.</remarks>
+/// <remarks>
+/// The evidence, best first: the clock jumps back in an ordered series; its step is constant; the series has the time twice; the row arrived minutes after
+/// one meaning.
+/// </remarks>
 internal sealed class RepeatedHours(TableRequest request)
 {
     private const double Jitter = 0.05;
@@ -30,7 +33,7 @@ internal sealed class RepeatedHours(TableRequest request)
         Series series = SeriesOf(tags);
         series.Open?.After.Add(timeNs);
         series.Open = series.Open?.After.Count < 2 ? series.Open : null;
-        series.Add(timeNs);
+        series.Add(timeNs, isRepeatedHour: false);
     }
 
     /// <summary>Returns the time of a row with two meanings; null if nothing decides it, or in the first pass.</summary>
@@ -50,7 +53,7 @@ internal sealed class RepeatedHours(TableRequest request)
         request.Import.ReserveMemory?.Invoke(EntryBytes);
         run.Numbers.Add(number);
         run.FirstsNs.Add(firstNs);
-        series.Add(firstNs);
+        series.Add(firstNs, isRepeatedHour: true);
         _choices.Add(null);
         return null;
     }
@@ -58,6 +61,7 @@ internal sealed class RepeatedHours(TableRequest request)
     /// <summary>Ends the first pass. Returns true if a row had two meanings.</summary>
     public bool Resolve()
     {
+        Dictionary<int, bool> twins = FindTwins();
         foreach (Run run in _runs)
         {
             int direction = run.Series.Direction;
@@ -65,7 +69,9 @@ internal sealed class RepeatedHours(TableRequest request)
             bool? isAllSecond = FindByStep(run);
             foreach ((int index, long firstNs) in run.FirstsNs.Index())
             {
-                bool? isSecond = jump is null ? isAllSecond ?? FindByReceipt(firstNs, firstNs + run.ShiftNs) : (index >= jump) == (direction > 0);
+                bool? byOrder = jump is null ? isAllSecond : (index >= jump) == (direction > 0);
+                bool? byTwin = twins.TryGetValue(run.Numbers[index], out bool isLater) ? isLater : null;
+                bool? isSecond = byOrder ?? byTwin ?? FindByReceipt(firstNs, firstNs + run.ShiftNs);
                 _choices[run.Numbers[index]] = (isSecond ?? request.IsInSecondHour) is { } known ? firstNs + (known ? run.ShiftNs : 0) : null;
             }
         }
@@ -99,6 +105,17 @@ internal sealed class RepeatedHours(TableRequest request)
     }
 
     private static bool IsStep(double gapNs, double stepNs) => Math.Abs(gapNs - stepNs) < Jitter * Math.Abs(stepNs);
+
+    // Of two equal times, the first is the earlier, unless the series descends. Returns by the number of such a row whether it is the later one.
+    private Dictionary<int, bool> FindTwins() => (
+        from run in _runs
+        where !run.Series.RepeatsTimes
+        from row in run.Numbers.Zip(run.FirstsNs, (number, firstNs) => (Number: number, FirstNs: firstNs))
+        where FindByReceipt(row.FirstNs, row.FirstNs + run.ShiftNs) != false
+        group row.Number by (run.Series, row.FirstNs) into equal
+        where equal.Count() == 2
+        from twin in equal.Index()
+        select (twin.Item, (twin.Index == 1) != (equal.Key.Series.Direction < 0))).ToDictionary();
 
     private bool? FindByReceipt(long firstNs, long secondNs)
     {
@@ -139,6 +156,7 @@ internal sealed class RepeatedHours(TableRequest request)
         private long? _earlierNs;
         private long _rises;
         private long _falls;
+        private long _repeats;
 
         public Run? Open { get; set; }
 
@@ -148,8 +166,12 @@ internal sealed class RepeatedHours(TableRequest request)
         /// <summary>1 if the rows ascend, -1 if they descend, else 0. The jump itself is one step against the order.</summary>
         public int Direction => Math.Min(_rises, _falls) <= 1 + (Math.Max(_rises, _falls) / MaxDisorderShare) ? Math.Sign(_rises - _falls) : 0;
 
-        public void Add(long timeNs)
+        /// <summary>Whether other hours have equal times too, which then show nothing.</summary>
+        public bool RepeatsTimes => _repeats > (_rises + _falls) / MaxDisorderShare;
+
+        public void Add(long timeNs, bool isRepeatedHour)
         {
+            _repeats += timeNs == _lastNs && !isRepeatedHour ? 1 : 0;
             _rises += timeNs > _lastNs ? 1 : 0;
             _falls += timeNs < _lastNs ? 1 : 0;
             (_earlierNs, _lastNs) = (_lastNs, timeNs);

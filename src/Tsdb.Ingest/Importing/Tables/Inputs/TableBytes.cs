@@ -35,18 +35,16 @@ internal sealed class TableBytes(Stream bytes, Func<Stream> createScratch) : ITa
         }
 
         SourceOptions options = request.Source;
-        PipeReader reader;
-        if (Workbook.IsWorkbook(bytes))
+        if (!Workbook.IsWorkbook(bytes))
         {
-            reader = ReaderOf(SheetAsCsv(options, cancellationToken));
-            options = options with { QuotesText = true, Import = options.Import with { Encoding = null, Csv = options.Import.Csv with { Delimiter = ',' } } };
-        }
-        else
-        {
-            reader = await Decode(bytes, cancellationToken).ConfigureAwait(false);
+            return await TableSource.OpenAsync(await Decode(bytes, cancellationToken).ConfigureAwait(false), options, cancellationToken).ConfigureAwait(false);
         }
 
-        return await TableSource.OpenAsync(reader, options, cancellationToken).ConfigureAwait(false);
+        PipeReader reader = ReaderOf(SheetAsCsv(options, cancellationToken));
+        options = options with { QuotesText = true, Import = options.Import with { Encoding = null, Csv = options.Import.Csv with { Delimiter = ',' } } };
+        TableSource sheet = await TableSource.OpenAsync(reader, options, cancellationToken).ConfigureAwait(false);
+        var marks = new SheetMarks([.. request.Columns.Where(column => column.Role == ColumnRole.Ignore).Select(column => column.Key)]);
+        return sheet with { Rows = sheet.Rows.Select(marks.Resolve) };
     }
 
     /// <inheritdoc/>

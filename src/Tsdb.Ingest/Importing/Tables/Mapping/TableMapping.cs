@@ -93,7 +93,7 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
             (TableRequest.ColumnsParameter, Columns.ToString()),
             (ImportParameters.TimeFormat, options.TimeFormat),
             (ImportParameters.DateOrder, options.DateOrder switch { CsvDateOrder.DayFirst => "dmy", CsvDateOrder.MonthFirst => "mdy", _ => null }),
-            (ImportParameters.TimeZone, options.TimeZone?.Id),
+            (ImportParameters.TimeZone, options.Zone?.Id),
             (ImportParameters.DecimalSeparator, options.DecimalSeparator switch { '.' => "point", ',' => "comma", _ => null }),
         ];
         return all.Where(parameter => parameter.Value is not null).ToDictionary(parameter => parameter.Name, parameter => parameter.Value!);

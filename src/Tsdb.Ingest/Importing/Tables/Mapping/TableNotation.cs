@@ -17,6 +17,7 @@ internal sealed class TableNotation
     private readonly List<(byte[] Text, long Line)> _times = [];
     private readonly CsvOptions _known;
     private readonly string[] _likelyZones;
+    private readonly bool _hasReadOffsets;
     private int _timeIndex;
     private string? _invalidText;
 
@@ -31,11 +32,13 @@ internal sealed class TableNotation
         string timeHeader = string.Join(' ', columns.Samples.Where(sample => columns.TimeKeys.Contains(sample.Key)).Select(sample => sample.Header));
         string? savedZone = table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeZone);
         bool hasSavedTime = savedZone is not null && columns.TimeKeys.SequenceEqual(table.Stored.Mapping.Time);
-        _likelyZones = [.. ColumnNames.ZonesSuggestedBy(timeHeader), .. ZonesOfEnvelope(columns), .. table.LikelyZones, "UTC"];
+        _hasReadOffsets = table.Stored.Fields.Count > 0
+            && table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeFormat) != CsvTimeFormat.Interval;
+        _likelyZones = [.. HeaderZones.Suggested(timeHeader), .. ZonesOfEnvelope(columns), .. table.LikelyZones, "UTC"];
         _known = request.Csv with
         {
             TimeFormat = request.Csv.TimeFormat ?? (columns.Samples.Any(IsWholeDate) ? null : TimeColumns.FormatOf(columns.TimeKeys)),
-            TimeZone = request.Csv.TimeZone ?? ColumnNames.ZoneOf(timeHeader) ?? (hasSavedTime ? LocalTimes.FindZone(savedZone!) : null),
+            Zone = request.Csv.Zone ?? HeaderZones.Stated(timeHeader) ?? (hasSavedTime ? LocalTimes.FindZone(savedZone!) : null),
         };
 
         bool IsWholeDate(ColumnSample sample) => columns.TimeKeys.Contains(sample.Key) && sample.Shape != TimeShape.None;
@@ -45,8 +48,12 @@ internal sealed class TableNotation
     public bool PrefersPoint { get; }
 
     /// <summary>What was stated or has been shown.</summary>
-    public CsvOptions Options =>
-        _known with { DecimalSeparator = _known.DecimalSeparator ?? _evidence.DecimalSeparator, DateOrder = _known.DateOrder ?? _evidence.DateOrder };
+    public CsvOptions Options => _known with
+    {
+        DecimalSeparator = _known.DecimalSeparator ?? _evidence.DecimalSeparator,
+        DateOrder = _known.DateOrder ?? _evidence.DateOrder,
+        TimeFormat = _known.TimeFormat ?? (_evidence.Intervals.AreIntervals ? CsvTimeFormat.Interval : null),
+    };
 
     /// <summary>Whether further rows could still show the order of day and month, or the decimal separator.</summary>
     public bool NeedsMoreRows => AmbiguousDate is not null
@@ -55,13 +62,14 @@ internal sealed class TableNotation
     /// <summary>Whether dates have points, with which the day comes first wherever the year comes last.</summary>
     public bool HasDottedDates => _times is [var (first, _), ..] && first.AsSpan(0, Math.Min(first.Length, "dd.".Length)).Contains((byte)'.');
 
-    private string? AmbiguousDate => _known is { DateOrder: null, TimeFormat: null } ? _evidence.AmbiguousDate : null;
+    private string? AmbiguousDate => _known is { DateOrder: null, TimeFormat: null or CsvTimeFormat.Interval } ? _evidence.AmbiguousDate : null;
 
     public void Add(TableRow row)
     {
         RowShape shape = _columns.ShapeOf(row);
         ReadOnlySpan<byte> time = shape.TimeOf(row);
         _evidence.AddDate(time, row.Line, shape.TimeIndex);
+        _evidence.Intervals.Add(time);
         if (time.Length > 0 && _times.Count < TimesTried)
         {
             _times.Add((time.ToArray(), row.Line));
@@ -132,6 +140,12 @@ internal sealed class TableNotation
 
     private TableQuestion? AskAboutTimes()
     {
+        if (_known.TimeFormat is null && _evidence.Intervals.IsAmbiguous && !_hasReadOffsets)
+        {
+            string message = $"{NotationEvidence.Describe(_times[0].Text, _times[0].Line, _timeIndex)} may be an interval, or a time with an offset.";
+            return new TableQuestion(ImportParameters.TimeFormat, message, [CsvTimeFormat.Interval, "rfc3339"]);
+        }
+
         CsvTimeReader reader = CreateTimeReader(Options with { DateOrder = Options.DateOrder ?? CsvDateOrder.DayFirst });
         bool isAnyRead = false;
         foreach ((byte[] text, long line) in _times)

@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Tables.Sources;
 
 namespace Tsdb.Ingest.Importing.Tables.Mapping;
@@ -51,9 +52,18 @@ internal static class TimeColumns
     }
 
     /// <summary>Returns the columns that the user may choose as the time, because some format reads their first values.</summary>
-    public static IEnumerable<ColumnSample> FindPossible(IEnumerable<ColumnSample> columns) => columns.Where(column => column.Shape != TimeShape.None
-        || (column.Values.FirstOrDefault().ToString() is var first && (first.Length >= "yyyyMMdd".Length || ColumnNames.SuggestsTime(column.Key))
-            && TimeShapes.FormatsFor(first).Length > 0));
+    public static IEnumerable<ColumnSample> FindPossible(IEnumerable<ColumnSample> columns) => columns.Where((column, index) =>
+    {
+        string first = column.Values.FirstOrDefault().ToString();
+        if (column.Shape != TimeShape.None || CsvPeriods.IsPeriod(first))
+        {
+            return true;
+        }
+
+        // A meter's reading looks like a serial number too, but is rarely the first column.
+        bool isLikely = TimeShapes.IsSerial(first) ? index == 0 : first.Length >= "yyyyMMdd".Length;
+        return (isLikely || ColumnNames.SuggestsTime(column.Key)) && TimeShapes.FormatsFor(first).Length > 0;
+    });
 
     /// <summary>Returns the format of the columns <c>year</c>, <c>month</c> and so on; null for others.</summary>
     public static string? FormatOf(IReadOnlyList<string> keys) => keys.Count > 0 && Parts.Take(keys.Count).Select(part => part.Key).SequenceEqual(keys)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing.Csv;
 
 namespace Tsdb.Ingest.Importing.Tables.Sources;
 
@@ -55,25 +54,6 @@ internal static partial class ColumnNames
     /// <summary>Whether the name means text, even if its values look like numbers.</summary>
     public static bool IsText(string key) => Text().IsMatch(key);
 
-    /// <summary>Returns the zone in a header such as <c>Time (UTC)</c> or <c>Date Time, GMT+01:00</c>; null if it has none.</summary>
-    public static TimeZoneInfo? ZoneOf(string header) => Zone().Match(header) is { Success: true } zone
-        ? LocalTimes.FindZone(zone.Groups[1].Success ? zone.Groups[1].Value.Replace(" ", "", StringComparison.Ordinal) : "Z")
-        : null;
-
-    /// <summary>Returns the offsets of abbreviations such as <c>MST</c>. Some writers mean daylight saving time too, so they are only offered.</summary>
-    public static IEnumerable<string> ZonesSuggestedBy(string header) => Normalize(header).Split('_').Select(word => word switch
-    {
-        "pst" => "-08:00",
-        "mst" or "pdt" => "-07:00",
-        "mdt" => "-06:00",
-        "est" or "cdt" => "-05:00",
-        "edt" => "-04:00",
-        "cet" or "mez" => "+01:00",
-        "cest" or "mesz" => "+02:00",
-        "jst" => "+09:00",
-        _ => null,
-    }).OfType<string>();
-
     [GeneratedRegex(@"[^\p{L}\p{M}\p{Nd}]+|(?<=[a-z]{2})(?=[A-Z])")]
     private static partial Regex WordBreak();
 
@@ -126,7 +106,4 @@ internal static partial class ColumnNames
         @"(^|_)(message|msg|text|notes?|comment|remarks?|description|summary|reason|version|firmware|fw"
         + @"|(entry|msg|message|packet|request|event|trace|transaction|correlation|deduplication)_id)\z")]
     private static partial Regex Text();
-
-    [GeneratedRegex(@"(?<![A-Za-z])(?i:UTC|GMT)(?![A-Za-z])( ?[^\w\s)\]] ?[0-9][0-9:.]*)?")]
-    private static partial Regex Zone();
 }

@@ -51,4 +51,7 @@ internal enum CellKind
 
     /// <summary>A JSON array that is stored as its text.</summary>
     Array,
+
+    /// <summary>A number that a sheet merges over several rows, after the first. As a tag it holds for each; as a field it counts once.</summary>
+    Merged,
 }

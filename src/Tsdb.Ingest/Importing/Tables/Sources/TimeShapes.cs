@@ -34,7 +34,7 @@ internal static partial class TimeShapes
         return TimeOfDay().IsMatch(cell) ? TimeShape.DateAndTime : TimeShape.Date;
     }
 
-    /// <summary>Returns the formats that can read a time with a 2-digit year, without separators, or without minutes.</summary>
+    /// <summary>Returns the formats that can read a time with a 2-digit year, without separators or minutes, or as a serial number.</summary>
     public static string[] FormatsFor(string time)
     {
         string[] dates = ["d/M/yy", "M/d/yy", "yy/MM/dd", "d.M.yy", "yy.MM.dd", "d-M-yy", "M-d-yy", "yy-MM-dd", "d-MMM-yy", "yyyyMMdd"];
@@ -44,13 +44,20 @@ internal static partial class TimeShapes
             .. dates.SelectMany(date => clocks.Select(clock => date + clock)).Concat(["yyyy", "yyyyMMddHH", "yyyyMMddHHmm", "yyyyMMddHHmmss", "yyyyMMdd:HHmm"])
                 .Concat(["yyyy-M-d H", "yyyy/M/d H", "d.M.yyyy H", "d/M/yyyy H", "M/d/yyyy H"])
                 .Where(format => time.Length <= CsvDates.MaxLength && CsvDates.TryRead(time.ToCharArray(), format, null, out _, out _)),
+            .. IsSerial(time) ? [CsvTimeFormat.Serial] : Array.Empty<string>(),
         ];
     }
+
+    /// <summary>Returns true for a number that a spreadsheet would show as a date from 1954 to 2064.</summary>
+    public static bool IsSerial(string cell) => Serial().IsMatch(cell);
+
+    [GeneratedRegex(@"^[2-5][0-9]{4}([.,][0-9]+)?\z")]
+    private static partial Regex Serial();
 
     [GeneratedRegex(@"^([0-9]{9,19})([.,][0-9]+)?\z")]
     private static partial Regex Epoch();
 
-    [GeneratedRegex(@"^[0-9]{1,2}:[0-9]{2}(:[0-9]{2}([.,][0-9]+)?)?\s?([AaPp][Mm]|Z|[-+][0-9:]{2,5})?\z")]
+    [GeneratedRegex(@"^[0-9]{1,2}:[0-9]{2}(:[0-9]{2}([.,][0-9]+)?)?\s?([AaPp][Mm]|Z|[-+][0-9:]{2,5}|[-–] ?[0-9]{1,2}(:[0-9]{2}){1,2})?\z")]
     private static partial Regex Clock();
 
     [GeneratedRegex(@"^[0-9]{1,4}([-/.])([0-9]{1,2}|[A-Za-z]{3})\1([0-9]{2}){1,2}([ T,]+[0-9]{1,2}:[^;|\t]*)?\z")]
