@@ -80,6 +80,23 @@ public sealed class CsvTimeTests
     public void Write_LocalTime_GetsTheOffsetOfItsInstant(string zone, string local, string utc) =>
         Assert.That(Read($"timezone={zone}", local), Is.EqualTo((long[])[Utc(utc)]));
 
+    [TestCase("01:30 02:00 02:30 02:00 02:30 03:00", "-30 0 30 60 90 120")]
+    [TestCase("03:00 02:30 02:00 02:30 02:00 01:30", "120 90 60 30 0 -30")]
+    [TestCase("01:30 02:00 02:00 02:30 02:30 03:00", "-30 0 60 30 90 120")]
+    [TestCase("02:30 03:00 03:30", "90 120 150")]
+    public void Write_RepeatedHour_IsPlacedByTheRowsOfEachSeries(string times, string utcMinutes)
+    {
+        using var fixture = new ImportFixture();
+        string rows = string.Concat(times.Split(' ').Zip(utcMinutes.Split(' '), (time, v) => $"2024-10-27 {time},a,{v}\n2024-10-27 {time},b,{v}\n"));
+
+        WriteReport report = fixture.Write(rows, ImportFixture.Request(ImportFormat.Csv, "format=1:time,2:label:l,3:metric:v&timezone=Europe/Berlin"));
+
+        Assert.That((report.Message, report.WrittenLines), Is.EqualTo(("", rows.Count(character => character == '\n'))));
+        Assert.That(
+            fixture.Appender.Appended.Select(entry => (entry.Sample.TimestampNs - Utc("2024-10-27")) / 60e9),
+            Is.EqualTo(fixture.Appender.Appended.Select(entry => entry.Sample.Value)));
+    }
+
     [TestCase("2024-03-31 02:30", "timezone=Europe/Berlin", "does not exist in Europe/Berlin")]
     [TestCase("2024-10-27 02:00", "timezone=Europe/Berlin", "add +02:00 to the first and +01:00 to the second")]
     [TestCase("2014-10-26 01:30", "timezone=Europe/Moscow", "occurs twice")]

@@ -30,6 +30,9 @@ internal sealed class CsvFields(byte delimiter)
     /// <summary>The number of cells up to the last non-empty one.</summary>
     public int FilledCount => _cells.FindLastIndex(cell => !cell.Start.Equals(cell.End)) + 1;
 
+    /// <summary>The length of all cells.</summary>
+    public int TextBytes => _text.WrittenCount;
+
     private ReadOnlySpan<byte> Padding => CsvQuoting.PaddingOf(delimiter);
 
     /// <summary>A cell, without its quotes; valid until the next record is split.</summary>
@@ -47,6 +50,16 @@ internal sealed class CsvFields(byte delimiter)
     public bool IsQuoted(int index) => _areQuoted[index];
 
     public string Text(int index) => Encoding.UTF8.GetString(this[index]);
+
+    /// <summary>Returns cells that stay valid when the next record is split.</summary>
+    public CsvFields Copy()
+    {
+        var copy = new CsvFields(delimiter);
+        copy._text.Write(_text.WrittenSpan);
+        copy._cells.AddRange(_cells);
+        copy._areQuoted.AddRange(_areQuoted);
+        return copy;
+    }
 
     /// <summary>Gives each empty cell the value at its position.</summary>
     public void FillEmpty(string[] values)

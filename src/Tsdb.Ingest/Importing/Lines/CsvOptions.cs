@@ -31,7 +31,7 @@ public sealed record CsvOptions
     /// </summary>
     public string? TimeFormat { get; init; }
 
-    /// <summary>The zone of times without an offset. Default null: UTC. A time that daylight saving time skips or repeats is rejected.</summary>
+    /// <summary>The zone of times without an offset. Default null: UTC. A time that the clocks skip, or repeat in no clear order, is rejected.</summary>
     public TimeZoneInfo? TimeZone
     {
         get;

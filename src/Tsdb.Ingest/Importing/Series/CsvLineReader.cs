@@ -15,6 +15,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
 {
     private ImportRequest? _request;
     private CsvRecordReader? _records;
+    private HeldHours? _hours;
     private int _skippedLines;
 
     /// <inheritdoc/>
@@ -31,6 +32,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     {
         series.Begin(request);
         _request = request;
+        _hours = request.Csv.Zone is { IsFixed: false } ? new HeldHours(request) : null;
     }
 
     /// <inheritdoc/>
@@ -69,6 +71,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     public ImportStatus Finish()
     {
         _records?.Flush();
+        _hours?.Finish(results);
         return ImportStatus.Blank;
     }
 
@@ -76,7 +79,7 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
     public void End()
     {
         series.End();
-        (_request, _records) = (null, null);
+        (_request, _records, _hours) = (null, null, null);
     }
 
     private CsvRowWriter RowsOf(CsvLayout table, HeldFooter footer)
@@ -87,6 +90,6 @@ internal sealed class CsvLineReader(ImportedSeries series, SampleSink sink, Line
         }
 
         ImportRequest request = _request! with { Csv = _request.Csv with { Zone = _request.Csv.Zone ?? table.HeaderZone } };
-        return new CsvRowWriter(table, new CsvTimeReader(table, request, Unit), series, sink, request, footer);
+        return new CsvRowWriter(table, new CsvTimeReader(table, request, Unit), series, sink, request, footer) { Hours = _hours };
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Hashing;
 using System.Text.Unicode;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.JsonLines;
@@ -22,6 +23,9 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
     private readonly ArrayBufferWriter<byte> _key = new(256);
     private readonly Dictionary<int, string> _symbols = []; // the first unit or currency of each column
     private readonly int? _typedIndex = table.Labels.FirstOrDefault(label => label.Name == TypedLine.Column)?.Index;
+
+    /// <summary>Null if the time zone repeats no hour.</summary>
+    public HeldHours? Hours { private get; init; }
 
     /// <inheritdoc/>
     public string Fault { get; private set; } = "";
@@ -49,13 +53,26 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
             return TypedLine.Import(row[typed], line, request, series) is { } reason ? Reject(reason) : ImportStatus.Blank;
         }
 
-        if (!times.TryRead(row, out long timestampNs))
+        if (times.TryRead(row, out long timestampNs))
+        {
+            footer.AddRow(line, table.TimeAt);
+            Hours?.Add(HashLabels(row), timestampNs);
+            return WriteAt(row, timestampNs);
+        }
+
+        if (Hours is null || times.Repeated is not { } both)
         {
             return Reject(times.Fault);
         }
 
         footer.AddRow(line, table.TimeAt);
+        Hours.Hold(this, row, line, times.Fault, HashLabels(row), both);
+        return ImportStatus.Blank;
+    }
 
+    /// <summary>Writes the values of a row that fits.</summary>
+    public ImportStatus WriteAt(CsvFields row, long timestampNs)
+    {
         // The labels are joined by a byte that UTF-8 does not have.
         foreach (CsvColumn label in table.Labels)
         {
@@ -85,6 +102,17 @@ internal sealed class CsvRowWriter(CsvLayout table, CsvTimeReader times, Importe
 
         sink.AppendIfLarge(); // a line can complete several rows, which HeldRows must get one by one
         return fault is not null ? Reject(fault) : hasValue ? ImportStatus.Accepted : ImportStatus.Blank;
+    }
+
+    private ulong HashLabels(CsvFields row)
+    {
+        ulong hash = 0;
+        foreach (CsvColumn label in table.Labels)
+        {
+            hash = XxHash3.HashToUInt64(row[label.Index], seed: unchecked((long)hash));
+        }
+
+        return hash;
     }
 
     private string? ReadValue(ReadOnlySpan<byte> cell, CsvColumn metric, out double value)

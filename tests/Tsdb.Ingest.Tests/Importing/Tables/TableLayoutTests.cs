@@ -18,6 +18,7 @@ public sealed class TableLayoutTests
     [TestCase("Time (UTC-5),v\n2024-04-13 07:00,1.5\n2024-04-13 07:01,2\n", "Time (UTC-5):time,v:metric")]
     [TestCase("time;v\n1713009600;1,5%\n1713009660;2 %\n1713009720;---\n1713009780;#DIV/0!\n", "time:time,v:metric")]
     [TestCase("time,v\n1713009600,$1.50\n1713009660,$2\n", "time:time,v:metric")]
+    [TestCase("Serial;7\n\"Main meter\n" + Rows, "time:time,v:metric")]
     [TestCase(Rows + "Total;3,5\n\nLegend\n1;estimated\n© 2024 Office\n", "time:time,v:metric")]
     public async Task Read_AsTableAndAsSeries_GivesTheSameValues(string text, string format, string field = "v")
     {

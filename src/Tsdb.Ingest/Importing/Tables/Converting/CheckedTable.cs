@@ -19,8 +19,9 @@ internal sealed class CheckedTable : IDisposable
     private CheckedTable(TableMapping mapping)
     {
         Mapping = mapping;
-        _hours = mapping.Notation.Options.Zone is { IsFixed: false } ? new RepeatedHours(mapping.Request) : null;
-        _comparedRows = mapping.Request.ComparedRows;
+        TableRequest request = mapping.Request;
+        _hours = mapping.Notation.Options.Zone is { IsFixed: false } ? new RepeatedHours(request.Import, request.ReceivedNs, request.IsInSecondHour) : null;
+        _comparedRows = request.ComparedRows;
         Outcome = CreateConverter(onValue: null);
     }
 

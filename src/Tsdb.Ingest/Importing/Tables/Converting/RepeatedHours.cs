@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Tables.Converting;
@@ -9,7 +8,10 @@ namespace Tsdb.Ingest.Importing.Tables.Converting;
 /// The evidence, best first: the clock jumps back in an ordered series; its step is constant; the series has the time twice; the row arrived minutes after
 /// one meaning.
 /// </remarks>
-internal sealed class RepeatedHours(TableRequest request)
+/// <param name="request">Is charged for the memory.</param>
+/// <param name="receivedNs">When the rows arrived.</param>
+/// <param name="isInSecondHour">The hour of the times that nothing else decides; null to leave them open.</param>
+internal sealed class RepeatedHours(ImportRequest request, long receivedNs, bool? isInSecondHour)
 {
     private const double Jitter = 0.05;
     private const int MaxDisorderShare = 100; // an ordered series may have one late row in so many
@@ -50,7 +52,7 @@ internal sealed class RepeatedHours(TableRequest request)
             _runs.Add(series.Open = run = new Run(series, secondNs - firstNs, series.Last));
         }
 
-        request.Import.ReserveMemory?.Invoke(EntryBytes);
+        request.ReserveMemory?.Invoke(EntryBytes);
         run.Numbers.Add(number);
         run.FirstsNs.Add(firstNs);
         series.Add(firstNs, isRepeatedHour: true);
@@ -72,7 +74,7 @@ internal sealed class RepeatedHours(TableRequest request)
                 bool? byOrder = jump is null ? isAllSecond : (index >= jump) == (direction > 0);
                 bool? byTwin = twins.TryGetValue(run.Numbers[index], out bool isLater) ? isLater : null;
                 bool? isSecond = byOrder ?? byTwin ?? FindByReceipt(firstNs, firstNs + run.ShiftNs);
-                _choices[run.Numbers[index]] = (isSecond ?? request.IsInSecondHour) is { } known ? firstNs + (known ? run.ShiftNs : 0) : null;
+                _choices[run.Numbers[index]] = (isSecond ?? isInSecondHour) is { } known ? firstNs + (known ? run.ShiftNs : 0) : null;
             }
         }
 
@@ -119,13 +121,13 @@ internal sealed class RepeatedHours(TableRequest request)
 
     private bool? FindByReceipt(long firstNs, long secondNs)
     {
-        long latestNs = request.ReceivedNs + (10 * MinuteNs); // the device's clock may be ahead
+        long latestNs = receivedNs + (10 * MinuteNs); // the device's clock may be ahead
         if (secondNs > latestNs)
         {
             return firstNs <= latestNs ? false : null;
         }
 
-        return secondNs >= request.ReceivedNs - (20 * MinuteNs) ? true : null;
+        return secondNs >= receivedNs - (20 * MinuteNs) ? true : null;
     }
 
     private Series SeriesOf(ulong tags)
@@ -134,7 +136,7 @@ internal sealed class RepeatedHours(TableRequest request)
         if (!exists)
         {
             series = new Series();
-            request.Import.ReserveMemory?.Invoke(EntryBytes);
+            request.ReserveMemory?.Invoke(EntryBytes);
         }
 
         return series!;

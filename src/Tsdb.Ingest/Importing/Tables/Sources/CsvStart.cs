@@ -21,10 +21,19 @@ internal sealed class CsvStart
         int start = CsvHeaders.MeasureSeparatorLine(text, out _);
         (Delimiter, _fields, _start) = (delimiter, new CsvFields(delimiter), (start, Math.Sign(start)));
         ReadOnlySpan<byte> rest = text[start..];
+        bool hasStrayQuote = false;
         for (int cells = 0, lines = _start.Lines; !rest.IsEmpty && Records.Count < MaxRecords && cells < MaxCells;)
         {
             ReadOnlySpan<byte> before = rest;
             CsvSplit split = _fields.Take(ref rest);
+
+            // An unclosed quote in a title must not swallow the header. Going back only once keeps the search linear.
+            if (split == CsvSplit.OpenQuote && !hasStrayQuote && !Records.Exists(one => one.HasTime) && before.IndexOf((byte)'\n') is >= 0 and int end)
+            {
+                hasStrayQuote = true;
+                rest = before[(end + 1)..];
+            }
+
             ReadOnlySpan<byte> record = before[..^rest.Length];
             lines += record.Count((byte)'\n');
             if (split == CsvSplit.Complete && _fields.FilledCount >= minCells)
