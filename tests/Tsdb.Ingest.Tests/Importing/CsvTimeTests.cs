@@ -41,6 +41,11 @@ public sealed class CsvTimeTests
     [TestCase("2024-04-03 01:00", "timezone=America/Chicago")]
     [TestCase("2024-04-03 11:30", "timezone= 05:30")]
     [TestCase("2024-04-03", "timezone=-06")]
+    [TestCase("2024-04-02 24:00", "timezone=-06")]
+    [TestCase("2024-04-03 06:00-06:15")]
+    [TestCase("2024-04-03 06:00 - 07:00")]
+    [TestCase("2024-04-03 01:00-05:00")]
+    [TestCase("45385.25", "time_format=excel")]
     public void Write_Spelling_IsTheSameInstant(string cell, string query = "") =>
         Assert.That(Read(query, cell), Is.EqualTo((long[])[1_712_124_000_000_000_000]));
 

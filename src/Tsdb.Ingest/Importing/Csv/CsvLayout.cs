@@ -1,3 +1,4 @@
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 

@@ -2,17 +2,9 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using NodaTime;
 using NodaTime.TimeZones;
+using Tsdb.Ingest.Importing.Lines;
 
 namespace Tsdb.Ingest.Importing.Csv;
-
-/// <summary>A time zone.</summary>
-/// <param name="Id">Its name or offset, as reports and mappings have it.</param>
-/// <param name="Rules">Its offsets.</param>
-internal sealed record NamedZone(string Id, DateTimeZone Rules)
-{
-    /// <summary>Whether its clocks are never set forward or back.</summary>
-    public bool IsFixed => Rules.MinOffset == Rules.MaxOffset;
-}
 
 /// <summary>Converts local times to UTC with the zones that queries use, so that the result does not depend on the machine.</summary>
 internal static partial class LocalTimes

@@ -1,5 +1,5 @@
 using NodaTime.TimeZones;
-using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
 
 namespace Tsdb.Ingest.Importing;
 
@@ -27,7 +27,8 @@ public sealed record CsvOptions
 
     /// <summary>
     /// The format of time columns that do not specify one in <see cref="ImportRequest.Columns"/>: <c>unix_s</c>, <c>unix_ms</c>, <c>unix_us</c>,
-    /// <c>unix_ns</c>, <c>rfc3339</c>, a .NET pattern such as <c>dd.MM.yy HH:mm</c>, or a Go layout such as <c>02.01.06 15:04</c>.
+    /// <c>unix_ns</c>, <c>rfc3339</c>, <c>interval</c>, <c>excel</c>, a .NET pattern such as <c>dd.MM.yy HH:mm</c>,
+    /// or a Go layout such as <c>02.01.06 15:04</c>.
     /// </summary>
     public string? TimeFormat { get; init; }
 

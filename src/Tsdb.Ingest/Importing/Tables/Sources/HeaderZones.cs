@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
 
 namespace Tsdb.Ingest.Importing.Tables.Sources;
 

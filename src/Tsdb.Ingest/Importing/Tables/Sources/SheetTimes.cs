@@ -5,8 +5,8 @@ using Tsdb.Ingest.Importing.Csv;
 
 namespace Tsdb.Ingest.Importing.Tables.Sources;
 
-/// <summary>What the format of a cell makes of a number.</summary>
-internal enum ShownAs : byte
+/// <summary>How a cell shows its number.</summary>
+internal enum ShownAs
 {
     Number,
     Date,
