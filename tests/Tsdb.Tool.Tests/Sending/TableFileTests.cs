@@ -23,7 +23,7 @@ public sealed class TableFileTests
 
     [Test]
     public async Task Read_TimeInTheFuture_IsNoted() =>
-        Assert.That((await ReadAsync("time,v\n2024-01-01,1\n2200-01-01,2")).Notes, Has.One.Match("in the future.*: 1$"));
+        Assert.That((await ReadAsync("time,v\n2024-01-01,1\n2200-01-01,2")).Notes, Has.One.StartsWith("1 row has a time in the future"));
 
     [TestCase("Date,Hour,v\n2024-03-14,1,5\n2024-03-14,2,6", "yyyy-M-d H")]
     [TestCase("""{"time":12345,"v":1}""", "time:ignore")]

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Serialization;
 using Tsdb.Ingest;
+using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.Importing.Tables;
 using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
@@ -67,7 +68,9 @@ internal sealed record TableReport(
     {
         RowConverter? outcome = plan.Rows?.Outcome;
         (long? minTimeMs, long? maxTimeMs) = InMilliseconds(outcome?.Extent.Range ?? TimeRange.None);
-        string[] skipped = written?.SkippedStringFields > 0 ? [$"strings that this server is set not to store: {written.SkippedStringFields}"] : [];
+        string[] skipped = written?.SkippedStringFields > 0
+            ? [$"{Counted.Of(written.SkippedStringFields, "string was", "strings were")} left out, because this server is set not to store strings."]
+            : [];
         return new TableReport(
             "success",
             ErrorType: null,
@@ -104,7 +107,7 @@ internal sealed record TableReport(
         }
 
         string first = Errors is [var error, ..] ? $"; line {error.Line}: {error.Reason}" : "";
-        return RejectedRows + Errors.Count == 0 ? null : $"{RejectedRows} of {RejectedRows + Rows} rows rejected{first}";
+        return RejectedRows + Errors.Count == 0 ? null : $"{RejectedRows} of {Counted.Rows(RejectedRows + Rows)} rejected{first}";
     }
 
     private static (long? MinMs, long? MaxMs) InMilliseconds(TimeRange range) =>

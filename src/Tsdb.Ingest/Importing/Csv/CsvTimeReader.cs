@@ -20,6 +20,9 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
     /// <summary>Why the last time was rejected, as part of a sentence.</summary>
     public string Fault { get; private set; } = "";
 
+    /// <summary>Whether another time format may end the <see cref="Fault"/>.</summary>
+    public bool LacksFormat => Fault.Contains(FormatRemedy, StringComparison.Ordinal);
+
     /// <summary>Whether a time of day without a zone is rejected instead of read as UTC.</summary>
     public bool RequiresZone { get; init; }
 
@@ -89,7 +92,7 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
         }
 
         return unit.TryConvert(number, out timestampNs) ? null
-            : $"is not a valid time: {unit.Fault}; if it is a date, {FormatRemedy}, or {CsvTimeFormat.Serial} for the serial numbers of a spreadsheet";
+            : $"is not a valid time: {unit.Fault}; if it is a date, {FormatRemedy}, or time_format={CsvTimeFormat.Serial} for a spreadsheet's serial numbers";
     }
 
     // 2024040306 is also a number of seconds, in 2034.
@@ -129,10 +132,9 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
 
             return pattern is not null ? $"does not match the time format {pattern}"
                 : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
-                    ? "is not a valid time: expected a 4-digit year, a time up to 24:00, and optionally UTC or an offset such as +02:00; " +
-                        $"write it as ISO 8601, or {FormatRemedy}"
+                    ? $"is not a valid time, or lacks a 4-digit year; {FormatRemedy}"
                 : table.DateOrder is not { } order ? CsvDates.Ambiguity
-                : $"is not a valid time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; write it as ISO 8601, or {FormatRemedy}";
+                : $"is not a valid time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; {FormatRemedy}";
         }
 
         if (time.Year is < MinYear or > MaxYear)

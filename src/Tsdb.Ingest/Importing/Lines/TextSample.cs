@@ -25,7 +25,7 @@ internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isComplete
     {
         [0x1F, 0x8B, ..] => "The body is compressed with gzip; send it with the header Content-Encoding: gzip.",
         [0x28, 0xB5, 0x2F, 0xFD, ..] => "The body is compressed with zstd; send it with the header Content-Encoding: zstd.",
-        [(byte)'P', (byte)'K', 3, 4, ..] => "The body is a ZIP archive or a spreadsheet; unpack it, or save it as CSV.",
+        [(byte)'P', (byte)'K', 3, 4, ..] => "The file is a ZIP archive or a spreadsheet; unpack it, or save it as CSV.",
         [0xD0, 0xCF, 0x11, 0xE0, ..] => "The file is a workbook with a password, or in the old .xls format. Save it as .xlsx without a password.",
         _ => null,
     };

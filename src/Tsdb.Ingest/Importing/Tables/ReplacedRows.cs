@@ -30,7 +30,7 @@ internal sealed class ReplacedRows
                 let shared = earlier.Within(neighbor.Range)
                 where !shared.Range.IsEmpty
                 from kept in shared.Without([own])
-                select $"an earlier import of this file overlaps another file {TableSuggestion.Describe(kept.Range)}; replace that file too");
+                select $"An earlier import of this file overlaps another file {TableSuggestion.Describe(kept.Range)}, so replace that file too.");
         }
 
         Selections = [.. all];

@@ -166,7 +166,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         from sample in columns.Samples
         let column = columns[sample.Key]
         where column.Role == ColumnRole.Tag && stored.Fields.Contains(column.StoredName)
-        select $"other rows have {column.StoredName} as a field, which hides the tag in queries until those are replaced too";
+        select $"Other rows have {column.StoredName} as a field, which hides the tag in queries until those are replaced too.";
 
     private async Task DeleteAsync(RowSelection selection, CheckedTable rows, CancellationToken cancellationToken)
     {
@@ -196,7 +196,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         catch (UnreadableTableException unreadable)
         {
             // A device's token may usually only write, and the device has no use for the note.
-            return plan with { Remarks = plan.Rows!.Outcome.Extent.Rows > 1 ? [$"not compared with the stored rows: {unreadable.Message}"] : [] };
+            return plan with { Remarks = plan.Rows!.Outcome.Extent.Rows > 1 ? [$"The stored rows were not compared: {unreadable.Message}"] : [] };
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
@@ -50,15 +49,13 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
             yield break;
         }
 
-        string range = TableSuggestion.Describe(stored.Range);
+        (string range, string bound) = (TableSuggestion.Describe(stored.Range), stored.IsExact ? "" : "At least ");
         yield return mode.Replaces
-            ? $"stored rows that these replace, {range}: {Count(stored.Rows)}"
-            : $"stored rows in their place, {range}, which replace=true would delete: {Count(stored.Rows)}";
-        if (!mode.Replaces)
+            ? $"{bound}{Counted.Of(stored.Rows, "stored row is", "stored rows are")} replaced, {range}."
+            : $"{bound}{Counted.Of(stored.Rows, "row was", "rows were")} already there, {range}. To delete them first, use replace=true.";
+        if (!mode.Replaces && stored.ChangedValues > 0)
         {
-            yield return $"stored values that these rows overwrite with other ones: {Count(stored.ChangedValues)}";
+            yield return $"{bound}{Counted.Of(stored.ChangedValues, "stored value is", "stored values are")} overwritten with other data.";
         }
-
-        string Count(long count) => string.Create(CultureInfo.InvariantCulture, $"{(stored.IsExact ? "" : "at least ")}{count:N0}");
     }
 }

@@ -31,7 +31,7 @@ internal sealed record TableSuggestion(KeyValuePair<string, string>[] Answers, l
     public static string Describe(TimeRange range) => $"from {Format(range.MinTimeNs)} to {Format(range.MaxTimeNs)} UTC";
 
     public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"{Rows:N0} rows {Describe(Range)}{(RejectedRows > 0 ? $", and {RejectedRows:N0} rejected" : "")}");
+        CultureInfo.InvariantCulture, $"{Counted.Rows(Rows)} {Describe(Range)}{(RejectedRows > 0 ? $", and {RejectedRows:N0} rejected" : "")}");
 
     private static string Format(long timeNs) =>
         DateTime.UnixEpoch.AddTicks(timeNs / TimeSpan.NanosecondsPerTick).ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);

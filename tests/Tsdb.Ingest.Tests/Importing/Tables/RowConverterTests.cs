@@ -78,11 +78,16 @@ public sealed class RowConverterTests
     [Test]
     public async Task Convert_RepeatedRows_TellsIdenticalOnesFromOthers() => Assert.That(
         (await ConvertAsync("ts,v\n1713009600,1\n1713009600,1\n1713009660,2\n1713009660,3\n1713009660,4")).Notes,
-        Has.One.Match("identical.*overwrite.*: 1$").And.One.Match("make it a tag: 2$"));
+        Has.One.Match("^1 row was identical.*duplicates=overwrite").And.One.Match("^2 rows repeated.*make it a tag"));
+
+    [Test]
+    public async Task Convert_UnknownTimeFormat_AsksInOneSentence() => Assert.That(
+        (await ConvertedTable.OfAsync("time,v\n20240403:0610,1\n")).Questions.Single().Message,
+        Does.StartWith("\"20240403:0610\" in line 2, column 1 has an unknown time format.").And.Not.Contain("time_format"));
 
     [Test]
     public async Task Convert_TimeInTheFuture_IsNoted() =>
-        Assert.That((await ConvertAsync("time,v\n2024-01-01,1\n2200-01-01,2")).Notes, Has.One.Match("in the future.*: 1$"));
+        Assert.That((await ConvertAsync("time,v\n2024-01-01,1\n2200-01-01,2")).Notes, Has.One.StartsWith("1 row has a time in the future"));
 
     [TestCase("ts,v\n1713009600,1\nsoon,2\n1713009601,3,4\n1713009602,\"5\n1713009660,6\n", "3 4 5")]
     [TestCase("{\"ts\":1713009600,\"v\":1}\n{\"ts\":17\n{\"v\":2}\n5\n{\"v\":6,\"ts\":1713009660}", "2 3 4")]

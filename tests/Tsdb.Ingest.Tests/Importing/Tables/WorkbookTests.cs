@@ -41,7 +41,7 @@ public sealed class WorkbookTests
         ConvertedTable table = await ConvertedTable.OfAsync(book);
 
         Assert.That(table.Lines, Has.Length.EqualTo(2).And.All.StartWith("m,room=hall "));
-        Assert.That(table.Notes, Is.EqualTo(["columns without any value: sum"]));
+        Assert.That(table.Notes, Is.EqualTo(["1 column has no value: sum."]));
     }
 
     // Changes the zone of the process, on which no result may depend.

@@ -86,7 +86,7 @@ public sealed class TableEndpointTests
         JsonNode report = await PostAsync($"?db={database}&{options}", "ts,A a,b,c,d\n1713009600,1,1,no,x\n1713009600,1,2,yes,y\n", 200);
 
         Assert.That((string?)report["options"]!["columns"], Is.EqualTo("ts:time,a_a:tag:x,b:integer,c:boolean,d:ignore"));
-        Assert.That((string?)report["notes"]![0], Does.EndWith("overwrote it: 1"));
+        Assert.That((string?)report["notes"]![0], Does.StartWith("1 row repeated").And.EndWith("overwrote it."));
         Assert.That(await StoredAsync(database), Is.EquivalentTo(Values($"m,e=1,x=1 b=2i,c=true {Noon}")));
     }
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -84,28 +83,30 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     public IEnumerable<string> Notes()
     {
         (string different, string identical) = mapping.Request.Overwrites
-            ? ("overwrote it", "are stored once")
-            : ("were moved to later nanoseconds; if a column tells them apart, make it a tag",
-                "were moved to later nanoseconds, and so count twice; duplicates=overwrite stores them once");
+            ? ("overwrote it.", "replaced it.")
+            : ($"moved to a later nanosecond. If {DescribePossibleTag()} tells them apart, make it a tag.",
+                "moved to a later nanosecond. To store such rows once, use duplicates=overwrite.");
         string[] empty = [.. mapping.Columns.Samples.Select(sample => sample.Key).Where(key => mapping.Columns[key].IsField && !_fields.ContainsKey(key))];
-        (long Count, string Text)[] notes =
+        (long Count, string One, string Many, string Text)[] notes =
         [
-            (mapping.Columns.TimeKeys.Count == 0 ? Extent.Rows : 0, $"rows that got the current time, because the table has none{DescribePossibleTime()}"),
-            (mapping.TitleRows, "rows above the first time that are not the header, which were skipped"),
-            (_footer.Count, $"lines of notes or totals below the rows, from line {_footer.FirstLine} on, which were skipped"),
-            (_emptyRows, "rows without a value, which were skipped"),
-            (_placedRows, "rows whose local time occurs twice, which were placed by the order of the rows or the time of receipt"),
-            (_futureRows, "rows with a time in the future, which alerts do not see until then; check the clock and the time zone"),
-            (placer.DifferentRows, $"rows with the tags and time of an earlier row, which {different}"),
-            (placer.IdenticalRows, $"rows that are identical to an earlier row, which {identical}"),
-            (placer.UncertainRows, "rows that overwrote any much earlier row with the same tags and time; sort the table by time to have them compared"),
+            (mapping.Columns.TimeKeys.Count == 0 ? Extent.Rows : 0, "row", "rows", $"had no time, and got the current one.{DescribePossibleTime()}"),
+            (mapping.TitleRows, "title row was", "title rows were", "skipped."),
+            (_footer.Count, "line of notes or totals was", "lines of notes or totals were", $"skipped below the rows, from line {_footer.FirstLine} on."),
+            (_emptyRows, "row without a value was", "rows without a value were", "skipped."),
+            (_placedRows, "row", "rows", "had a local time that occurs twice. The order of the rows, or the time of receipt, decided which is meant."),
+            (_futureRows, "row has", "rows have", "a time in the future, which alerts do not see until then. Check the clock and the time zone."),
+            (placer.DifferentRows, "row", "rows", $"repeated the tags and time of an earlier one, and {different}"),
+            (placer.IdenticalRows, "row was", "rows were", $"identical to an earlier one, and {identical}"),
+            (placer.UncertainRows, "row", "rows", "may have overwritten a much earlier one with the same tags and time. Sort the table by time to know."),
             .. _fields.Where(field => field.Value.HasOthers || mapping.Request.Stored.Fields[field.Value.Name].Any(type => type != FieldType.Text))
                 .Select(field => (
                     field.Value.Strings,
-                    $"values of {field.Key} that are not numbers, and were stored as strings from line {field.Value.FirstStringLine} on")),
+                    $"value of {field.Key} is",
+                    $"values of {field.Key} are",
+                    $"text among numbers, and stored as text. The first is in line {field.Value.FirstStringLine}.")),
+            (Extent.Rows < 2 ? 0 : empty.Length, "column has", "columns have", $"no value: {string.Join(", ", empty)}."),
         ];
-        return notes.Where(note => note.Count > 0).Select(note => string.Create(CultureInfo.InvariantCulture, $"{note.Text}: {note.Count:N0}"))
-            .Concat(empty is [] || Extent.Rows < 2 ? [] : [$"columns without any value: {string.Join(", ", empty)}"]);
+        return notes.Where(note => note.Count > 0).Select(note => $"{Counted.Of(note.Count, note.One, note.Many)} {note.Text}");
     }
 
     private static string Invalid(TableCell cell, TableColumn column, string fault) => $"\"{LineResults.Excerpt(cell.Text)}\" in column {column.Key} {fault}";
@@ -113,8 +114,11 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private static bool IsPossibleTime(ColumnSample sample) => sample.Shape == TimeShape.DateAndTime && !ColumnNames.IsOtherTime(sample.Key);
 
     private string DescribePossibleTime() => mapping.Columns.Samples.FirstOrDefault(IsPossibleTime) is { } sample
-        ? $"; if {sample.Key} is their time, give it the role time"
+        ? $" If {sample.Key} is the time, give it the role time."
         : "";
+
+    private string DescribePossibleTag() => mapping.Columns.Samples.Where(sample => mapping.Columns[sample.Key].IsField && sample.FitsTag)
+        .FirstOrDefault(sample => sample.Values.Any() && !sample.Values.Any(CellValues.IsNumber))?.Key ?? "a column";
 
     private string? Write(TableRow row)
     {
@@ -173,7 +177,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
 
         if (hours?.Choose(_repeatedRows++, series, both.FirstNs, both.SecondNs) is not { } chosenNs)
         {
-            return $"{_times.Fault}; or specify {TableRequest.RepeatedHourParameter}=first or second";
+            return $"{_times.Fault}; or specify repeated_hour=first or repeated_hour=second";
         }
 
         (timeNs, _placedRows) = (chosenNs, _placedRows + 1);

@@ -39,7 +39,7 @@ internal sealed class ColumnKeys
         string? absentOwner = used.Contains(name) ? null : _sources.GetValueOrDefault(name);
         if (absentOwner is not null && ColumnNames.Spelling(absentOwner) == ColumnNames.Spelling(source))
         {
-            _notes[source] = $"\"{source}\" continues the column {name}, which was \"{absentOwner}\" before";
+            _notes[source] = $"\"{source}\" continues the column {name}, which was \"{absentOwner}\" before.";
             used.Add(name);
             return name;
         }
@@ -52,7 +52,7 @@ internal sealed class ColumnKeys
 
         if (absentOwner is not null)
         {
-            _notes[source] = $"\"{source}\" is the new column {key}, because {name} is \"{absentOwner}\"; if they are the same, name it {name}";
+            _notes[source] = $"\"{source}\" is the new column {key}, because {name} is \"{absentOwner}\". If they are the same, name it {name}.";
         }
 
         Add(source, key);

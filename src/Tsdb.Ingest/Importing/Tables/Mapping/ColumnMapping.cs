@@ -111,7 +111,7 @@ internal sealed class ColumnMapping
         IEnumerable<string> unfit =
             from sample in _inferred
             where ColumnNames.IsOrigin(sample.Key) && !sample.FitsTag
-            select $"{sample.Key} is a field, because a value is too long for a tag, has a line break, or ends with a backslash";
+            select $"{sample.Key} is a field, because a value is too long for a tag, has a line break, or ends with a backslash.";
         string[] omitted = ignored is [] ? [] : [$"columns that were left out, as the table's mapping says: {string.Join(", ", ignored)}"];
         return [.. _keys.Notes, .. unfit, .. omitted];
     }

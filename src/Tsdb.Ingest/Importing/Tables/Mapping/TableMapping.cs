@@ -113,7 +113,7 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
         from shown in ShownOptions
         from saved in SavedOptions
         where saved.Key == shown.Key && saved.Value != shown.Value && !Request.Stated.ContainsKey(shown.Key)
-        select $"these rows show {shown.Key}={shown.Value}, unlike the table's mapping; state it to change that for later ones");
+        select $"These rows were read with {shown.Key}={shown.Value}, unlike earlier ones. Specify that to keep it for later imports.");
 
     private static async Task<List<TableRow>> ReadSampleAsync(IAsyncEnumerator<TableRow> rows, bool isJson, ImportRequest request)
     {

@@ -165,7 +165,11 @@ internal sealed class TableNotation
 
         string[] formats = [.. _times.SelectMany(time => TimeShapes.FormatsFor(Encoding.UTF8.GetString(time.Text))).Distinct()];
         string uptime = _times.Count == 1 && _columns.TimeKeys is [var key] ? $" For the current time instead, specify columns={key}:ignore." : "";
-        return new TableQuestion(ImportParameters.TimeFormat, $"Line {_times[^1].Line}: {reader.Fault}.{uptime}", formats);
+        string doubt = formats.Contains(CsvTimeFormat.Serial) ? "may be one of a spreadsheet's serial numbers" : "has an unknown time format";
+        string cause = reader.LacksFormat && formats is not []
+            ? $"{NotationEvidence.Describe(_times[^1].Text, _times[^1].Line, _timeIndex)} {doubt}"
+            : $"Line {_times[^1].Line}: {reader.Fault}";
+        return new TableQuestion(ImportParameters.TimeFormat, $"{cause}.{uptime}", formats);
     }
 
     private CsvTimeReader CreateTimeReader(CsvOptions options) => TimeReaders(options)();
