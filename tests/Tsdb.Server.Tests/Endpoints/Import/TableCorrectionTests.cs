@@ -161,7 +161,7 @@ public sealed class TableCorrectionTests
     {
         await PostAsync("day,sensor,v\n13/01/1970,a,1.5\n", "");
 
-        Assert.That((await PostAsync("day,sensor,v\n01/14/1970,a,2\n", "")).GetRawText(), Does.Contain("show date_order=mdy, unlike"));
+        Assert.That((await PostAsync("day,sensor,v\n01/14/1970,a,2\n", "")).GetRawText(), Does.Contain("read with date_order=mdy, unlike"));
         await PostAsync("day,sensor,v\n02/01/1970,a,3\n", "");
 
         Assert.That(await RowsAsync(), Is.EqualTo("24,a,3 288,a,1.5 312,a,2"));
