@@ -28,7 +28,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
     private readonly ResolvedDatabase _resolved = open.Databases.Resolve(database, DatabaseRoute.Tables);
     private readonly string _name = string.IsNullOrEmpty(database) ? SchemaNames.DefaultDatabase : database;
 
-    /// <summary>False if the caller must learn nothing about the stored values.</summary>
+    /// <inheritdoc/>
     public bool MayRead { get; init; } = true;
 
     /// <summary>True to read past corrupt rows, for a writer that must not wait for a repair.</summary>
@@ -89,7 +89,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     /// <inheritdoc/>
     public IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken) =>
-        MayRead ? Select(query, cancellationToken).ToAsyncEnumerable() : throw new UnreadableTableException("that needs the read permission");
+        Select(query, cancellationToken).ToAsyncEnumerable();
 
     /// <inheritdoc/>
     /// <exception cref="MalformedMessageException">The deletion could not be exact, or the rows are forwarded.</exception>

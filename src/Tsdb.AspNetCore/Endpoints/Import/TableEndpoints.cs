@@ -64,6 +64,8 @@ internal sealed class TableEndpoints(
         .. WriteParameters.Documented,
     ];
 
+    private readonly SeriesTurns _turns = new();
+
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
     {
@@ -221,8 +223,9 @@ internal sealed class TableEndpoints(
         // A canceled upload looks like a half-close, and most would end within its grace period. A device that half-closes must not lose its post.
         using CancellationTokenRegistration stops = mode.Replaces || body.Bytes.Length > MaxDevicePostBytes ? HalfCloseFeature.AbortAtOnce(context) : default;
         using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };
-        using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch), request, context.RequestAborted);
+        using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch) { Turns = _turns }, request, context.RequestAborted);
         WriteReport? written = plan.IsReady ? await WriteAsync(plan.Rows!, open, request.Import, context.RequestAborted) : null;
+        plan.Turn?.Dispose();
 
         var report = TableReport.Of(request.Measurement, plan, mode, written);
         if (plan is { Rows: not null, IsReady: false } && !mode.IsDryRun)

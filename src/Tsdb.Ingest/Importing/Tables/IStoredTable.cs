@@ -7,13 +7,16 @@ namespace Tsdb.Ingest.Importing.Tables;
 /// <summary>The measurement that an import writes to, in its database and retention policy: in this process, or on a server.</summary>
 internal interface IStoredTable
 {
+    /// <summary>False if the caller must learn nothing about the stored values.</summary>
+    bool MayRead => true;
+
     Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken);
 
     /// <summary>Saves a mapping durably, and returns true, if the stored one is still the expected. Null stands for none.</summary>
     Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken);
 
     /// <summary>Returns the rows of an InfluxQL <c>SELECT</c>. They have their tags if it has <c>GROUP BY *</c>.</summary>
-    /// <exception cref="UnreadableTableException">The caller may not read them, or the query has failed.</exception>
+    /// <exception cref="UnreadableTableException">The query was refused, or has failed.</exception>
     IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken);
 
     /// <summary>Deletes rows, and then forgets the fields without values that are named like their tags.</summary>

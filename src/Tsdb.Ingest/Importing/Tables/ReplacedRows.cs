@@ -16,10 +16,11 @@ internal sealed class ReplacedRows
             return; // rows with the time of their receipt stand in for none
         }
 
-        RowSelection own = Own = rows.Outcome.Extent.ToSelectionInAnyRoles(request.Import.ExtraLabels, request.Stored);
+        RowSelection exact = rows.Outcome.Extent.ToSelectionInAnyRoles(request.Import.ExtraLabels, request.Stored);
+        RowSelection own = Own = exact.WithMovedRows();
         ILookup<bool, SavedImport> byFile = request.Stored.Mapping.Imports.Where(one => one.Policy == import?.Policy).ToLookup(one => one.File == import!.File);
         List<RowSelection> all = [.. own.Without(request.Replaced)];
-        IEnumerable<RowSelection> parts = byFile[true].Where(one => !one.Rows.IsSameAs(own)).SelectMany(one => one.ToParts());
+        IEnumerable<RowSelection> parts = byFile[true].Where(one => !one.Rows.IsSameAs(exact)).SelectMany(one => one.ToParts());
         foreach (RowSelection earlier in parts.SelectMany(part => part.Without(request.Replaced)))
         {
             // A wrong zone has shifted the file into the range of its neighbor, whose rows there cannot be told from its own.
@@ -39,7 +40,7 @@ internal sealed class ReplacedRows
     /// <summary>Those with its tags in its time range; null if it has no times.</summary>
     public RowSelection? Own { get; }
 
-    /// <summary>All of them, in parts that may overlap.</summary>
+    /// <summary>All of them, in parts that may overlap, beginning with those of <see cref="Own"/>.</summary>
     public RowSelection[] Selections { get; } = [];
 
     /// <summary>Says which rows of earlier imports are not among them.</summary>

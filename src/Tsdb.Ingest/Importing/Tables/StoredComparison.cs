@@ -13,7 +13,30 @@ namespace Tsdb.Ingest.Importing.Tables;
 /// <param name="Range">Their times.</param>
 /// <param name="ChangedValues">The stored values that the import would otherwise overwrite with other ones.</param>
 /// <param name="IsExact">False if both are lower bounds, because the table has far more rows there than the import.</param>
-internal sealed record StoredOverlap(long Rows, TimeRange Range, long ChangedValues, bool IsExact);
+internal sealed record StoredOverlap(long Rows, TimeRange Range, long ChangedValues, bool IsExact)
+{
+    /// <summary>The stored rows that the import has a value for.</summary>
+    public long ComparedRows { get; init; }
+
+    /// <summary>Whether one file that the table remembers spans all of those.</summary>
+    public bool IsOfOneFile { get; init; }
+
+    /// <summary>What it would change, by the name of a field.</summary>
+    public IReadOnlyDictionary<string, FieldChanges> Fields { get; init; } = new Dictionary<string, FieldChanges>();
+}
+
+/// <summary>How an import differs from the stored rows in one field.</summary>
+internal sealed class FieldChanges
+{
+    /// <summary>The stored rows in which it would change.</summary>
+    public long Rows { get; set; }
+
+    /// <summary>Those in which another field would change too.</summary>
+    public long RowsWithOtherChanges { get; set; }
+
+    /// <summary>Whether it differs between stored rows with successive nanoseconds.</summary>
+    public bool SeparatesStoredRows { get; set; }
+}
 
 /// <summary>Compares the rows of an import with the stored ones, in bounded memory. Single use; not thread-safe.</summary>
 internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
@@ -23,10 +46,15 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     private const int TagBytes = 100;
     private const long MinScannedRows = 1_000_000;
     private const int ScannedRowsPerRow = 4;
+    private const long MaxMovedNs = Timestamps.NsPerMillisecond;
 
     private readonly TableRequest _request = rows.Mapping.Request;
     private readonly ImportedSeries _series = new(rows);
     private readonly Dictionary<ulong, ulong> _values = []; // hashes of the import's values, by a hash of their series, time and field
+    private readonly Dictionary<string, FieldChanges> _changes = [];
+    private readonly List<FieldChanges> _rowChanges = [];
+    private long _comparedRows;
+    private TimeRange _comparedRange = TimeRange.None;
     private TimeRange _valuesRange = TimeRange.None;
     private long _allowedRows;
     private bool _isExact = true;
@@ -53,7 +81,31 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
 
         Allow();
         long changed = range.Intersect(own.Range).IsEmpty ? 0 : await CountChangesAsync(own, cancellationToken).ConfigureAwait(false);
-        return new StoredOverlap(count, range, changed, _isExact);
+        bool isOfOneFile = Array.Exists(_request.Stored.Mapping.Imports, file => file.Rows.Range.Intersect(_comparedRange) == _comparedRange);
+        return new StoredOverlap(count, range, changed, _isExact) { ComparedRows = _comparedRows, IsOfOneFile = isOfOneFile, Fields = _changes };
+    }
+
+    /// <summary>Reads which source each row in the place of the import is of, by some fields.</summary>
+    /// <exception cref="UnreadableTableException">The stored rows cannot be read.</exception>
+    public async Task<StoredSources> ReadSourcesAsync(RowSelection own, string[] fields, CancellationToken cancellationToken)
+    {
+        var sources = new StoredSources(fields, _request.Memory.Reserve);
+        RowSelection withMoved = own with { MaxTimeNs = Math.Min(own.MaxTimeNs, long.MaxValue - MaxMovedNs) + MaxMovedNs };
+        (IReadOnlyList<Label>? tags, ulong series) = (null, 0);
+        await foreach (StoredRow row in Select(withMoved, limit: "", cancellationToken).ConfigureAwait(false))
+        {
+            (series, tags) = (row.Tags == tags ? series : _series.HashOf(row.Tags), row.Tags);
+            ulong source = 0;
+            for (int i = 0; i < row.Values.Length; i++)
+            {
+                source += row.Values[i].IsNull ? 0 : sources.PartOf(_request.Stored.TypedFields[i].Name, ValueHash.Of(row.Values[i]));
+            }
+
+            sources.Add(series, row.TimeNs, source);
+        }
+
+        sources.EndRun();
+        return sources;
     }
 
     /// <summary>Returns what to delete, so that exactly the rows of a selection that are counted go.</summary>
@@ -73,7 +125,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     }
 
     public static ulong KeyOf(ulong series, long timeNs, string field) =>
-        XxHash3.HashToUInt64(MemoryMarshal.AsBytes<ulong>([series, (ulong)timeNs, XxHash3.HashToUInt64(MemoryMarshal.AsBytes(field.AsSpan()))]));
+        ValueHash.Combine(series, (ulong)timeNs, XxHash3.HashToUInt64(MemoryMarshal.AsBytes(field.AsSpan())));
 
     private void Allow() => _allowedRows = MinScannedRows + (ScannedRowsPerRow * rows.Outcome.Extent.Rows);
 
@@ -101,26 +153,72 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
 
     private async Task<long> CompareHeldAsync(RowSelection selection, CancellationToken cancellationToken)
     {
-        (long changed, IReadOnlyList<Label>? tags, ulong series) = (0, null, 0);
-        await foreach (StoredRow row in Scan(selection.Within(_valuesRange), cancellationToken).ConfigureAwait(false))
+        (long changed, StoredRow? last, ulong series) = (0, null, 0);
+        await foreach (StoredRow row in Scan(selection.Within(_valuesRange).WithMovedRows(), cancellationToken).ConfigureAwait(false))
         {
-            (series, tags) = (row.Tags == tags ? series : _series.HashOf(row.Tags), row.Tags);
-            for (int i = 0; i < row.Values.Length; i++)
+            series = row.Tags == last?.Tags ? series : _series.HashOf(row.Tags);
+            if (row.TimeNs - 1 == last?.TimeNs && row.Tags.SequenceEqual(last.Tags))
             {
-                ulong key = KeyOf(series, row.TimeNs, _request.Stored.TypedFields[i].Name);
-                if (!row.Values[i].IsNull && _values.Remove(key, out ulong hash))
-                {
-                    ulong stored = ValueHash.Of(row.Values[i]);
-                    changed += hash == stored ? 0 : 1;
-                    OnCompared?.Invoke(key, stored, hash != stored);
-                }
+                NoteDifferences(last, row);
             }
+
+            changed += Compare(row, series);
+            last = row;
         }
 
         _values.Clear();
         _valuesRange = TimeRange.None;
         return changed;
     }
+
+    // Returns the number of its values that would change.
+    private int Compare(StoredRow row, ulong series)
+    {
+        int held = _values.Count;
+        _rowChanges.Clear();
+        for (int i = 0; i < row.Values.Length; i++)
+        {
+            ulong key = KeyOf(series, row.TimeNs, _request.Stored.TypedFields[i].Name);
+            if (row.Values[i].IsNull || !_values.Remove(key, out ulong hash))
+            {
+                continue;
+            }
+
+            ulong stored = ValueHash.Of(row.Values[i]);
+            OnCompared?.Invoke(key, stored, hash != stored);
+            if (hash != stored)
+            {
+                _rowChanges.Add(ChangesOf(i));
+            }
+        }
+
+        if (_values.Count < held)
+        {
+            (_comparedRows, _comparedRange) = (_comparedRows + 1, _comparedRange.Hull(new TimeRange(row.TimeNs, row.TimeNs)));
+        }
+
+        foreach (FieldChanges changes in _rowChanges)
+        {
+            changes.Rows++;
+            changes.RowsWithOtherChanges += _rowChanges.Count > 1 ? 1 : 0;
+        }
+
+        return _rowChanges.Count;
+    }
+
+    private void NoteDifferences(StoredRow first, StoredRow second)
+    {
+        for (int i = 0; i < first.Values.Length; i++)
+        {
+            if (!first.Values[i].IsNull && !second.Values[i].IsNull && ValueHash.Of(first.Values[i]) != ValueHash.Of(second.Values[i]))
+            {
+                ChangesOf(i).SeparatesStoredRows = true;
+            }
+        }
+    }
+
+    private FieldChanges ChangesOf(int field) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_changes, _request.Stored.TypedFields[field].Name, out _) ??= new FieldChanges();
 
     private IAsyncEnumerable<StoredRow> Select(RowSelection selection, string limit, CancellationToken cancellationToken) =>
         selection.Range.IsEmpty || _request.Stored.TypedFields is []

@@ -4,6 +4,7 @@ using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.Importing.Tables;
@@ -20,6 +21,9 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     private const int MaxRejectedShare = 10; // a footer may be rejected, but a damaged file must not replace a sound one
     private const long LiveNs = 600 * Timestamps.NsPerSecond;
 
+    /// <summary>Null if no other import can run at the same time.</summary>
+    public SeriesTurns? Turns { get; init; }
+
     /// <summary>Does everything but write the rows. Nothing is changed unless the result <see cref="TablePlan.IsReady"/>.</summary>
     /// <exception cref="MalformedMessageException">The input is no table, or the request does not fit it.</exception>
     public async Task<TablePlan> PrepareAsync(TableRequest request, CancellationToken cancellationToken)
@@ -32,7 +36,9 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
             TablePlan plan = await ReadAsync(request with { Stored = stored }, cancellationToken).ConfigureAwait(false);
             try
             {
-                if (await TryPrepareAsync(plan, cancellationToken).ConfigureAwait(false) is { } prepared)
+                SourceColumns? sources = FindPossibleSources(plan);
+                plan = plan with { Turn = await WaitForTurnAsync(plan, sources, cancellationToken).ConfigureAwait(false) };
+                if (await TryPrepareAsync(plan, sources, cancellationToken).ConfigureAwait(false) is { } prepared)
                 {
                     return prepared;
                 }
@@ -120,17 +126,40 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         return plan;
     }
 
+    private SourceColumns? FindPossibleSources(TablePlan plan) =>
+        plan.Rows is { } rows && !mode.Replaces && new SourceColumns(rows.Mapping) is var sources && sources.Names.Any() ? sources : null;
+
+    // Devices that share a clock post at the same moment. A large file would keep them waiting for too long.
+    private async Task<IDisposable?> WaitForTurnAsync(TablePlan plan, SourceColumns? sources, CancellationToken cancellationToken)
+    {
+        if (Turns is null || sources is null || mode.IsDryRun || plan.Rows is not { Mapping: { IsAllSampled: true, Request: var request } } rows)
+        {
+            return null;
+        }
+
+        string tags = string.Concat(rows.Outcome.Extent.ToSelection(request.Import.ExtraLabels).TagConditions([]).Order(StringComparer.Ordinal));
+        return await Turns.WaitAsync(HashCode.Combine(request.Import.Database, request.Measurement, tags), cancellationToken).ConfigureAwait(false);
+    }
+
     // Returns null if the import must start over.
-    private async Task<TablePlan?> TryPrepareAsync(TablePlan plan, CancellationToken cancellationToken)
+    private async Task<TablePlan?> TryPrepareAsync(TablePlan plan, SourceColumns? sources, CancellationToken cancellationToken)
     {
         if (plan.Rows is not { Outcome.Extent.Rows: > 0 } rows)
         {
             return plan with { IsReady = plan.Rows is not null && !mode.IsDryRun };
         }
 
+        // The import before this one may have written the first rows with such a field.
+        ILookup<string, FieldType> fields = rows.Mapping.Request.Stored.Fields;
+        if (plan.Turn is not null && !sources!.Names.All(fields.Contains)
+            && (await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false)).Fields.Count > fields.Count)
+        {
+            return null;
+        }
+
         SavedImport? import = Describe(rows);
         var replaced = new ReplacedRows(rows, import);
-        plan = await CompareAsync(plan with { Place = replaced.Own }, replaced, cancellationToken).ConfigureAwait(false);
+        plan = await CompareAsync(plan with { Place = replaced.Own }, replaced, sources, cancellationToken).ConfigureAwait(false);
         if (mode.Replaces && plan.Stored?.Rows > rows.Outcome.Extent.Rows && MaxRejectedShare * rows.Outcome.RejectedRows > rows.Outcome.Extent.Rows)
         {
             throw new MalformedMessageException(
@@ -152,7 +181,8 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         cancellationToken.ThrowIfCancellationRequested();
 
         // The earlier imports are forgotten only after their rows are gone, so this can be repeated after a crash at any point.
-        foreach (RowSelection selection in mode.Replaces ? replaced.Selections : [])
+        // Its own place comes last, since that names the tags whose former fields may then be empty.
+        foreach (RowSelection selection in mode.Replaces ? Enumerable.Reverse(replaced.Selections) : [])
         {
             await DeleteAsync(selection, rows, cancellationToken).ConfigureAwait(false);
         }
@@ -183,28 +213,62 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         }
     }
 
-    private async Task<TablePlan> CompareAsync(TablePlan plan, ReplacedRows replaced, CancellationToken cancellationToken)
+    private async Task<TablePlan> CompareAsync(TablePlan plan, ReplacedRows replaced, SourceColumns? sources, CancellationToken cancellationToken)
     {
+        const string notAllowed = "that needs the read permission";
+        if (replaced.Own is not { } own)
+        {
+            return plan;
+        }
+
+        CheckedTable rows = plan.Rows!;
+        if (!table.MayRead && (sources is null || mode.IsDryRun))
+        {
+            return NotCompared(notAllowed);
+        }
+
         try
         {
-            return replaced.Own is not { } own ? plan : plan with
+            StoredOverlap stored = await CountAsync().ConfigureAwait(false);
+            string[] remarks = mode.Replaces ? [.. replaced.Remarks] : [];
+            if (sources?.Find(stored) is [_, ..] fields)
             {
-                Stored = await new StoredComparison(table, plan.Rows!).CompareAsync(own, replaced.Selections, cancellationToken).ConfigureAwait(false),
-                Remarks = mode.Replaces ? [.. replaced.Remarks] : [],
-            };
+                StoredSources others = await new StoredComparison(table, rows).ReadSourcesAsync(own, fields, cancellationToken).ConfigureAwait(false);
+                await rows.PlaceBesideAsync(others, createScratch, cancellationToken).ConfigureAwait(false);
+                stored = await CountAsync().ConfigureAwait(false);
+                remarks = rows.Outcome.RowsBesideOthers is > 0 and long moved ? [DescribeMoved(moved, fields)] : [];
+            }
+
+            return table.MayRead ? plan with { Stored = stored, Remarks = remarks } : NotCompared(notAllowed);
         }
         catch (UnreadableTableException unreadable)
         {
-            // A device's token may usually only write, and the device has no use for the note.
-            return plan with { Remarks = plan.Rows!.Outcome.Extent.Rows > 1 ? [$"The stored rows were not compared: {unreadable.Message}"] : [] };
+            return NotCompared(table.MayRead ? unreadable.Message : notAllowed);
         }
+
+        Task<StoredOverlap> CountAsync() => new StoredComparison(table, rows).CompareAsync(own, replaced.Selections, cancellationToken);
+
+        // A device's token may usually only write, and the device has no use for the note.
+        TablePlan NotCompared(string reason) => plan with { Remarks = rows.Outcome.Extent.Rows > 1 ? [$"The stored rows were not compared: {reason}"] : [] };
     }
 
-    // The posts of a device, whose rows span minutes at most, are not remembered: each would change the catalog.
+    private static string DescribeMoved(long rows, string[] fields) =>
+        $"{Counted.Of(rows, "row is", "rows are")} stored at later nanoseconds, because rows with another {string.Join(" or ", fields)} have that time.";
+
+    // The posts of a device are not remembered, since each would change the catalog. A wrong zone would put their rows at least half an hour off.
+    private static bool IsPost(CheckedTable rows)
+    {
+        (TableMapping mapping, RowExtent extent) = (rows.Mapping, rows.Outcome.Extent);
+        double spanNs = extent.Range.MaxTimeNs - (double)extent.Range.MinTimeNs;
+        bool isLive = Math.Abs(mapping.Request.ReceivedNs - (double)extent.Range.MaxTimeNs) < LiveNs;
+        int signsOfFile = (mapping.Columns.IsJson ? 0 : 1) + (spanNs >= Timestamps.NsPerMillisecond ? 1 : 0) + (mapping.Notation.Options.TimeZone is null ? 0 : 1);
+        return spanNs < LiveNs && (isLive || signsOfFile < 2);
+    }
+
     private SavedImport? Describe(CheckedTable rows)
     {
         (TableRequest request, RowExtent extent) = (rows.Mapping.Request, rows.Outcome.Extent);
-        if (request.IsPreview || extent.Rows < 2 || extent.Range.MaxTimeNs - (double)extent.Range.MinTimeNs < LiveNs)
+        if (request.IsPreview || (IsPost(rows) && !mode.Replaces && !mode.IsDryRun))
         {
             return null;
         }

@@ -37,10 +37,17 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
     /// <summary>True once the table is prepared, so that the caller must write the rows.</summary>
     public bool IsReady { get; init; }
 
+    /// <summary>Keeps other imports into its series waiting. The caller may end it once the rows are written.</summary>
+    public IDisposable? Turn { get; init; }
+
     /// <summary>Returns what the user should know.</summary>
     public IEnumerable<string> Notes(TableMode mode) => [.. Rows?.Outcome.Notes() ?? [], .. Rows?.Mapping.Notes() ?? [], .. DescribeStored(mode), .. Remarks];
 
-    public void Dispose() => Rows?.Dispose();
+    public void Dispose()
+    {
+        Turn?.Dispose();
+        Rows?.Dispose();
+    }
 
     private IEnumerable<string> DescribeStored(TableMode mode)
     {

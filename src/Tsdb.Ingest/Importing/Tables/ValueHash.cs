@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text;
 using Tsdb.Model.Schema;
 
@@ -26,6 +27,8 @@ internal static class ValueHash
         FieldType.Unsigned64 => value.AsUInt64(),
         _ => Of(value.AsDouble()),
     };
+
+    public static ulong Combine(params ReadOnlySpan<ulong> parts) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(parts));
 
     private static ulong Of(double number) =>
         double.IsInteger(number) && Math.Abs(number) < ulong.MaxValue ? (ulong)(Int128)number : BitConverter.DoubleToUInt64Bits(number);

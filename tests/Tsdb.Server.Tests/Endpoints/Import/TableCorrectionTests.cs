@@ -149,7 +149,8 @@ public sealed class TableCorrectionTests
         const string later = "lane,v,time,sensor\n2,5,1970-01-02 09:00,a\n";
         await PostAsync(First, "timezone=%2B02:00&columns=lane:ignore");
 
-        Assert.That((await PostAsync(later, "")).GetProperty("notes").GetRawText(), Does.Contain("left out, as the table's mapping says: lane"));
+        await PostAsync(later, "");
+        Assert.That((await QueryAsync("SELECT lane FROM m")).Text, Does.Contain("[[31,2]]"), "a column is ignored only in its own file");
         Assert.That(await RowsAsync(), Is.EqualTo($"{Right} 31,a,5"));
 
         await QueryAsync("DROP MEASUREMENT m");

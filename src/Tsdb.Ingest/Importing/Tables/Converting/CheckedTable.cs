@@ -14,6 +14,7 @@ internal sealed class CheckedTable : IDisposable
 
     private readonly RepeatedHours? _hours;
     private int _comparedRows;
+    private StoredSources? _sources;
     private Spool? _lines;
 
     private CheckedTable(TableMapping mapping)
@@ -38,12 +39,7 @@ internal sealed class CheckedTable : IDisposable
         var table = new CheckedTable(mapping);
         try
         {
-            do
-            {
-                await table.ConvertAndKeepAsync(createScratch, cancellationToken).ConfigureAwait(false);
-            }
-            while (table.PrepareAnotherPass(needsLines: createScratch is not null));
-
+            await table.ConvertAllAsync(createScratch, cancellationToken).ConfigureAwait(false);
             return table;
         }
         catch
@@ -51,6 +47,14 @@ internal sealed class CheckedTable : IDisposable
             table.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Converts the rows again, so that they leave the stored rows of other sources alone.</summary>
+    public Task PlaceBesideAsync(StoredSources sources, Func<Stream> createScratch, CancellationToken cancellationToken)
+    {
+        _sources = sources;
+        Outcome = CreateConverter(onValue: null);
+        return ConvertAllAsync(createScratch, cancellationToken);
     }
 
     /// <summary>Returns the lines. Each batch is valid until the next is taken.</summary>
@@ -76,6 +80,15 @@ internal sealed class CheckedTable : IDisposable
             batch.ReadFrom(spooled);
             yield return batch;
         }
+    }
+
+    private async Task ConvertAllAsync(Func<Stream>? createScratch, CancellationToken cancellationToken)
+    {
+        do
+        {
+            await ConvertAndKeepAsync(createScratch, cancellationToken).ConfigureAwait(false);
+        }
+        while (PrepareAnotherPass(needsLines: createScratch is not null));
     }
 
     // A pass may show that it has placed rows on too little evidence.
@@ -121,7 +134,7 @@ internal sealed class CheckedTable : IDisposable
     private RowConverter CreateConverter(ValueVisitor? onValue)
     {
         var placer = new RowPlacer(new RecentPoints(_comparedRows, Mapping.Request.Import.ReserveMemory), Mapping.Request.Overwrites);
-        return new RowConverter(Mapping, placer, _hours) { OnValue = onValue };
+        return new RowConverter(Mapping, placer, _hours) { OnValue = onValue, Sources = _sources };
     }
 
     private async IAsyncEnumerable<LineBatch> ConvertAsync(RowConverter converter, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -32,6 +32,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private readonly ArrayBufferWriter<byte> _line = new();
     private readonly Dictionary<string, FieldUse> _fields = [];
     private readonly List<(FieldUse Field, Range Text)> _written = []; // the values of the current row
+    private readonly Dictionary<ulong, ulong> _sourceCounts = [];
     private readonly List<WriteError> _errors = [];
     private readonly TableFooter _footer = new();
     private (RowShape? Shape, FieldUse?[] Fields) _last;
@@ -56,6 +57,12 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     public IReadOnlyList<WriteError> Errors => _errors[..(int)Math.Min(_errors.Count, RejectedRows)];
 
     public ValueVisitor? OnValue { private get; init; }
+
+    /// <summary>Null unless the stored rows include those of other sources.</summary>
+    public StoredSources? Sources { private get; init; }
+
+    /// <summary>The rows that were moved, because another source has their time.</summary>
+    public long RowsBesideOthers { get; private set; }
 
     /// <summary>Returns the line of a row, without a line feed and valid until the next call; empty if the row is rejected or has no value.</summary>
     public ReadOnlySpan<byte> Convert(TableRow row)
@@ -148,6 +155,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             return null;
         }
 
+        timeNs = Sources is null ? timeNs : PlaceBesideOthers(Sources, series, timeNs);
         timeNs = placer.Place(series, timeNs, new PointUse(fields, XxHash3.HashToUInt64(_line.WrittenSpan[fieldsStart..])));
         for (int i = 0; OnValue is not null && i < _written.Count; i++)
         {
@@ -159,6 +167,19 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         Extent.Add(row, shape, series, timeNs);
         _futureRows += timeNs > mapping.Request.ReceivedNs + ClockToleranceNs ? 1 : 0;
         return null;
+    }
+
+    private long PlaceBesideOthers(StoredSources sources, ulong series, long timeNs)
+    {
+        ulong source = 0;
+        foreach ((FieldUse field, Range text) in _written)
+        {
+            source += sources.PartOf(field.Name, ValueHash.Of(_line.WrittenSpan[text]));
+        }
+
+        long placedNs = sources.Place(series, timeNs, source, _sourceCounts);
+        RowsBesideOthers += placedNs == timeNs ? 0 : 1;
+        return placedNs;
     }
 
     private string? ReadTime(ReadOnlySpan<byte> text, ulong series, out long timeNs)

@@ -59,6 +59,9 @@ internal static partial class CellValues
         return cell with { Bytes = number };
     }
 
+    /// <summary>Whether a cell is text with a year or a month, such as <c>2024-Q1</c> or <c>March</c>.</summary>
+    public static bool IsPeriod(TableCell cell) => !IsNumber(cell) && Period().IsMatch(cell.ToString());
+
     /// <summary>Whether a cell is a word that sensors report, also in place of a number.</summary>
     public static bool IsState(TableCell cell) => States.Contains(cell.ToString());
 
@@ -70,6 +73,11 @@ internal static partial class CellValues
     // Dashes and stars as a display shows them, and the errors of spreadsheets.
     [GeneratedRegex(@"^([-–—]+([.,:][-–—]+)*|\*{2,}|\?+|/{2,}|(?i:nan|n\.a\.?)|#(VALUE!|DIV/0!|REF!|NUM!|NULL!|NAME\?|NV|WERT!))\z")]
     private static partial Regex Placeholder();
+
+    [GeneratedRegex(
+        @"(?<![0-9])(19|20)[0-9]{2}(?![0-9])|\b(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|(sep|nov|dec)(t?ember)?|oct(ober)?)\b",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Period();
 
     [GeneratedRegex(@"\p{Sc}")]
     private static partial Regex Currency();

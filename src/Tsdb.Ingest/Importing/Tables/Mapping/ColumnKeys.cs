@@ -33,11 +33,15 @@ internal sealed class ColumnKeys
         return [.. keys.Select((key, i) => key ?? KeyOfNew(sources[i], i, used))];
     }
 
+    // The owner may have got its name from the user.
+    private static bool Continues(string source, string owner) =>
+        ColumnNames.Normalize(source) == ColumnNames.Normalize(owner) && ColumnNames.Marks(source) == ColumnNames.Marks(owner);
+
     private string KeyOfNew(string source, int position, HashSet<string> used)
     {
         string name = ColumnNames.Normalize(source) is { Length: > 0 } words ? words : $"column_{position + 1}";
         string? absentOwner = used.Contains(name) ? null : _sources.GetValueOrDefault(name);
-        if (absentOwner is not null && ColumnNames.Spelling(absentOwner) == ColumnNames.Spelling(source))
+        if (absentOwner is not null && Continues(source, absentOwner))
         {
             _notes[source] = $"\"{source}\" continues the column {name}, which was \"{absentOwner}\" before.";
             used.Add(name);

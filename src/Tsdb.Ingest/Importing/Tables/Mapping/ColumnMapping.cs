@@ -1,6 +1,7 @@
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Ingest.Importing.Tables.Mapping;
 
@@ -16,6 +17,7 @@ internal sealed class ColumnMapping
     private readonly HashSet<string> _storedNames = [];
     private readonly List<string> _timeKeys = [];
     private readonly List<ColumnSample> _inferred = [];
+    private readonly RoleRefiner _roles;
     private (string[]? Names, RowShape? Shape) _last;
 
     /// <param name="rows">The first readable rows.</param>
@@ -28,20 +30,22 @@ internal sealed class ColumnMapping
         _request = request;
         _keys = new ColumnKeys(Saved.Columns);
         _saved = Saved.Columns.Select(column => column.ToColumn()).OfType<TableColumn>()
-            .Where(column => column.Role != ColumnRole.Time).ToDictionary(column => column.Key);
+            .Where(column => column.Role is not (ColumnRole.Time or ColumnRole.Ignore)).ToDictionary(column => column.Key);
+        (RowCount, IsJson) = (rows.Count, isJson);
         Collect(rows);
         AssignStated(isJson);
         if (_timeKeys.Count == 0)
         {
-            FindTime(isJson);
+            FindTime();
         }
 
-        var roles = new RoleRefiner(_samples.Values, _columns, rows.Count);
+        _roles = new RoleRefiner(_samples.Values, _columns, rows.Count);
         List<ColumnSample> undecided = Undecided();
         _inferred.AddRange(undecided.Where(sample => !TryAssignKnown(sample)));
-        roles.Refine(_inferred);
+        bool isOneMoment = isJson && _timeKeys.Count == 0 && !Samples.Any(MayBeUnreadTime);
+        _roles.Refine(_inferred, isOneMoment);
         undecided.ForEach(sample => KeepDeclaredType(sample, declaredRoleOf(sample.Header)));
-        if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || roles.CountEqualRows() > 0))
+        if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || _roles.CountEqualRows() > 0) && !(isOneMoment && Samples.Any(NamesEachRow)))
         {
             string[] choices = [.. TimeColumns.FindPossible(Samples).Select(sample => $"{sample.Key}:time")];
             Question ??= new(TableRequest.ColumnsParameter, "No column was recognized as the time.", choices);
@@ -55,6 +59,19 @@ internal sealed class ColumnMapping
 
     /// <summary>Set if the time column is ambiguous.</summary>
     public TableQuestion? Question { get; private set; }
+
+    /// <summary>The number of rows in the samples.</summary>
+    public int RowCount { get; }
+
+    public bool IsJson { get; }
+
+    /// <summary>Whether the time of a single row was inferred under a name that may also mean one that never changes, such as <c>start_time</c>.</summary>
+    public bool HasDoubtfulTime => RowCount == 1 && _timeKeys is [var key] && !_stated.Contains(key) && !ColumnNames.IsReadingTime(key)
+        && (ColumnNames.IsOtherTime(key) || (IsJson && ColumnNames.SuggestsTime(key)));
+
+    /// <summary>Whether the times have no time of day.</summary>
+    public bool HasDatesAlone =>
+        _timeKeys is [var key] && _samples[key].Shape == TimeShape.Date && !_samples[key].Values.Any(cell => cell.Text.Contains((byte)':'));
 
     /// <summary>The columns that were seen, in order.</summary>
     public IEnumerable<ColumnSample> Samples => _samples.Values;
@@ -96,24 +113,26 @@ internal sealed class ColumnMapping
         return _last.Shape!;
     }
 
-    /// <summary>Returns the columns as the table is to remember them. One without values decides nothing, nor does the type that a file declares.</summary>
+    /// <inheritdoc cref="RoleRefiner.TellsRowsApart"/>
+    public bool TellsRowsApart(ColumnSample sample) => _roles.TellsRowsApart(sample);
+
+    /// <summary>Returns the columns as the table is to remember them. One that is empty or ignored decides nothing, nor does a declared type.</summary>
     public IEnumerable<SavedColumn> ToSaved() =>
         from sample in Samples
         let column = _columns[sample.Key]
-        let isChosen = _stated.Contains(sample.Key) || column.Role == ColumnRole.Time
+        let isIgnored = column.Role == ColumnRole.Ignore
+        let isChosen = (_stated.Contains(sample.Key) && !isIgnored) || column.Role == ColumnRole.Time
         let known = isChosen ? column : _saved.GetValueOrDefault(sample.Key)
         let inferred = column.TakesNumbers ? column with { Role = ColumnRole.Field } : column
-        select new SavedColumn(_keys.SourceOf(sample.Key), sample.Key, (known ?? (sample.Values.Any() ? inferred : null))?.RoleName, column.Name);
+        select new SavedColumn(_keys.SourceOf(sample.Key), sample.Key, (known ?? (sample.Values.Any() && !isIgnored ? inferred : null))?.RoleName, column.Name);
 
     public IEnumerable<string> Notes()
     {
-        string[] ignored = [.. _samples.Keys.Where(key => _columns[key].Role == ColumnRole.Ignore && !_stated.Contains(key))];
         IEnumerable<string> unfit =
             from sample in _inferred
             where ColumnNames.IsOrigin(sample.Key) && !sample.FitsTag
             select $"{sample.Key} is a field, because a value is too long for a tag, has a line break, or ends with a backslash.";
-        string[] omitted = ignored is [] ? [] : [$"columns that were left out, as the table's mapping says: {string.Join(", ", ignored)}"];
-        return [.. _keys.Notes, .. unfit, .. omitted];
+        return [.. _keys.Notes, .. unfit];
     }
 
     /// <summary>The value of the parameter that states these roles.</summary>
@@ -130,6 +149,13 @@ internal sealed class ColumnMapping
             ? throw new MalformedMessageException($"The table has no column \"{stated.Key}\", only {string.Join(", ", keys)}.")
             : ColumnNames.Normalize(stated.Key);
     }
+
+    // A period such as 2024-Q1 must be asked about, and not become a tag of rows with the present time.
+    private static bool MayBeUnreadTime(ColumnSample sample) => !sample.IsConstant
+        && (sample.Shape != TimeShape.None || ColumnNames.SuggestsTime(sample.Key) || sample.Values.All(CellValues.IsPeriod));
+
+    private bool NamesEachRow(ColumnSample sample) =>
+        RoleRefiner.IsTagCandidate(sample) && _columns.Values.Count(column => column.IsField) > 1 && _roles.CountEqualRows(sample) == 0;
 
     private void Collect(List<TableRow> rows)
     {
@@ -183,14 +209,12 @@ internal sealed class ColumnMapping
 
     private List<ColumnSample> Undecided() => [.. Samples.Where(sample => !_columns.ContainsKey(sample.Key))];
 
-    private void FindTime(bool isJson)
+    private void FindTime()
     {
-        // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
-        bool predatesMappings = _request.Stored is { MappingJson: null, Fields.Count: > 0 };
         List<ColumnSample> columns = Undecided();
         List<ColumnSample[]> found = Saved.Time is [_, ..] && Saved.Time.All(key => columns.Exists(sample => sample.Key == key))
             ? [Array.ConvertAll(Saved.Time, key => _samples[key])]
-            : TimeColumns.Find(columns.FindAll(sample => !_saved.ContainsKey(sample.Key)), needsName: isJson, IsNamed);
+            : InferTime(columns.FindAll(sample => !_saved.ContainsKey(sample.Key)));
         if (found.Count > 1)
         {
             string[] choices = [.. found.Select(time => string.Join(',', time.Select(sample => $"{sample.Key}:time")))];
@@ -200,9 +224,32 @@ internal sealed class ColumnMapping
 
         _timeKeys.AddRange(found.SelectMany(time => time).Select(sample => sample.Key));
         _timeKeys.ForEach(key => _columns[key] = new TableColumn(key, ColumnRole.Time));
+    }
 
-        bool IsNamed(string key) =>
-            ColumnNames.IsReadingTime(key) || (predatesMappings && ColumnNames.SuggestsTime(key) && !_request.Stored.Fields.Contains(key));
+    private List<ColumnSample[]> InferTime(List<ColumnSample> columns)
+    {
+        // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
+        bool predatesMappings = _request.Stored is { MappingJson: null, Fields.Count: > 0 };
+        List<ColumnSample[]> found = TimeColumns.Find(columns, needsName: IsJson, IsNamed);
+        bool hasReading = Samples.Count(sample => !ColumnNames.IsIdentifier(sample.Key)) > 1;
+        if (found.Count > 0 || !hasReading || Saved is { Columns: [_, ..], Time: [] })
+        {
+            return found;
+        }
+
+        columns = columns.FindAll(sample => !_request.Stored.Fields.Contains(sample.Key));
+        found = TimeColumns.Find(columns, needsName: IsJson, sample => ColumnNames.IsEventTime(sample.Key, sample.Header));
+        return found.Count > 0 ? found : TimeColumns.FindOthers(columns.Where(IsOnlyTime));
+
+        bool IsNamed(ColumnSample sample) => ColumnNames.IsReadingTime(sample.Key)
+            || (predatesMappings && ColumnNames.SuggestsTime(sample.Key) && !_request.Stored.Fields.Contains(sample.Key));
+
+        // A post may tell when its device started, and a list of devices when each did.
+        bool IsOnlyTime(ColumnSample sample)
+        {
+            bool isFirst = sample == Samples.First();
+            return RowCount == 1 ? isFirst && !IsJson : !sample.IsConstant && (isFirst || !IsJson);
+        }
     }
 
     // Assigns the role that the column's own values suggest, and returns false, if the table does not know the column.
@@ -210,7 +257,7 @@ internal sealed class ColumnMapping
     {
         if (_saved.TryGetValue(sample.Key, out TableColumn? saved))
         {
-            _columns[sample.Key] = saved;
+            _columns[sample.Key] = saved with { Role = RoleForValues(sample, saved) };
             return true;
         }
 
@@ -221,8 +268,20 @@ internal sealed class ColumnMapping
         }
 
         ColumnRole? stored = _request.Stored.RoleOf(sample.Key, own);
-        _columns[sample.Key] = new TableColumn(sample.Key, stored ?? own);
+        _columns[sample.Key] = new TableColumn(sample.Key, RoleForValues(sample, new TableColumn(sample.Key, stored ?? own)));
         return stored is not null;
+    }
+
+    // The role field would drop ratings as placeholders. As strings, numbers would be NULL in SQL beside those that the field has.
+    private ColumnRole RoleForValues(ColumnSample sample, TableColumn column)
+    {
+        bool hasNumbers = _request.Stored.Fields[column.StoredName].Any(type => type is not (FieldType.Text or FieldType.Bool));
+        return column.Role switch
+        {
+            ColumnRole.Field when !hasNumbers && sample.HasRatings => ColumnRole.String,
+            ColumnRole.String when hasNumbers && sample.InferRole() == ColumnRole.Field && !sample.Values.Any(CellValues.HasLeadingZero) => ColumnRole.Field,
+            _ => column.Role,
+        };
     }
 
     // The role field takes the type from each value: it would store the string "1.50" as a number, and an unsigned column as two types.

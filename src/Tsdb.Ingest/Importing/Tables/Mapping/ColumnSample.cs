@@ -32,6 +32,12 @@ internal sealed class ColumnSample(string key, string header)
 
     public int DistinctCount => Cells.Values.DistinctBy(cell => cell.ToString()).Count();
 
+    public bool IsConstant => Cells.Values.FirstOrDefault() is var first && Cells.Values.All(cell => cell.Text.SequenceEqual(first.Text));
+
+    /// <summary>Whether its stars are ratings. Among numbers, or throughout a long file, they stand for values that a display could not show.</summary>
+    public bool HasRatings => Cells.Values.Any(cell => cell.Text.StartsWith("**"u8)) && !Values.Any(CellValues.IsNumber) && !ColumnNames.IsReading(key)
+        && (Cells.Count < ManyValues || !IsConstant);
+
     public bool Repeats => 2 * DistinctCount <= Cells.Count;
 
     public bool FitsTag => Values.All(cell => cell.Text.Length <= MaxTagBytes && cell.Kind != CellKind.Array && LineSyntax.IsTagValue(cell.ToString()));
@@ -72,7 +78,7 @@ internal sealed class ColumnSample(string key, string header)
 
         if (values.Length > 0 && values.All(CellValues.IsQuantity))
         {
-            return text;
+            return ColumnRole.Field;
         }
 
         bool areCodes = values.Any(CellValues.HasLeadingZero) && values.Where(CellValues.IsNumber).All(CellValues.IsDigits);

@@ -2,7 +2,7 @@ using Tsdb.Ingest.Importing.Tables.Sources;
 
 namespace Tsdb.Ingest.Importing.Tables.Mapping;
 
-/// <summary>Corrects the roles that single columns suggest, by what the columns show together. Single use.</summary>
+/// <summary>Corrects the roles that single columns suggest, by what the columns show together.</summary>
 /// <param name="samples">All columns.</param>
 /// <param name="columns">Their roles, which this changes.</param>
 /// <param name="rowCount">The number of rows in the samples.</param>
@@ -11,13 +11,17 @@ internal sealed class RoleRefiner(IReadOnlyList<ColumnSample> samples, Dictionar
     private const int MaxTagCandidates = 20;
     private const int MinShare = 10; // a tag must tell a tenth of the rows apart, so that one coincidence decides nothing
 
+    private int? _timeCount;
+
     /// <summary>Returns true if a column is text that could be a tag.</summary>
     public static bool IsTagCandidate(ColumnSample sample) =>
         sample.FitsTag && !ColumnNames.IsText(sample.Key) && sample.Shape is TimeShape.None && sample.Values.Any()
         && (!sample.Values.Any(CellValues.IsNumber) || sample.InferRole() == ColumnRole.String);
 
     /// <summary>Changes the roles of some columns, which nothing has decided before.</summary>
-    public void Refine(List<ColumnSample> inferred)
+    /// <param name="inferred">Those columns.</param>
+    /// <param name="isOneMoment">Whether all rows get the time of receipt.</param>
+    public void Refine(List<ColumnSample> inferred, bool isOneMoment)
     {
         // An occasional remark under the name of a place must not move its row to another series.
         foreach (ColumnSample sample in inferred.Where(one => RoleOf(one) == ColumnRole.Tag && !ColumnNames.IsIdentifier(one.Key) && IsOccasional(one)))
@@ -32,10 +36,17 @@ internal sealed class RoleRefiner(IReadOnlyList<ColumnSample> samples, Dictionar
             Assign(last, last.Values.Any(CellValues.HasLeadingZero) ? ColumnRole.String : ColumnRole.Field);
         }
 
-        if (columns.Values.Any(column => column.Role == ColumnRole.Time) || inferred.Exists(sample => ColumnNames.IsIdentifier(sample.Key)))
+        if (isOneMoment || columns.Values.Any(column => column.Role == ColumnRole.Time) || inferred.Exists(sample => ColumnNames.IsIdentifier(sample.Key)))
         {
             TellEqualTimesApart([.. inferred.Where(sample => columns[sample.Key].IsField && IsTagCandidate(sample)).Take(MaxTagCandidates)]);
         }
+    }
+
+    /// <summary>Returns true if many rows have equal times, and a column with few values tells all of them apart.</summary>
+    public bool TellsRowsApart(ColumnSample sample)
+    {
+        int timeCount = _timeCount ??= rowCount - CountEqualRows();
+        return MinShare * (rowCount - timeCount) >= rowCount && sample.DistinctCount <= 2 * rowCount / timeCount && CountEqualRows(sample) == 0;
     }
 
     /// <summary>Counts the rows whose time and tags are those of an earlier row.</summary>

@@ -13,6 +13,8 @@ namespace Tsdb.Ingest.Importing.Tables.Mapping;
 [JsonNumberHandling(JsonNumberHandling.WriteAsString | JsonNumberHandling.AllowReadingFromString)] // an editor in JavaScript would round the times
 internal sealed record RowSelection(long MinTimeNs, long MaxTimeNs, IReadOnlyDictionary<string, string[]?> Tags)
 {
+    private const long MaxMovedNs = 999;
+
     private static readonly string[] Absent = [""];
 
     [JsonIgnore]
@@ -31,6 +33,13 @@ internal sealed record RowSelection(long MinTimeNs, long MaxTimeNs, IReadOnlyDic
 
     public RowSelection Within(TimeRange range) =>
         this with { MinTimeNs = Math.Max(MinTimeNs, range.MinTimeNs), MaxTimeNs = Math.Min(MaxTimeNs, range.MaxTimeNs) };
+
+    /// <summary>Adds the rows that had its last time, and were moved to later nanoseconds. Times that are finer than milliseconds cannot show those.</summary>
+    public RowSelection WithMovedRows()
+    {
+        long movedNs = ((MaxTimeNs % Timestamps.NsPerMillisecond) + Timestamps.NsPerMillisecond) % Timestamps.NsPerMillisecond;
+        return Range.IsEmpty || movedNs > MaxMovedNs ? this : this with { MaxTimeNs = MaxTimeNs - movedNs + MaxMovedNs };
+    }
 
     /// <summary>Returns the parts that are not in another selection. A tag with any value cannot be split, so its rows in that range are left out.</summary>
     private IEnumerable<RowSelection> Without(RowSelection other)

@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using NodaTime;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Schema;
@@ -73,6 +74,14 @@ internal sealed record SavedMapping(int Version, string[] Time, IReadOnlyDiction
             Options = new SortedDictionary<string, string>(learned.Options.UnionBy(keepsTime ? Options : Empty.Options, option => option.Key).ToDictionary()),
             Columns = [.. columns.Values],
         };
+    }
+
+    /// <summary>Returns true if an earlier file began and ended at midnight in a zone, as one of dates alone does for which that zone was stated.</summary>
+    public bool HasLocalDates(NamedZone? zone)
+    {
+        return zone is not null && Array.Exists(Imports, import => IsMidnight(import.Rows.MinTimeNs) && IsMidnight(import.Rows.MaxTimeNs));
+
+        bool IsMidnight(long timeNs) => Instant.FromUnixTimeMilliseconds(Timestamps.ToMilliseconds(timeNs)).InZone(zone.Rules).TimeOfDay == LocalTime.Midnight;
     }
 
     /// <summary>Adds an import, and forgets the oldest beyond a size.</summary>

@@ -31,7 +31,8 @@ internal sealed class TableNotation
         _invalidText = columns.Samples.Any(sample => sample.Header.Contains('\uFFFD', StringComparison.Ordinal)) ? "The header" : null;
         string timeHeader = string.Join(' ', columns.Samples.Where(sample => columns.TimeKeys.Contains(sample.Key)).Select(sample => sample.Header));
         string? savedZone = table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeZone);
-        bool hasSavedTime = savedZone is not null && columns.TimeKeys.SequenceEqual(table.Stored.Mapping.Time);
+        bool hasSavedTime = savedZone is not null && columns.TimeKeys.SequenceEqual(table.Stored.Mapping.Time)
+            && (!columns.HasDatesAlone || table.Stored.Mapping.HasLocalDates(LocalTimes.FindZone(savedZone)));
         _hasReadOffsets = table.Stored.Fields.Count > 0
             && table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeFormat) != CsvTimeFormat.Interval;
         _likelyZones = [.. HeaderZones.Suggested(timeHeader), .. ZonesOfEnvelope(columns), .. table.LikelyZones, "UTC"];

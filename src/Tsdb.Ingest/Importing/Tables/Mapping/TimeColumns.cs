@@ -12,8 +12,8 @@ internal static class TimeColumns
     /// <summary>Returns the equally likely candidates, each a list of columns to join.</summary>
     /// <param name="columns">The columns without a stated role.</param>
     /// <param name="needsName">Whether the table may have no time, so that a date alone, such as that of a calibration, is no evidence.</param>
-    /// <param name="isNamed">Returns true for a name that is evidence then.</param>
-    public static List<ColumnSample[]> Find(List<ColumnSample> columns, bool needsName, Predicate<string> isNamed)
+    /// <param name="isNamed">Returns true for a column whose name is evidence then.</param>
+    public static List<ColumnSample[]> Find(List<ColumnSample> columns, bool needsName, Predicate<ColumnSample> isNamed)
     {
         columns = columns.FindAll(column => !ColumnNames.IsOtherTime(column.Key));
         List<ColumnSample> clocks = columns.FindAll(column => column.Shape == TimeShape.Clock);
@@ -48,8 +48,17 @@ internal static class TimeColumns
         ColumnSample[] named = [.. columns.Where(column => ColumnNames.IsTime(column.Key))];
         return [.. new[] { parts.Length > 1 ? parts : [], named, needsName ? [] : parts }.Where(time => time.Length > 0).Take(1)];
 
-        bool IsEvident(ColumnSample column) => !needsName || isNamed(column.Key) || column.DistinctCount > 1;
+        bool IsEvident(ColumnSample column) => !needsName || isNamed(column) || column.DistinctCount > 1;
     }
+
+    /// <summary>Returns the columns with dates under a name that usually means another time, such as <c>build_time</c>.</summary>
+    public static List<ColumnSample[]> FindOthers(IEnumerable<ColumnSample> columns) =>
+    [
+        .. from column in columns
+           where ColumnNames.IsOtherTime(column.Key)
+           where column.Shape is TimeShape.Date or TimeShape.DateAndTime || (column.Shape == TimeShape.Epoch && ColumnNames.SuggestsTime(column.Key))
+           select new[] { column },
+    ];
 
     /// <summary>Returns the columns that the user may choose as the time, because some format reads their first values.</summary>
     public static IEnumerable<ColumnSample> FindPossible(IEnumerable<ColumnSample> columns) => columns.Where((column, index) =>

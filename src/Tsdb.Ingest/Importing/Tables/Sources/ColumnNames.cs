@@ -12,8 +12,8 @@ internal static partial class ColumnNames
         WordBreak().Replace(header.Replace("%", " percent ", StringComparison.Ordinal).Replace('µ', 'u').Replace('²', '2').Replace('³', '3')
             .Replace('₂', '2'), "_").Trim('_').ToLowerInvariant();
 
-    /// <summary>Returns what remains of a header without its case, blanks and brackets. Short words keep their case, as mW and MW must.</summary>
-    public static string Spelling(string header) => Spacing().Replace(LongWord().Replace(header, word => word.Value.ToLowerInvariant()), "");
+    /// <summary>Returns what tells headers with one key apart: signs such as those of <c>A+</c> and <c>A-</c>, and the prefix of MW, unlike mW.</summary>
+    public static string Marks(string header) => string.Concat(Mark().Matches(header).Select(mark => mark.Value));
 
     /// <summary>Returns the index of the column that a user means by its key, its header or its position from 1; null if there is none.</summary>
     public static int? Find(string stated, string[] keys, string[] headers)
@@ -33,7 +33,11 @@ internal static partial class ColumnNames
     /// <summary>Whether the name means when a reading was taken or sent, so that one value suffices as evidence.</summary>
     public static bool IsReadingTime(string key) => SuggestsTime(key) && key.Split('_').All(word => ReadingTimeWord().IsMatch(word));
 
-    /// <summary>Whether the name means a time of the device or the calendar, and never that of a reading.</summary>
+    /// <summary>Whether a member is the time of the event that its row describes, such as <c>taken_at</c>, and not that of a part or an earlier one.</summary>
+    public static bool IsEventTime(string key, string path) => SuggestsTime(key) && !EarlierEvent().IsMatch(key)
+        && path.Split('.').SkipLast(1).All(parent => ReadingTimeWord().IsMatch(Normalize(parent)));
+
+    /// <summary>Whether the name means a time of the device or the calendar, and is that of a row only if a file has no other.</summary>
     public static bool IsOtherTime(string key) => OtherTime().IsMatch(key);
 
     /// <summary>Whether text under this name says where a reading comes from. A number may be a reading, as under <c>room</c>.</summary>
@@ -49,7 +53,7 @@ internal static partial class ColumnNames
     public static bool IsAddress(string key) => Address().IsMatch(key);
 
     /// <summary>Whether the name means a reading, even if its values are words.</summary>
-    public static bool IsReading(string key) => Reading().IsMatch(key);
+    public static bool IsReading(string key) => Reading().IsMatch(key) && !CodeValue().IsMatch(key);
 
     /// <summary>Whether the name means text, even if its values look like numbers.</summary>
     public static bool IsText(string key) => Text().IsMatch(key);
@@ -83,11 +87,16 @@ internal static partial class ColumnNames
         + @"|serial|raum|ort|standort)(_?(id|name|code|no|number))?\z|^(friendly_)?name\z")]
     private static partial Regex Source();
 
-    [GeneratedRegex(@"\p{L}{3,}")]
-    private static partial Regex LongWord();
+    // A hyphen or slash between two words only separates them.
+    [GeneratedRegex(
+        @"(?<!\p{L})M(?=(Wh?|VA?|Ah?|Hz|Pa|J|Ω)(?!\p{L}))|(?<![\p{L}\p{N}])[-/]|[-/](?![\p{L}\p{N}])|[^-/\p{L}\p{M}\p{N}\s_()\[\]{}.,:;°%]")]
+    private static partial Regex Mark();
 
-    [GeneratedRegex(@"[\s_()\[\]]")]
-    private static partial Regex Spacing();
+    [GeneratedRegex(@"(^|_)(code|id|no|number|key|zip|serial)(_\d+)?_value\z")]
+    private static partial Regex CodeValue();
+
+    [GeneratedRegex(@"^(last|first|previous|prev)_")]
+    private static partial Regex EarlierEvent();
 
     [GeneratedRegex(@"^(sensor|device|station|entity|host|node|channel|symbol)(_?(id|name|no|number))?\z")]
     private static partial Regex Origin();
