@@ -261,7 +261,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         (TableMapping mapping, RowExtent extent) = (rows.Mapping, rows.Outcome.Extent);
         double spanNs = extent.Range.MaxTimeNs - (double)extent.Range.MinTimeNs;
         bool isLive = Math.Abs(mapping.Request.ReceivedNs - (double)extent.Range.MaxTimeNs) < LiveNs;
-        int signsOfFile = (mapping.Columns.IsJson ? 0 : 1) + (spanNs >= Timestamps.NsPerMillisecond ? 1 : 0) + (mapping.Notation.Options.TimeZone is null ? 0 : 1);
+        int signsOfFile = (mapping.Columns.IsJson ? 0 : 1) + (spanNs >= Timestamps.NsPerMillisecond ? 1 : 0) + (mapping.Notation.Options.Zone is null ? 0 : 1);
         return spanNs < LiveNs && (isLive || signsOfFile < 2);
     }
 

@@ -279,9 +279,12 @@ internal sealed class ColumnMapping
         return column.Role switch
         {
             ColumnRole.Field when !hasNumbers && sample.HasRatings => ColumnRole.String,
-            ColumnRole.String when hasNumbers && sample.InferRole() == ColumnRole.Field && !sample.Values.Any(CellValues.HasLeadingZero) => ColumnRole.Field,
+            ColumnRole.String when hasNumbers && IsNumeric() && !sample.Values.Any(CellValues.HasLeadingZero) => ColumnRole.Field,
             _ => column.Role,
         };
+
+        // The saved role of a code or a version may be the user's correction of those numbers.
+        bool IsNumeric() => sample.InferRole() == ColumnRole.Field || (!_saved.ContainsKey(sample.Key) && sample.Values.All(CellValues.IsNumber));
     }
 
     // The role field takes the type from each value: it would store the string "1.50" as a number, and an unsigned column as two types.
