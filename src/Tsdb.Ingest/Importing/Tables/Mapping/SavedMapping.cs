@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using NodaTime;
 using Tsdb.Ingest.Importing.Csv;
+using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
