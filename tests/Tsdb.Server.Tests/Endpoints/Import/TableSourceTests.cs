@@ -77,7 +77,6 @@ public sealed class TableSourceTests
     [TestCase("{'ts':@,'k':'n','v':1}", "{'ts':@,'k':'s','v':2}", "duplicates=overwrite", "s,2")]
     [TestCase("{'start_time':@,'k':1.5,'v':1}", "{'start_time':@,'k':1.5,'v':2}", "", "1.5,1 1.5,2")]
     [TestCase("{'k':'n','v':1}", "[{'k':'n','v':2},{'k':'s','v':3}]", "", "n,1 n,2 s,3")]
-    [TestCase("ts,k,v/@,5 cm,1/#,6 cm,2", "ts,k,v/1713019600,7.50,3", "", "5 cm,1 6 cm,2 7.5,3")]
     [TestCase("{'ts':@,'k':'*','v':1}", "{'ts':#,'k':'***','v':2}", "", "*,1 ***,2")]
     [TestCase("{'ts':@,'k':4,'v':1}", "{'ts':#,'k':'***','v':2}", "", "4,1 ,2")]
     public async Task Import_SecondRequest_IsStoredRight(string first, string second, string options, string rows)
@@ -87,6 +86,16 @@ public sealed class TableSourceTests
         await PostAsync(second, options);
 
         Assert.That(await RowsAsync("k, v"), Is.EqualTo(rows));
+    }
+
+    [Test]
+    public async Task Import_NumbersAfterAFileWithUnits_AreNumbers()
+    {
+        await PostAsync("ts,k/@,5 cm/#,6 cm");
+
+        await PostAsync("ts,k/1713019600,7.50");
+
+        Assert.That(await RowsAsync("k::float"), Is.EqualTo("7.5"));
     }
 
     [TestCase("co2", "CO2", true)]
