@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;

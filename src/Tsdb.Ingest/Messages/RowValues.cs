@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Tsdb.Ingest.Importing.Tables;
+using Tsdb.Ingest.Importing.Tables.Converting;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Ingest.Messages;

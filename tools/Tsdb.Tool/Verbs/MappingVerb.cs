@@ -55,7 +55,7 @@ internal static class MappingVerb
         {
             var mapping = SavedMapping.Parse(json);
             return Array.Find(mapping.Columns, column => column.ToColumn()?.Role == ColumnRole.Ignore) is { } ignored
-                ? throw new FormatException($"A mapping cannot ignore a column. Remove the role of {ignored.Key}, and import with --columns {ignored.Key}:ignore.")
+                ? throw new FormatException($"A mapping cannot ignore a column. Remove that role, and import with --columns {ignored.Key}:ignore.")
                 : mapping.ToJson();
         }
         catch (MalformedMessageException invalid)

@@ -215,7 +215,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
 
     private async Task<TablePlan> CompareAsync(TablePlan plan, ReplacedRows replaced, SourceColumns? sources, CancellationToken cancellationToken)
     {
-        const string notAllowed = "that needs the read permission";
+        const string notAllowed = "that needs the read permission.";
         if (replaced.Own is not { } own)
         {
             return plan;

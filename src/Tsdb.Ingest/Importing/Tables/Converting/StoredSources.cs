@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Ingest.Importing.Tables.Converting;
 
-/// <summary>Knows which source each stored row is of, so that a row overwrites only one of its own. Rows with equal times have successive nanoseconds.</summary>
+/// <summary>Knows which source each stored row is of, so that a row overwrites only one of its own. Equal times are successive nanoseconds.</summary>
 /// <param name="fields">The fields that identify a source.</param>
 /// <param name="reserveMemory">Charges bytes to the request.</param>
 internal sealed class StoredSources(string[] fields, Action<long> reserveMemory)

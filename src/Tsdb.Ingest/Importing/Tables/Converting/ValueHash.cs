@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Tsdb.Model.Schema;
 
-namespace Tsdb.Ingest.Importing.Tables;
+namespace Tsdb.Ingest.Importing.Tables.Converting;
 
 /// <summary>Compares a value that is about to be written with a stored one. Equal numbers have one hash, whatever their types.</summary>
 internal static class ValueHash
