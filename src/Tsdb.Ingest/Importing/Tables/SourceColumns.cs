@@ -19,23 +19,47 @@ internal sealed class SourceColumns
         ColumnSample[] fields = [.. columns.Samples.Where(sample => columns[sample.Key].IsField && 2 * sample.Cells.Count > columns.RowCount)];
         if (columns.HasDoubtfulTime)
         {
-            _candidates.AddRange(fields.Select(sample => new Candidate(columns[sample.Key].StoredName, IsConstant: true, IsName: true)));
+            _candidates.AddRange(fields.Select(sample => new Candidate(columns[sample.Key].StoredName, IsConstant: true, Kind.Name)));
             return;
         }
 
-        // Each number of a single row is constant. So only the first counts, and only if nothing else says where the row comes from.
-        bool isNamed = mapping.Request.Import.ExtraLabels.Count > 0 || columns.Samples.Any(sample => columns[sample.Key].Role == ColumnRole.Tag);
-        foreach (ColumnSample sample in fields.Where(sample => sample.Shape == TimeShape.None && sample.Values.Any()))
+        // Equal readings make a correction likely only if they vary, or if a person has edited a file.
+        bool isPost = columns.IsJson && columns.RowCount == 1;
+        bool areAllConstant = fields.Length > 1 && (isPost || (columns.RowCount > 1 && Array.TrueForAll(fields, sample => sample.IsConstant)));
+        ColumnSample[] values = Array.FindAll(fields, sample => sample.Shape == TimeShape.None && sample.Values.Any());
+        ColumnSample[] numbers = Array.FindAll(values, sample => !IsText(sample, columns[sample.Key].Role));
+        foreach (ColumnSample sample in values)
         {
-            bool isText = IsText(sample, columns[sample.Key].Role);
-            bool isCounted = columns.RowCount > 1 || (sample == fields[0] && !isNamed);
-            if (isText || (isCounted && fields.Length > 1 && !ColumnNames.IsReading(sample.Key) && sample.Values.All(CellValues.IsDigits)))
+            bool isText = !numbers.Contains(sample);
+            Kind kind = (isText, IsWhole(sample)) switch
             {
-                bool isName = isText && !IsRemark(sample);
-                bool mayTell = fields.Length > 1 && (isText || sample == fields[0] || sample.Repeats) && !_candidates.Exists(other => other.TellsRowsApart);
-                Add(new Candidate(columns[sample.Key].StoredName, sample.IsConstant, isName, mayTell && columns.TellsRowsApart(sample)));
-            }
+                (true, _) => IsRemark(sample) || (ColumnNames.IsReading(sample.Key) && !(isPost && areAllConstant)) ? Kind.Remark : Kind.Name,
+                _ when fields.Length == 1 || ColumnNames.IsReading(sample.Key) => Kind.Reading,
+                (_, true) when areAllConstant && sample == fields[0] => Kind.Name,
+                _ when columns.RowCount > 1 => sample.Values.All(CellValues.IsNumber) ? Kind.Number : Kind.Reading,
+
+                // Each number of a single row is constant, but one is its reading: a fraction, or else the last field.
+                (_, true) => sample != fields[^1] || !Array.TrueForAll(numbers, IsWhole) ? Kind.Number : Kind.Reading,
+                _ => Kind.Reading,
+            };
+            bool mayTell = fields.Length > 1 && (isText || (IsWhole(sample) && (sample == fields[0] || sample.Repeats)))
+                && kind != Kind.Reading && !_candidates.Exists(other => other.TellsRowsApart);
+            Add(new Candidate(columns[sample.Key].StoredName, sample.IsConstant, kind, mayTell && columns.TellsRowsApart(sample)));
         }
+    }
+
+    private enum Kind
+    {
+        Reading,
+
+        /// <summary>Shows another source by itself.</summary>
+        Name,
+
+        /// <summary>Needs a row with another change. Most readings of two sources may be equal, as those of rain gauges are.</summary>
+        Number,
+
+        /// <summary>A state or a message. Needs another change in most rows.</summary>
+        Remark,
     }
 
     /// <summary>The names of the fields that could name a source.</summary>
@@ -49,8 +73,9 @@ internal sealed class SourceColumns
     private static bool IsText(ColumnSample sample, ColumnRole role) =>
         !sample.Values.All(CellValues.IsQuantity) && (role == ColumnRole.String || !sample.Values.Any(CellValues.IsNumber));
 
-    private static bool IsRemark(ColumnSample sample) =>
-        ColumnNames.IsText(sample.Key) || ColumnNames.IsReading(sample.Key) || sample.Values.All(CellValues.IsState);
+    private static bool IsRemark(ColumnSample sample) => ColumnNames.IsText(sample.Key) || sample.Values.All(CellValues.IsState);
+
+    private static bool IsWhole(ColumnSample sample) => sample.Values.All(CellValues.IsDigits);
 
     private static bool ShowsOtherSource(Candidate candidate, StoredOverlap stored)
     {
@@ -59,15 +84,16 @@ internal sealed class SourceColumns
             return false;
         }
 
-        // A correction leaves most rows with their name. A number or a remark that changes by itself is a correction too.
-        long differing = candidate.IsName ? changes.Rows : changes.RowsWithOtherChanges;
+        // A correction leaves most rows with their name.
+        bool countsAll = candidate.Kind == Kind.Name || (candidate.Kind == Kind.Number && changes.RowsWithOtherChanges > 0);
+        long differing = countsAll ? changes.Rows : changes.RowsWithOtherChanges;
         bool hasNeighbors = changes.SeparatesStoredRows || (differing > 0 && !stored.IsOfOneFile);
         return candidate.TellsRowsApart || 2 * differing > stored.ComparedRows || (candidate.IsConstant && hasNeighbors);
     }
 
     private void Add(Candidate candidate)
     {
-        if (candidate.IsConstant || candidate.IsName || candidate.TellsRowsApart)
+        if (candidate.Kind != Kind.Reading && (candidate.IsConstant || candidate.Kind == Kind.Name || candidate.TellsRowsApart))
         {
             _candidates.Add(candidate);
         }
@@ -75,7 +101,7 @@ internal sealed class SourceColumns
 
     /// <param name="Name">The name of its field.</param>
     /// <param name="IsConstant">Whether it has one value in the first rows.</param>
-    /// <param name="IsName">Whether it is text that is neither a state nor a remark.</param>
+    /// <param name="Kind">What its change shows.</param>
     /// <param name="TellsRowsApart">Whether it tells the import's own rows with equal times apart.</param>
-    private sealed record Candidate(string Name, bool IsConstant, bool IsName, bool TellsRowsApart = false);
+    private sealed record Candidate(string Name, bool IsConstant, Kind Kind, bool TellsRowsApart = false);
 }

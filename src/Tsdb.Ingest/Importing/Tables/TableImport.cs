@@ -239,7 +239,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 remarks = rows.Outcome.RowsBesideOthers is > 0 and long moved ? [DescribeMoved(moved, fields)] : [];
             }
 
-            return table.MayRead ? plan with { Stored = stored, Remarks = remarks } : NotCompared(notAllowed);
+            return table.MayRead ? plan with { Stored = stored, Remarks = remarks, HasNeighbors = rows.Outcome.RowsBesideOthers > 0 } : NotCompared(notAllowed);
         }
         catch (UnreadableTableException unreadable)
         {
@@ -253,7 +253,8 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     }
 
     private static string DescribeMoved(long rows, string[] fields) =>
-        $"{Counted.Of(rows, "row is", "rows are")} stored at later nanoseconds, because rows with another {string.Join(" or ", fields)} have that time.";
+        $"{Counted.Of(rows, "row is", "rows are")} stored beside rows with another {string.Join(" or ", fields)}, at the next free nanosecond. " +
+        "If this was a correction, repeat it with replace=true.";
 
     // The posts of a device are not remembered, since each would change the catalog. A wrong zone would put their rows at least half an hour off.
     private static bool IsPost(CheckedTable rows)

@@ -32,6 +32,9 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
     /// <summary>Null if the stored rows were not compared.</summary>
     public StoredOverlap? Stored { get; init; }
 
+    /// <summary>Whether rows are stored beside those of another source, which a remark says.</summary>
+    public bool HasNeighbors { get; init; }
+
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
     /// <summary>True once the table is prepared, so that the caller must write the rows.</summary>
@@ -51,7 +54,7 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
 
     private IEnumerable<string> DescribeStored(TableMode mode)
     {
-        if (Stored is not { Rows: > 0 } stored)
+        if (Stored is not { Rows: > 0 } stored || (HasNeighbors && stored.ChangedValues == 0))
         {
             yield break;
         }

@@ -28,8 +28,16 @@ public sealed class TableSourceTests
     [TestCase("'k':1,'v':1 'k':2,'v':2 'k':2,'v':3 'k':1,'v':4", "1,4 2,3")]
     [TestCase("'site':'a','k':'n','v':1 'site':'a','k':'s','v':2", "n,1 s,2")]
     [TestCase("'j':'a','k':'n','v':1 'j':'b','k':'s','v':2 'j':'b','k':'n','v':3", "n,1 s,2 n,3")]
-    [TestCase("'k':1,'v':1 'k':2,'v':1", "2,1")]
-    [TestCase("'sensor':'a','k':1,'v':1 'sensor':'a','k':2,'v':2", "2,2")]
+    [TestCase("'k':1,'v':1 'k':2,'v':1", "1,1 2,1")]
+    [TestCase("'sensor':'a','k':1,'v':1 'sensor':'a','k':2,'v':2", "1,1 2,2")]
+    [TestCase("'v':1.5,'k':1 'v':2.5,'k':2 'v':3.5,'k':2", "1,1.5 2,3.5")]
+    [TestCase("'v':1.5,'k':1 'v':1.5,'k':2", "2,1.5")]
+    [TestCase("'state':'Ohio','k':1.5,'v':1.5 'state':'Utah','k':1.5,'v':1.5", "1.5,1.5 1.5,1.5")]
+    [TestCase("ts,k,v/@,1,0/#,1,2 ts,k,v/@,2,0/#,2,3", "1,0 2,0 1,2 2,3")]
+    [TestCase("ts,k,v/@,1,0/#,1,0 ts,k,v/@,2,0/#,2,0", "1,0 2,0 1,0 2,0")]
+    [TestCase("ts,k,v/@,0.5,1/#,0.5,2 ts,k,v/@,1.5,3/#,1.5,4", "0.5,1 1.5,3 0.5,2 1.5,4")]
+    [TestCase("ts,k,v/@,1,1/#,1,2 ts,k,v/@,2,1/#,2,2", "2,1 2,2")]
+    [TestCase("ts,k,v/@,1,1 ts,k,v/@,2,1", "2,1")]
     [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,3/#,s,4 ts,k,v/@,s,3/#,s,5", "n,1 s,3 n,2 s,5")]
     [TestCase("ts,v,k/@,1,7/#,2,7 ts,v,k/@,3,8/#,4,8", "7,1 8,3 7,2 8,4")]
     [TestCase("ts,k,v/@,1,1/@,2,2/#,1,3/#,2,4 ts,k,v/@,3,5/@,1,6/#,3,7/#,1,8", "1,6 2,2 3,5 1,8 2,4 3,7")]
@@ -45,6 +53,16 @@ public sealed class TableSourceTests
         }
 
         Assert.That(await RowsAsync("k, v"), Is.EqualTo(rows));
+    }
+
+    [Test]
+    public async Task Import_SecondSource_SaysOnlyThatBothAreKept()
+    {
+        await PostAsync("{'ts':@,'k':'n','v':1}");
+
+        JsonElement notes = (await PostAsync("{'ts':@,'k':'s','v':2}")).GetProperty("notes");
+
+        Assert.That(notes.EnumerateArray().Single().GetString(), Does.StartWith("1 row is stored beside rows with another k"));
     }
 
     [Test]
