@@ -108,6 +108,7 @@ public sealed class CsvTimeTests
     [TestCase("04/13/2024", "date_order=dmy", "with the day first")]
     [TestCase("2024-04-03", "time_format=dd.MM.yyyy", "does not match the time format dd.MM.yyyy")]
     [TestCase("06:00", "", "time_format")]
+    [TestCase("06:00", "", "it has no date")]
     [TestCase("03/04/24", "", "4-digit year")]
     [TestCase("Apr 3 06:00:00 +0100", "", "4-digit year")]
     [TestCase("06:00 03.04.2024", "", "time_format")]

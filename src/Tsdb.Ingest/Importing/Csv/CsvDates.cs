@@ -66,6 +66,24 @@ internal static partial class CsvDates
         return isDate;
     }
 
+    /// <summary>Returns what keeps a text from being a date, as a clause; null if that is not evident.</summary>
+    public static string? FindFault(string text)
+    {
+        if (ClockAlone().IsMatch(text))
+        {
+            return "it has no date";
+        }
+
+        if (Abbreviation().Match(text) is { Success: true } zone)
+        {
+            return $"it has the zone abbreviation {zone.Groups[1].Value} in place of an offset such as +01:00";
+        }
+
+        return ShortDate().IsMatch(text) || (MonthName().IsMatch(text) && text.Any(char.IsAsciiDigit) && !FullYear().IsMatch(text))
+            ? "it lacks a 4-digit year"
+            : null;
+    }
+
     // 24:00 is an hour after 23:00. Whatever the pattern, a number is the hour if lowering it by 1 moves the time by an hour.
     private static bool TryParseEndOfDay(ReadOnlySpan<char> text, string? pattern, CsvDateOrder? order, out DateTime time)
     {
@@ -149,6 +167,15 @@ internal static partial class CsvDates
 
     [GeneratedRegex("(?<![0-9])(1[6-9]|2[0-2])[0-9]{2}(?![0-9])")]
     private static partial Regex FullYear();
+
+    [GeneratedRegex(@"^[0-9]{1,2}:[0-9:.,]+ ?([AaPp][Mm])?\z")]
+    private static partial Regex ClockAlone();
+
+    [GeneratedRegex(@":[0-9]{2}(?:[.,][0-9]+)? ?(?:[AP]M )?((?!GMT|UTC)[A-Z]{2,3}[TZ])\b")]
+    private static partial Regex Abbreviation();
+
+    [GeneratedRegex("^[0-9]{1,2}([-/.][0-9]{1,2}){1,2}(?![-/.]?[0-9])")]
+    private static partial Regex ShortDate();
 
     [GeneratedRegex("24(?=(:?00){0,2}(?!:?[0-9]))")]
     private static partial Regex Hour24();

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Ingest.Importing.Csv;
 
-/// <summary>Finds the start of an interval or a quarter, which is the time of its row.</summary>
+/// <summary>Finds the start of an interval, a quarter or a week, which is the time of its row.</summary>
 internal static partial class CsvPeriods
 {
     private const int MonthsPerQuarter = 3;
@@ -37,8 +37,19 @@ internal static partial class CsvPeriods
         int Number(string name) => int.Parse(quarter.Groups[name].ValueSpan, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns true for a quarter or a range of dates.</summary>
-    public static bool IsPeriod(string text) => text.Length <= CsvDates.MaxLength && (Quarter().IsMatch(text)
+    /// <summary>Parses an ISO week such as <c>2024-W07</c>, which starts on its Monday.</summary>
+    public static bool TryReadWeek(ReadOnlySpan<char> text, out DateTime start)
+    {
+        (int year, int week) = Week().IsMatch(text) ? (Number(text[..4]), Number(text[^2..])) : default;
+        bool exists = week > 0 && week <= ISOWeek.GetWeeksInYear(year);
+        start = exists ? ISOWeek.ToDateTime(year, week, DayOfWeek.Monday) : default;
+        return exists;
+
+        static int Number(ReadOnlySpan<char> digits) => int.Parse(digits, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns true for a quarter, a week or a range of dates.</summary>
+    public static bool IsPeriod(string text) => text.Length <= CsvDates.MaxLength && (Quarter().IsMatch(text) || Week().IsMatch(text)
         || Enum.GetValues<CsvDateOrder>().Any(order => StartOf(text.ToCharArray(), order, isInterval: false).Length < text.Length));
 
     // An offset that only the end has would be lost.
@@ -54,4 +65,7 @@ internal static partial class CsvPeriods
 
     [GeneratedRegex(@"^((?<year>[12][0-9]{3})[- /]?[Qq](?<quarter>[1-4])|[Qq](?<quarter>[1-4])[- /](?<year>[12][0-9]{3}))\z")]
     private static partial Regex Quarter();
+
+    [GeneratedRegex(@"^[12][0-9]{3}-?W[0-9]{2}\z")]
+    private static partial Regex Week();
 }

@@ -23,6 +23,9 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
     /// <summary>Whether another time format may end the <see cref="Fault"/>.</summary>
     public bool LacksFormat => Fault.Contains(FormatRemedy, StringComparison.Ordinal);
 
+    /// <summary>The <see cref="Fault"/> without the advice to specify a format, for a question that gives it itself.</summary>
+    public string Cause => Fault.Replace($"; {FormatRemedy}", "", StringComparison.Ordinal);
+
     /// <summary>Whether a time of day without a zone is rejected instead of read as UTC.</summary>
     public bool RequiresZone { get; init; }
 
@@ -115,7 +118,7 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
         }
 
         return CsvDates.TryRead(CsvPeriods.StartOf(text, table.DateOrder, format.IsInterval), null, table.DateOrder, out time, out fractionNs)
-            || CsvPeriods.TryReadQuarter(text, out time);
+            || CsvPeriods.TryReadQuarter(text, out time) || CsvPeriods.TryReadWeek(text, out time);
     }
 
     private string? ReadDate(ReadOnlySpan<byte> text, out long timestampNs)
@@ -131,8 +134,8 @@ internal sealed class CsvTimeReader(CsvLayout table, ImportRequest request, Time
             }
 
             return pattern is not null ? $"does not match the time format {pattern}"
-                : !CsvDates.IsYearLast(characters[..length], out _, out _, out _)
-                    ? $"is not a valid time, or lacks a 4-digit year; {FormatRemedy}"
+                : CsvDates.FindFault(characters[..length].ToString()) is { } cause ? $"is not a valid time: {cause}; {FormatRemedy}"
+                : !CsvDates.IsYearLast(characters[..length], out _, out _, out _) ? $"is not a valid time; {FormatRemedy}"
                 : table.DateOrder is not { } order ? CsvDates.Ambiguity
                 : $"is not a valid time with the {(order == CsvDateOrder.DayFirst ? "day" : "month")} first; {FormatRemedy}";
         }

@@ -94,6 +94,14 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
             }
 
             CheckedTable rows = await CheckedTable.CheckAsync(mapping, createScratch, cancellationToken).ConfigureAwait(false);
+            if (mapping.Columns.HasInferredTime && rows.Outcome is var outcome && outcome.InvalidTimes > outcome.Extent.Rows)
+            {
+                rows.Dispose(); // the few times that fit may do so by chance
+                string count = $"{outcome.InvalidTimes} of {Counted.Rows(outcome.Extent.Rows + outcome.RejectedRows)}";
+                string doubt = $"{count} have no valid time in {string.Join(" and ", mapping.Columns.TimeKeys)}, so that may not be the time.";
+                return new TablePlan(mapping, [mapping.Columns.AskForTime($"{doubt} {outcome.FirstTimeFault}.")]);
+            }
+
             return await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
         }
         catch (TableQuestionException asked)

@@ -105,7 +105,7 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
     private async Task TryChoicesAsync(TableRequest request, TableQuestion question, KeyValuePair<string, string>[] answers)
     {
         bool canBeTested = question.Parameter is ImportParameters.DateOrder or ImportParameters.TimeFormat or TableRequest.ColumnsParameter;
-        if (question.Parameter == ImportParameters.TimeZone)
+        if (question is { Parameter: ImportParameters.TimeZone, Choices.Count: > 0 })
         {
             await TryZonesAsync(request, question.Choices, answers).ConfigureAwait(false);
         }

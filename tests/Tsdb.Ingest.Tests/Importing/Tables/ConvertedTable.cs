@@ -26,20 +26,28 @@ internal sealed record ConvertedTable(TablePlan Plan, string[] Lines)
     public static Task<ConvertedTable> OfAsync(byte[] file, params (string Name, string Value)[] parameters) =>
         OfAsync(file, TableRequest.Read(parameters.ToDictionary().GetValueOrDefault, "m", ReceivedNs));
 
-    public static async Task<ConvertedTable> OfAsync(byte[] file, TableRequest request)
+    public static async Task<ConvertedTable> OfAsync(byte[] file, TableRequest request, IStoredTable? table = null)
     {
         using var input = new TableBytes(new MemoryStream(file), () => new MemoryStream());
-        using TablePlan plan = await new TableImport(input, new NewTable(), new TableMode(), () => new MemoryStream()).PrepareAsync(request, default);
+        using TablePlan plan = await new TableImport(input, table ?? new EmptyTable(), new TableMode(), () => new MemoryStream())
+            .PrepareAsync(request, default);
         IAsyncEnumerable<LineBatch> batches = plan.Rows?.ReadLinesAsync(CancellationToken.None) ?? AsyncEnumerable.Empty<LineBatch>();
         string text = string.Concat(await batches.Select(batch => Encoding.UTF8.GetString(batch.Text.Span)).ToArrayAsync());
         return new ConvertedTable(plan, text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    private sealed class NewTable : IStoredTable
+    /// <summary>A table without rows that remembers its mapping.</summary>
+    internal sealed class EmptyTable : IStoredTable
     {
-        public Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken) => Task.FromResult(StoredColumns.None);
+        private StoredColumns _columns = StoredColumns.None;
 
-        public Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken) => Task.FromResult(true);
+        public Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken) => Task.FromResult(_columns);
+
+        public Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken)
+        {
+            _columns = new StoredColumns(_columns.Tags, _columns.Fields, json);
+            return Task.FromResult(true);
+        }
 
         public IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken) => AsyncEnumerable.Empty<StoredRow>();
 

@@ -53,6 +53,9 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     /// <summary>Those that were rejected for a time that cannot be read.</summary>
     public long InvalidTimes => Math.Min(_invalidTimes, RejectedRows);
 
+    /// <summary>Why the first of those cannot be read, as part of a sentence.</summary>
+    public string? FirstTimeFault { get; private set; }
+
     /// <summary>The first rejected rows.</summary>
     public IReadOnlyList<WriteError> Errors => _errors[..(int)Math.Min(_errors.Count, RejectedRows)];
 
@@ -193,6 +196,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         if (_times.Repeated is not { } both)
         {
             _invalidTimes++;
+            FirstTimeFault ??= _times.Cause;
             return _times.Fault;
         }
 

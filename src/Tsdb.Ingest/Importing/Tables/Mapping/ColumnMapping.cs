@@ -47,8 +47,7 @@ internal sealed class ColumnMapping
         undecided.ForEach(sample => KeepDeclaredType(sample, declaredRoleOf(sample.Header)));
         if (_timeKeys.Count == 0 && rows.Count > 1 && (!isJson || _roles.CountEqualRows() > 0) && !(isOneMoment && Samples.Any(NamesEachRow)))
         {
-            string[] choices = [.. TimeColumns.FindPossible(Samples).Select(sample => $"{sample.Key}:time")];
-            Question ??= new(TableRequest.ColumnsParameter, "No column was recognized as the time.", choices);
+            Question ??= AskForTime($"No column was recognized as the time.{DescribeUnfitTime()}");
         }
 
         foreach (TableColumn column in _columns.Values)
@@ -68,6 +67,9 @@ internal sealed class ColumnMapping
     /// <summary>Whether the time of a single row was inferred under a name that may also mean one that never changes, such as <c>start_time</c>.</summary>
     public bool HasDoubtfulTime => RowCount == 1 && _timeKeys is [var key] && !_stated.Contains(key) && !ColumnNames.IsReadingTime(key)
         && (ColumnNames.IsOtherTime(key) || (IsJson && ColumnNames.SuggestsTime(key)));
+
+    /// <summary>Whether neither the user nor the table has named the time.</summary>
+    public bool HasInferredTime => _timeKeys is [var key, ..] && !_stated.Contains(key) && !_timeKeys.SequenceEqual(Saved.Time);
 
     /// <summary>Whether the times have no time of day.</summary>
     public bool HasDatesAlone =>
@@ -113,6 +115,12 @@ internal sealed class ColumnMapping
         return _last.Shape!;
     }
 
+    /// <summary>Returns a question whose choices are the possible times, other than the present one.</summary>
+    public TableQuestion AskForTime(string message) => new(
+        TableRequest.ColumnsParameter,
+        message,
+        [.. TimeColumns.FindPossible([.. Samples]).Where(time => !_timeKeys.Contains(time[0].Key)).Select(TimeColumns.ToChoice)]);
+
     /// <inheritdoc cref="RoleRefiner.TellsRowsApart"/>
     public bool TellsRowsApart(ColumnSample sample) => _roles.TellsRowsApart(sample);
 
@@ -153,6 +161,13 @@ internal sealed class ColumnMapping
     // A period such as 2024-Q1 must be asked about, and not become a tag of rows with the present time.
     private static bool MayBeUnreadTime(ColumnSample sample) => !sample.IsConstant
         && (sample.Shape != TimeShape.None || ColumnNames.SuggestsTime(sample.Key) || sample.Values.All(CellValues.IsPeriod));
+
+    private string DescribeUnfitTime() => Samples.FirstOrDefault(sample => sample.Shape == TimeShape.Clock || sample.HasSeasons) switch
+    {
+        null => "",
+        { Shape: TimeShape.Clock } clock => $" {clock.Key} has times of day, which need a column with the date.",
+        var seasons => $" {seasons.Key} may have seasons of two years, not months.",
+    };
 
     private bool NamesEachRow(ColumnSample sample) =>
         RoleRefiner.IsTagCandidate(sample) && _columns.Values.Count(column => column.IsField) > 1 && _roles.CountEqualRows(sample) == 0;
@@ -217,8 +232,7 @@ internal sealed class ColumnMapping
             : InferTime(columns.FindAll(sample => !_saved.ContainsKey(sample.Key)));
         if (found.Count > 1)
         {
-            string[] choices = [.. found.Select(time => string.Join(',', time.Select(sample => $"{sample.Key}:time")))];
-            Question = new TableQuestion(TableRequest.ColumnsParameter, "Several columns could be the time.", choices);
+            Question = new TableQuestion(TableRequest.ColumnsParameter, "Several columns could be the time.", [.. found.Select(TimeColumns.ToChoice)]);
             return;
         }
 
@@ -230,7 +244,8 @@ internal sealed class ColumnMapping
     {
         // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
         bool predatesMappings = _request.Stored is { MappingJson: null, Fields.Count: > 0 };
-        List<ColumnSample[]> found = TimeColumns.Find(columns, needsName: IsJson, IsNamed);
+        bool hasZone = _request.Import.Csv.Zone is not null;
+        List<ColumnSample[]> found = TimeColumns.Find(columns, needsName: IsJson, IsNamed, hasZone);
         bool hasReading = Samples.Count(sample => !ColumnNames.IsIdentifier(sample.Key)) > 1;
         if (found.Count > 0 || !hasReading || Saved is { Columns: [_, ..], Time: [] })
         {
@@ -238,7 +253,7 @@ internal sealed class ColumnMapping
         }
 
         columns = columns.FindAll(sample => !_request.Stored.Fields.Contains(sample.Key));
-        found = TimeColumns.Find(columns, needsName: IsJson, sample => ColumnNames.IsEventTime(sample.Key, sample.Header));
+        found = TimeColumns.Find(columns, needsName: IsJson, sample => ColumnNames.IsEventTime(sample.Key, sample.Header), hasZone);
         return found.Count > 0 ? found : TimeColumns.FindOthers(columns.Where(IsOnlyTime));
 
         bool IsNamed(ColumnSample sample) => ColumnNames.IsReadingTime(sample.Key)

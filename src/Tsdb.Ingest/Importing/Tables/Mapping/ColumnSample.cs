@@ -27,8 +27,12 @@ internal sealed class ColumnSample(string key, string header)
     public IEnumerable<TableCell> Values => Cells.Values.Where(cell => !CellValues.IsMissing(cell));
 
     /// <summary>The shape of most values. Read it once <see cref="Cells"/> is complete.</summary>
-    public TimeShape Shape => _shape ??= Values.Take(ShapeCells).CountBy(cell => TimeShapes.Of(cell.ToString())).DefaultIfEmpty()
-        .MaxBy(shape => (shape.Value, shape.Key)).Key;
+    public TimeShape Shape => _shape ??= HasSeasons
+        ? TimeShape.None
+        : Values.Take(ShapeCells).CountBy(cell => TimeShapes.Of(cell.ToString())).DefaultIfEmpty().MaxBy(shape => (shape.Value, shape.Key)).Key;
+
+    /// <summary>Whether its values are pairs of years such as <c>2010/11</c>, rather than months.</summary>
+    public bool HasSeasons => key != "month" && Values.Skip(1).Any() && Values.All(cell => TimeShapes.IsSeason(cell.ToString()));
 
     public int DistinctCount => Cells.Values.DistinctBy(cell => cell.ToString()).Count();
 

@@ -55,7 +55,7 @@ internal sealed record TableMapping(TableRequest Request, List<TableRow> Sample,
         }
 
         var columns = new ColumnMapping(readable, request, source.IsJson, input.DeclaredRoleOf);
-        var notation = new TableNotation(columns, request, source.PrefersPoint);
+        var notation = new TableNotation(columns, request, source.PrefersPoint, source.ZoneTitle);
         readable.ForEach(notation.Add);
         bool hasMore = !request.IsPreview && await rows.MoveNextAsync().ConfigureAwait(false);
         for (bool hasRow = hasMore; hasRow && notation.NeedsMoreRows; hasRow = await rows.MoveNextAsync().ConfigureAwait(false))

@@ -18,10 +18,12 @@ internal sealed class TableNotation
     private readonly CsvOptions _known;
     private readonly string[] _likelyZones;
     private readonly bool _hasReadOffsets;
+    private readonly ZoneEvidence? _zones; // null if the user or the header of the time states the zone
+    private bool? _hasLocalTimes;
     private int _timeIndex;
     private string? _invalidText;
 
-    public TableNotation(ColumnMapping columns, TableRequest table, bool prefersPoint)
+    public TableNotation(ColumnMapping columns, TableRequest table, bool prefersPoint, string? zoneTitle = null)
     {
         ImportRequest request = table.Import;
         _columns = columns;
@@ -35,11 +37,13 @@ internal sealed class TableNotation
             && (!columns.HasDatesAlone || table.Stored.Mapping.HasLocalDates(LocalTimes.FindZone(savedZone)));
         _hasReadOffsets = table.Stored.Fields.Count > 0
             && table.Stored.Mapping.Options.GetValueOrDefault(ImportParameters.TimeFormat) != CsvTimeFormat.Interval;
-        _likelyZones = [.. HeaderZones.Suggested(timeHeader), .. ZonesOfEnvelope(columns), .. table.LikelyZones, "UTC"];
+        _likelyZones = [.. HeaderZones.Suggested(timeHeader), .. table.LikelyZones, "UTC"];
+        NamedZone? statedZone = request.Csv.Zone ?? HeaderZones.Stated(timeHeader);
+        _zones = statedZone is null ? new ZoneEvidence(columns, zoneTitle) : null;
         _known = request.Csv with
         {
             TimeFormat = request.Csv.TimeFormat ?? (columns.Samples.Any(IsWholeDate) ? null : TimeColumns.FormatOf(columns.TimeKeys)),
-            Zone = request.Csv.Zone ?? HeaderZones.Stated(timeHeader) ?? (hasSavedTime ? LocalTimes.FindZone(savedZone!) : null),
+            Zone = statedZone ?? (hasSavedTime ? LocalTimes.FindZone(savedZone!) : null),
         };
 
         bool IsWholeDate(ColumnSample sample) => columns.TimeKeys.Contains(sample.Key) && sample.Shape != TimeShape.None;
@@ -56,8 +60,8 @@ internal sealed class TableNotation
         TimeFormat = _known.TimeFormat ?? (_evidence.Intervals.AreIntervals ? CsvTimeFormat.Interval : null),
     };
 
-    /// <summary>Whether further rows could still show the order of day and month, or the decimal separator.</summary>
-    public bool NeedsMoreRows => AmbiguousDate is not null
+    /// <summary>Whether further rows could still show the order of day and month, the decimal separator, or another zone.</summary>
+    public bool NeedsMoreRows => AmbiguousDate is not null || (_zones is { HasColumn: true } && (_hasLocalTimes ??= FindLocalTime() is not null))
         || (_known.DecimalSeparator is null && _evidence.DecimalSeparator is null && (!PrefersPoint || _evidence.AmbiguousNumber is not null));
 
     /// <summary>Whether dates have points, with which the day comes first wherever the year comes last.</summary>
@@ -71,6 +75,7 @@ internal sealed class TableNotation
         ReadOnlySpan<byte> time = shape.TimeOf(row);
         _evidence.AddDate(time, row.Line, shape.TimeIndex);
         _evidence.Intervals.Add(time);
+        _zones?.Add(row, time);
         if (time.Length > 0 && _times.Count < TimesTried)
         {
             _times.Add((time.ToArray(), row.Line));
@@ -88,7 +93,7 @@ internal sealed class TableNotation
         _invalidText ??= Array.TrueForAll(row.Cells, cell => Utf8.IsValid(cell.Text)) ? null : $"Line {row.Line}";
     }
 
-    public CsvTimeReader CreateTimeReader() => CreateTimeReader(Options);
+    public CsvTimeReader CreateTimeReader() => TimeReaders(Options)();
 
     /// <summary>Returns a function that creates readers for the present options, none of which remembers the unit that another has found.</summary>
     public Func<CsvTimeReader> TimeReaders() => TimeReaders(Options);
@@ -134,11 +139,6 @@ internal sealed class TableNotation
             : Array.Exists(numbers, CellValues.IsDigits) && Array.Exists(numbers, cell => cell.Text.Contains((byte)'.'));
     }
 
-    // A response may say itself which zone its times have.
-    private static IEnumerable<string> ZonesOfEnvelope(ColumnMapping columns) =>
-        columns.Samples.Where(sample => sample.Key.Replace("_", "", StringComparison.Ordinal).EndsWith("timezone", StringComparison.Ordinal))
-            .Select(sample => sample.TextAt(0)).Where(zone => zone.Length > 0 && LocalTimes.FindZone(zone) is not null);
-
     private TableQuestion? AskAboutTimes()
     {
         if (_known.TimeFormat is null && _evidence.Intervals.IsAmbiguous && !_hasReadOffsets)
@@ -147,33 +147,72 @@ internal sealed class TableNotation
             return new TableQuestion(ImportParameters.TimeFormat, message, [CsvTimeFormat.Interval, "rfc3339"]);
         }
 
-        CsvTimeReader reader = CreateTimeReader(Options with { DateOrder = Options.DateOrder ?? CsvDateOrder.DayFirst });
-        bool isAnyRead = false;
-        foreach ((byte[] text, long line) in _times)
-        {
-            isAnyRead |= reader.TryRead(text, out _) || reader.Repeated is not null;
-            if (reader.LacksZone)
-            {
-                string message = $"{NotationEvidence.Describe(text, line, _timeIndex)} has no time zone, such as UTC, Europe/Berlin or +01:00.";
-                return new TableQuestion(ImportParameters.TimeZone, message, [.. _likelyZones.Distinct()]);
-            }
-        }
+        return _times.Count == 0 ? null : AskAboutZone() ?? AskAboutFormat();
+    }
 
-        if (isAnyRead || _times.Count == 0)
+    // Returns the first time that needs a zone, with its position.
+    private string? FindLocalTime()
+    {
+        CsvTimeReader reader = CreateTrialReader(zone: null);
+        int index = _times.FindIndex(time => !reader.TryRead(time.Text, out _) && reader.LacksZone);
+        return index < 0 ? null : NotationEvidence.Describe(_times[index].Text, _times[index].Line, _timeIndex);
+    }
+
+    private TableQuestion? AskAboutZone()
+    {
+        if (_zones is null || (_known.Zone is not null && _zones.IsEmpty) || FindLocalTime() is not { } time)
         {
             return null;
         }
 
+        if (_zones.IsEmpty)
+        {
+            return new(ImportParameters.TimeZone, $"{time} has no time zone, such as UTC, Europe/Berlin or +01:00.", [.. _likelyZones.Distinct()]);
+        }
+
+        // Whether a date is in summer shows only once the order of day and month is known.
+        if (_known.Zone is { } saved && (AmbiguousDate is not null || _zones.Allows(saved, CreateTrialReader)))
+        {
+            return null;
+        }
+
+        IEnumerable<string> zones = AmbiguousDate is not null
+            ? _zones.Zones
+            : _zones.Zones.Concat(_likelyZones).Where(name => LocalTimes.FindZone(name) is { } zone && _zones.Allows(zone, CreateTrialReader));
+        string message = _known.Zone is null ? $"{time} has no time zone, and {_zones}." : $"The table's time zone is {_known.Zone.Id}, but {_zones}.";
+        return new(ImportParameters.TimeZone, message, [.. zones.Distinct()]);
+    }
+
+    private TableQuestion? AskAboutFormat()
+    {
+        string first = NotationEvidence.Describe(_times[0].Text, _times[0].Line, _timeIndex);
+        ColumnSample? only = _columns.TimeKeys is [var onlyKey] ? _columns.Samples.First(sample => sample.Key == onlyKey) : null;
+        if (_known.TimeFormat is null && only is { HasSeasons: true, IsConstant: false })
+        {
+            return new TableQuestion(ImportParameters.TimeFormat, $"{first} is a season of two years, not a month.", []);
+        }
+
+        CsvTimeReader reader = CreateTrialReader(Options.Zone);
+        if (_times.Exists(time => reader.TryRead(time.Text, out _) || reader.Repeated is not null))
+        {
+            return null;
+        }
+
+        if (_times.Count > 1 && only is { Shape: TimeShape.Clock })
+        {
+            return new TableQuestion(TableRequest.ColumnsParameter, $"{first} is a time of day, which needs a column with the date.", []);
+        }
+
+        reader.TryRead(_times[0].Text, out _); // for its fault
         string[] formats = [.. _times.SelectMany(time => TimeShapes.FormatsFor(Encoding.UTF8.GetString(time.Text))).Distinct()];
         string uptime = _times.Count == 1 && _columns.TimeKeys is [var key] ? $" For the current time instead, specify columns={key}:ignore." : "";
         string doubt = formats.Contains(CsvTimeFormat.Serial) ? "may be one of a spreadsheet's serial numbers" : "has an unknown time format";
-        string cause = reader.LacksFormat && formats is not []
-            ? $"{NotationEvidence.Describe(_times[^1].Text, _times[^1].Line, _timeIndex)} {doubt}"
-            : $"Line {_times[^1].Line}: {reader.Fault}";
+        string cause = reader.LacksFormat && formats is not [] ? $"{first} {doubt}" : $"Line {_times[0].Line}: {reader.Cause}";
         return new TableQuestion(ImportParameters.TimeFormat, $"{cause}.{uptime}", formats);
     }
 
-    private CsvTimeReader CreateTimeReader(CsvOptions options) => TimeReaders(options)();
+    private CsvTimeReader CreateTrialReader(NamedZone? zone) =>
+        TimeReaders(Options with { DateOrder = Options.DateOrder ?? CsvDateOrder.DayFirst, Zone = zone })();
 
     private Func<CsvTimeReader> TimeReaders(CsvOptions options)
     {

@@ -40,6 +40,12 @@ internal static partial class ColumnNames
     /// <summary>Whether the name means a time of the device or the calendar, and is that of a row only if a file has no other.</summary>
     public static bool IsOtherTime(string key) => OtherTime().IsMatch(key);
 
+    /// <summary>Whether the name spells a time of day, as <c>HHMM</c> does.</summary>
+    public static bool IsClock(string key) => Clock().IsMatch(key);
+
+    /// <summary>Whether the name means a time zone.</summary>
+    public static bool IsZone(string key) => Zone().IsMatch(key);
+
     /// <summary>Whether text under this name says where a reading comes from. A number may be a reading, as under <c>room</c>.</summary>
     public static bool NamesSource(string key) => IsOrigin(key) || Source().IsMatch(key);
 
@@ -86,6 +92,12 @@ internal static partial class ColumnNames
         + @"|machine|plant|turbine|inverter|meter|logger|probe|vehicle|asset|source|topic|series|metric|variable|parameter|tag(name)?|mac|imei|(dev_?)?eui"
         + @"|serial|raum|ort|standort)(_?(id|name|code|no|number))?\z|^(friendly_)?name\z")]
     private static partial Regex Source();
+
+    [GeneratedRegex(@"(^|_)(hh_?mm(_?ss)?|hr_?mi?n)(_|\z)")]
+    private static partial Regex Clock();
+
+    [GeneratedRegex(@"(^|_)(tz|time_?zone|zeitzone|(utc|gmt)_?offset)(_|\z)")]
+    private static partial Regex Zone();
 
     // A hyphen or slash between two words only separates them.
     [GeneratedRegex(

@@ -4,7 +4,7 @@ using Tsdb.Ingest.Importing.Lines;
 
 namespace Tsdb.Ingest.Importing.Tables.Sources;
 
-/// <summary>Tells what the header of a time column says about its zone.</summary>
+/// <summary>Tells what the header of a time column, a title or a cell says about the zone.</summary>
 internal static partial class HeaderZones
 {
     private static readonly Region[] Regions =
@@ -41,6 +41,35 @@ internal static partial class HeaderZones
         return changing is [] ? WordsOf(header).SelectMany(word => Regions.SelectMany(region => region.Meanings(word))) : changing;
     }
 
+    /// <summary>Returns the zones that a title such as <c>All times are UTC</c> may mean. One with a year tells when the file was made.</summary>
+    public static string[] OfTitle(string title)
+    {
+        if (!AboutTimes().IsMatch(title) || Year().IsMatch(title))
+        {
+            return [];
+        }
+
+        string[] zones = [.. ZoneName().Matches(title).Select(name => name.Value).Where(name => LocalTimes.FindZone(name) is not null), .. Suggested(title)];
+
+        // A title about local times may tell how to convert them to UTC.
+        return Stated(title) is { } stated && (stated.Id != "UTC" || !WordsOf(title).Contains("local")) ? [stated.Id, .. zones] : zones;
+    }
+
+    /// <summary>Returns the offset of an abbreviation such as <c>EDT</c>, and then its region; empty for other text.</summary>
+    public static string[] OfAbbreviation(string word) => word switch
+    {
+        "UTC" or "GMT" => ["UTC"],
+        "CST" => ["-06:00", "America/Chicago"],
+        _ =>
+        [
+            .. from region in Regions
+               from meaning in new[] { (Word: region.Winter, Offset: region.WinterOffset), (Word: region.Summer, Offset: region.SummerOffset) }
+               where meaning.Offset is not null && word.Equals(meaning.Word, StringComparison.OrdinalIgnoreCase)
+               from zone in new[] { meaning.Offset, region.Zone }
+               select zone,
+        ],
+    };
+
     private static string[] WordsOf(string header) => ColumnNames.Normalize(header).Split('_');
 
     private static IEnumerable<string> WithSummerTime(string header)
@@ -49,8 +78,18 @@ internal static partial class HeaderZones
         return Regions.Where(region => words.Contains(region.Winter) && words.Contains(region.Summer)).Select(region => region.Zone);
     }
 
-    [GeneratedRegex(@"(?<![A-Za-z])(?i:UTC|GMT)(?![A-Za-z])( ?[^\w\s)\]] ?[0-9][0-9:.]*)?")]
+    // A word may also begin and end with a change of case, as in GMTIntervalEnd and timeUtc.
+    [GeneratedRegex(@"(?:(?<![A-Za-z])|(?<=[a-z])(?=[A-Z]))(?i:UTC|GMT)(?:(?![A-Za-z])|(?=[A-Z][a-z]))( ?[^\w\s)\]] ?[0-9][0-9:.]*)?")]
     private static partial Regex Utc();
+
+    [GeneratedRegex(@"time|zone|zeit|\btz\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex AboutTimes();
+
+    [GeneratedRegex("(?<![0-9])(19|20)[0-9]{2}(?![0-9])")]
+    private static partial Regex Year();
+
+    [GeneratedRegex("[A-Z][A-Za-z]+(/[A-Z][A-Za-z_-]+)+")]
+    private static partial Regex ZoneName();
 
     /// <summary>A zone, and its abbreviations with their offsets. An offset is null if the word alone is no evidence.</summary>
     private sealed record Region(string Zone, string Winter, string? WinterOffset, string Summer, string? SummerOffset)

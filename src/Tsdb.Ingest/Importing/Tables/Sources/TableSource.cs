@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.RemoteWrite;
 
@@ -14,6 +15,9 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
 
     /// <inheritdoc cref="TableLayout.TitleRows"/>
     public int TitleRows { get; private init; }
+
+    /// <summary>The first line before the rows, other than the header, that names the zone of the times; null if none does.</summary>
+    public string? ZoneTitle { get; private init; }
 
     public bool IsJson { get; private init; }
 
@@ -62,7 +66,31 @@ internal sealed record TableSource(IAsyncEnumerable<TableRow> Rows, char? Delimi
 
         var layout = TableLayout.Detect(text.Sample, request.Csv.Delimiter);
         var parser = new CsvRowParser(layout, request.ReserveMemory) { QuotesText = options.QuotesText };
-        return new TableSource(ReadAsync(text, parser, request), (char)layout.Table.Delimiter) { TitleRows = layout.TitleRows };
+        return new TableSource(ReadAsync(text, parser, request), (char)layout.Table.Delimiter)
+        {
+            TitleRows = layout.TitleRows,
+            ZoneTitle = FindZoneTitle(text.Sample.Lines, layout),
+        };
+    }
+
+    private static string? FindZoneTitle(ReadOnlySpan<byte> text, TableLayout layout)
+    {
+        int lines = 0;
+        foreach (Range range in text.Split((byte)'\n'))
+        {
+            ReadOnlySpan<byte> line = text[range].TrimEnd((byte)'\r');
+            if (++lines > layout.Table.SkippedLines)
+            {
+                break;
+            }
+
+            if (layout.Table.Header.AsSpan().IndexOf(line) < 0 && Encoding.UTF8.GetString(line) is var title && HeaderZones.OfTitle(title) is [_, ..])
+            {
+                return title.Trim('#', ' ', '"', (char)layout.Table.Delimiter);
+            }
+        }
+
+        return null;
     }
 
     private static async IAsyncEnumerable<TableRow> ReadAsync(

@@ -38,11 +38,13 @@ internal static partial class TimeShapes
     public static string[] FormatsFor(string time)
     {
         string[] dates = ["d/M/yy", "M/d/yy", "yy/MM/dd", "d.M.yy", "yy.MM.dd", "d-M-yy", "M-d-yy", "yy-MM-dd", "d-MMM-yy", "yyyyMMdd"];
-        string[] clocks = ["", " H:mm", " H:mm:ss", " h:mm tt", " h:mm:ss tt"];
+        string[] clocks = ["", " H:mm", " H:mm:ss", " h:mm tt", " h:mm:ss tt", " HHmm", " HHmmss"];
+        string[] fullDates = ["yyyy-M-d", "yyyy/M/d", "d.M.yyyy", "d/M/yyyy", "M/d/yyyy"];
+        string[] numbers = [" H", " HHmm", " HHmmss"];
         return
         [
             .. dates.SelectMany(date => clocks.Select(clock => date + clock)).Concat(["yyyy", "yyyyMMddHH", "yyyyMMddHHmm", "yyyyMMddHHmmss", "yyyyMMdd:HHmm"])
-                .Concat(["yyyy-M-d H", "yyyy/M/d H", "d.M.yyyy H", "d/M/yyyy H", "M/d/yyyy H"])
+                .Concat(fullDates.SelectMany(date => numbers.Select(clock => date + clock)).Append("yyyy M d HHmm"))
                 .Where(format => time.Length <= CsvDates.MaxLength && CsvDates.TryRead(time.ToCharArray(), format, null, out _, out _)),
             .. IsSerial(time) ? [CsvTimeFormat.Serial] : Array.Empty<string>(),
         ];
@@ -50,6 +52,19 @@ internal static partial class TimeShapes
 
     /// <summary>Returns true for a number that a spreadsheet would show as a date from 1954 to 2064.</summary>
     public static bool IsSerial(string cell) => Serial().IsMatch(cell);
+
+    /// <summary>Returns true for two consecutive years, such as <c>2010/11</c>, which up to <c>2011/12</c> also spell a month.</summary>
+    public static bool IsSeason(string cell) => Season().IsMatch(cell)
+        && (int.Parse(cell.AsSpan(0, 4), CultureInfo.InvariantCulture) + 1) % 100 == int.Parse(cell.AsSpan(5), CultureInfo.InvariantCulture);
+
+    /// <summary>Returns true for a number that may be a time of day without colons, such as <c>0015</c>.</summary>
+    public static bool IsCompactClock(string cell) => CompactClock().IsMatch(cell);
+
+    [GeneratedRegex(@"^[0-9]{4}[-/][0-9]{2}\z")]
+    private static partial Regex Season();
+
+    [GeneratedRegex(@"^([01][0-9]|2[0-4])([0-5][0-9]){1,2}\z")]
+    private static partial Regex CompactClock();
 
     [GeneratedRegex(@"^[2-5][0-9]{4}([.,][0-9]+)?\z")]
     private static partial Regex Serial();
