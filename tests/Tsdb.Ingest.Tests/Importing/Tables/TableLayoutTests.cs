@@ -65,6 +65,32 @@ public sealed class TableLayoutTests
         Assert.That(string.Join(' ', series.Errors.Select(error => error.Line)), Is.EqualTo(rejectedLines));
     }
 
+    [TestCase("time,v,\n1713009600,1,\n1713009660,2,\n", "v=1", "v=2")]
+    [TestCase("time,v,\n1713009600,1,5\n1713009660,2,6\n", "v=1,column_3=5", "v=2,column_3=6")]
+    [TestCase("time,v,,\n1713009600,1,,\n1713009660,2,6,\n", "v=1", "v=2,column_3=6")]
+    [TestCase("time,v,\n1713009600,1,5\ntime,v,\n1713009660,2,6\n", "v=1,column_3=5", "v=2,column_3=6")]
+    public async Task Read_UnnamedLastColumn_IsKeptIfItHasValues(string text, string first, string second) =>
+        Assert.That((await ConvertedTable.OfAsync(text)).Lines, Is.EqualTo([$"m {first} {Noon}", $"m {second} {Later}"]));
+
+    [Test]
+    public async Task Read_DescriptionsBelowTheHeader_AreSkipped()
+    {
+        ConvertedTable table = await ConvertedTable.OfAsync(
+            ",v\nUnit,000\nSeries Start,2024-04-13\nNo. Obs,2\nSeries ID,A84L\n2024-04-13 12:00Z,1.5\n2024-04-13 12:01Z,2\n");
+
+        Assert.That(table.Lines, Is.EqualTo([$"m v=1.5 {Noon}", $"m v=2 {Later}"]));
+        Assert.That(table.Notes, Is.EqualTo(["4 title rows were skipped."]));
+    }
+
+    [Test]
+    public async Task Read_DescriptionThatCouldBeARow_IsRejectedAsSuch()
+    {
+        ConvertedTable table = await ConvertedTable.OfAsync("time,v\nUnit,mm\nCount,2\n2024-01-01,1.5\n2024-02-01,2.5\n");
+
+        Assert.That(table.Lines, Has.Length.EqualTo(2));
+        Assert.That(table.Errors.Single().Reason, Does.StartWith("\"Count\" is no time; if the row only describes the columns"));
+    }
+
     [Test]
     public async Task Read_Footer_IsNoted() =>
         Assert.That((await ConvertedTable.OfAsync(Rows + "Total;3,5\n© Office\n")).Notes, Has.One.Match("below the rows.*line 4"));

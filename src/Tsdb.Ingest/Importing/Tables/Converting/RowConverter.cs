@@ -197,7 +197,10 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         {
             _invalidTimes++;
             FirstTimeFault ??= _times.Cause;
-            return _times.Fault;
+            bool isLabel = mapping.MayHaveFooter && Extent.Rows == 0 && !text.IsEmpty && !text.ContainsAnyInRange((byte)'0', (byte)'9');
+            return isLabel
+                ? $"\"{LineResults.Excerpt(text)}\" is no time; if the row only describes the columns, delete it from between the header and the first time"
+                : _times.Fault;
         }
 
         if (hours?.Choose(_repeatedRows++, series, both.FirstNs, both.SecondNs) is not { } chosenNs)

@@ -82,9 +82,8 @@ internal sealed class CsvStart
             return new HeadedTable(table with { SkippedLines = _start.Lines }, [.. Enumerable.Repeat("", table.Width)], _start.Bytes, Records);
         }
 
-        // Loggers write units and methods between the names and the first time. Their ID may stand in the place of that time.
         List<CsvRecord> below = Records[(Records.IndexOf(header) + 1)..];
-        List<CsvRecord> subheads = timeAt < 0 ? [] : [.. below.TakeWhile(one => !one.HasTime && !one.HasNumberBesides(timeAt) && !endsHeader(one))];
+        List<CsvRecord> subheads = timeAt < 0 ? [] : FindSubheads(header, [.. below.TakeWhile(one => !endsHeader(one))], timeAt);
         string[]? grouped = subheads is [var members, ..] ? JoinGroups(header.Cells, members.Cells[..members.Filled], timeAt) : null;
         (int rowsStart, int lines) = subheads.LastOrDefault(header).End;
         table = table with
@@ -96,6 +95,19 @@ internal sealed class CsvStart
             HasTrailingDelimiters = header.Cells.Length > header.Filled,
         };
         return new HeadedTable(table, grouped ?? header.Cells[..header.Filled], rowsStart, below[subheads.Count..]);
+    }
+
+    // Loggers write units and methods between the names and the first time. Their ID may stand in the place of that time.
+    // A record with values, such as "Series Start,2024-01-01", could be a row with a damaged time, unless it has a label and one without values follows.
+    private static List<CsvRecord> FindSubheads(CsvRecord header, List<CsvRecord> below, int timeAt)
+    {
+        HashSet<string> labels = ["", header.Cells.ElementAtOrDefault(timeAt) ?? ""];
+        List<CsvRecord> labeled =
+            [.. below.TakeWhile(one => one.Cells.ElementAtOrDefault(timeAt) is { } label && !label.Any(char.IsAsciiDigit) && labels.Add(label))];
+        int count = labeled.FindLastIndex(LacksValues) + 1;
+        return [.. below.TakeWhile((one, index) => index < count || LacksValues(one))];
+
+        bool LacksValues(CsvRecord record) => !record.HasTime && !record.HasNumberBesides(timeAt);
     }
 
     // In a header such as "time,Inside,,Outside," above ",temp,hum,temp,hum", a name stands for the empty cells after it. Returns null for others.

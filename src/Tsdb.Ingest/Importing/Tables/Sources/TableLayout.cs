@@ -77,6 +77,13 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
         var csv = new CsvLayout(start.Delimiter, [new CsvColumn(CsvColumnKind.Label, "")], timeFormat: null) { Width = shape.CellCount };
         (csv, string[] names, _, List<CsvRecord> below) = start.WithHeader(csv, header, shape.TimeAt, endsHeader: _ => false);
 
+        // A last column without a name is one if it has values.
+        if (header is not null && below.TrueForAll(row => !row.HasNumber || row.Cells.Length >= header.Cells.Length)
+            && below.Where(row => row.HasNumber && row.Cells.Length == header.Cells.Length).Max(row => (int?)row.Filled) is { } filled && filled > csv.Width)
+        {
+            (csv, names) = (csv with { Width = filled }, [.. names, .. header.Cells[names.Length..filled]]);
+        }
+
         // Spreadsheets pad rows with delimiters, so a row may have empty cells beyond the width.
         int width = csv.Width;
         List<CsvRecord> rows = below.FindAll(record => record.Cells.Length >= width && record.Filled <= width);
@@ -109,8 +116,11 @@ internal sealed record TableLayout(CsvLayout Table, string[] Names, string KeyNa
     {
         // A table of only words has no recognizable row. Its header can then only be the first record.
         int firstRow = records.FindIndex(shape.Fits);
-        IEnumerable<CsvRecord> above = records.Take(firstRow < 0 ? 1 : firstRow);
-        return CsvStart.ChooseHeader(above.Where(record => !record.HasTime && record.HasWord), shape.TimeAt);
+        CsvRecord[] above = [.. records.Take(firstRow < 0 ? 1 : firstRow).Where(record => !record.HasTime && record.HasWord)];
+
+        // A sentence may have more commas than the header, but the rows then do not fit it.
+        bool hasFittingLast = above is [.., var last] && last.Cells.Length == shape.CellCount;
+        return CsvStart.ChooseHeader(above.Where(record => !hasFittingLast || record.Filled <= shape.CellCount), shape.TimeAt);
     }
 
     // Of concatenated files, a short first one must not pass for the title of the second. So the records end before the next header, which repeats the
