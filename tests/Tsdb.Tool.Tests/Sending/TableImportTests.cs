@@ -118,6 +118,81 @@ public sealed class TableImportTests
         Assert.That(await StoredAsync("old.csv"), Does.Contain("t=1").And.Contain("t=2").And.Contain("h=3").And.Contain("h=4").And.Not.Contain("stale="));
     }
 
+    [TestCase("plain", "")]
+    [TestCase("replacing", "--replace")]
+    public async Task Import_FilesWithOtherValuesAtEqualTimes_RefusesTheSecond(string database, string option)
+    {
+        string[] files = ["ts,temp\n1713009600,1.5\n1713009660,2.5\n", "ts,temp\n1713009600,7.5\n1713009660,2.5\n1713009720,8.5\n"];
+        for (int run = 0; run < 2; run++)
+        {
+            string message = (await Assert.ThrowsAsync<IOException>(() => ImportTogetherAsync(database, option, files)))!.Message;
+
+            Assert.That(message, Does.Contain($"1.csv would overwrite 1 value of {_directory[database]}0.csv"));
+            Assert.That(await ValuesAsync(database, "temp"), Does.Contain("[[1713009600,1.5],[1713009660,2.5]]"));
+        }
+    }
+
+    [TestCase("months", "", "ts,temp\n1713009660,2.5\n1713009720,3.5\n", "[[1713009600,1.5],[1713009660,2.5],[1713009720,3.5]]")]
+    [TestCase("again", "--replace", "ts,temp\n1713009660,2.5\n1713009720,3.5\n", "[[1713009600,1.5],[1713009660,2.5],[1713009720,3.5]]")]
+    [TestCase("stated", "--duplicates overwrite", "ts,temp\n1713009660,9.5\n", "[[1713009600,1.5],[1713009660,9.5]]")]
+    public async Task Import_FilesThatAgreeOrMayOverwrite_StoresEachRowOnce(string database, string option, string second, string rows)
+    {
+        for (int run = 0; run < 2; run++)
+        {
+            Assert.That(await ImportTogetherAsync(database, option, "ts,temp\n1713009600,1.5\n1713009660,2.5\n", second), Is.Zero);
+            Assert.That(await ValuesAsync(database, "temp"), Does.Contain(rows));
+        }
+    }
+
+    [TestCase("later", "ts,room,temp\n1713009660,x,2.5\n1713009720,x,")]
+    [TestCase("field", "ts,room,rh\n1713009600,x,")]
+    [TestCase("series", "ts,room,temp\n1713009600,x,1.5\n1713009600,y,")]
+    public async Task Import_CorrectionBesideAnEarlierFile_Overwrites(string database, string second)
+    {
+        foreach (string value in (string[])["7.5", "8.5"])
+        {
+            Assert.That(await ImportTogetherAsync(database, "", "ts,room,temp\n1713009600,x,1.5\n1713009660,x,2.5\n", $"{second}{value}\n"), Is.Zero);
+        }
+
+        Assert.That(await StoredAsync(database), Does.Contain("=8.5").And.Not.Contain("=7.5"));
+    }
+
+    [Test]
+    public async Task Import_FilesThatNameTheirSources_KeepsBoth()
+    {
+        Assert.That(await ImportTogetherAsync("tanks", "", "ts,tank,level\n1713009600,north,1.5\n", "ts,tank,level\n1713009600,south,7.5\n"), Is.Zero);
+        Assert.That(await ValuesAsync("tanks", "level"), Does.Contain("[[1713009600,1.5],[1713009600,7.5]]"));
+    }
+
+    [Test]
+    public async Task Import_TextWithProseAboveItsHeader_IsATable()
+    {
+        await File.WriteAllTextAsync(_directory["rain.txt"], """
+            SOURCE: THE WEATHER OFFICE
+            YYYYMMDD = date (YYYY=year MM=month DD=day)
+            RD       = 24-hour sum, in 0.1 mm, measured daily, at 08.00, checked later, rounded
+            SX       = snow cover, as a code
+
+            STN,YYYYMMDD,   RD,   SX,
+            550,20240101,   12,    0,
+            550,20240102,    3,    0,
+
+            """);
+
+        string message = (await Assert.ThrowsAsync<IOException>(() => ImportAsync("rain.txt")))!.Message;
+
+        Assert.That(await ImportVerb.Create().Parse(message.Split("tsdb import ")[^1].Replace('\'', '"')).InvokeAsync(), Is.Zero, message);
+        Assert.That(await StoredAsync("rain.txt"), Does.Match(@"rd=12\S* 1704067200000000000\n"));
+    }
+
+    [Test]
+    public async Task Import_LineProtocolWithDatabase_IsNoTable()
+    {
+        await File.WriteAllTextAsync(_directory["points.txt"], "# host, value\ncpu,host=a v=1,w=2 1713009600\ncpu,host=b v=1,w=2 1713009600\n");
+
+        Assert.That((await Assert.ThrowsAsync<IOException>(() => ImportAsync("points.txt")))!.Message, Does.Contain("do not apply to line protocol"));
+    }
+
     [Test]
     public async Task Import_SecondMemberAtTheSameTimes_IsSentToATableOfItsOwn()
     {
@@ -169,6 +244,20 @@ public sealed class TableImportTests
 
         static string Rows(int[] values) => string.Join(',', values.Select((t, hour) => $$"""{"time":"1970-01-02 0{{hour}}:00","t":{{t}}}"""));
     }
+
+    private Task<int> ImportTogetherAsync(string database, string options, params string[] texts)
+    {
+        string[] files = [.. texts.Select((_, index) => _directory[$"{database}{index}.csv"])];
+        foreach ((string file, string text) in files.Zip(texts))
+        {
+            File.WriteAllText(file, text);
+        }
+
+        string[] target = ["--db", database, "--measurement", "m", "--to", $"{_server.Client.BaseAddress}"];
+        return RunAsync(ImportVerb.Create(), [.. files, .. target, .. options.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+    }
+
+    private Task<string> ValuesAsync(string database, string field) => _server.Client.GetStringAsync($"/query?db={database}&epoch=s&q=SELECT {field} FROM m");
 
     private Task<int> ImportAsync(string name, params string[] options) =>
         RunAsync(ImportVerb.Create(), [_directory[name], "--db", name, "--to", _server.Client.BaseAddress!.ToString(), .. options]);

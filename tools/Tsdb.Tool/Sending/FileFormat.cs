@@ -52,7 +52,8 @@ internal static partial class FileFormat
     /// <summary>Whether a file is a plain table, rather than CSV or JSON that says itself which series it has.</summary>
     /// <param name="sample">Its start.</param>
     /// <param name="format">Its stated or detected format.</param>
-    public static bool IsTable(TextSample sample, ImportFormat? format)
+    /// <param name="hasDestination">Whether the user has named a database or policy, which line protocol does not take.</param>
+    public static bool IsTable(TextSample sample, ImportFormat? format, bool hasDestination)
     {
         string text = TextOf(sample);
         if (JsonRowParser.IsJson(sample))
@@ -60,7 +61,8 @@ internal static partial class FileFormat
             return format is null or ImportFormat.JsonLines && !JsonSeries().IsMatch(text);
         }
 
-        bool isCsv = format == ImportFormat.Csv || (format is null && DelimitedLine().IsMatch(text) && !LineProtocolField().IsMatch(text));
+        bool isCsv = format == ImportFormat.Csv
+            || (format is null && DelimitedLine().IsMatch(text) && (!LineProtocolField().IsMatch(text) || (hasDestination && HasPlainRows(sample))));
         return isCsv && text.Length > 0 && !ExportColumn().IsMatch(text) && CsvHeaders.DetectAnnotated(sample, statedDelimiter: null) is null;
     }
 
@@ -99,6 +101,10 @@ internal static partial class FileFormat
         bool isSeries = row.StartsWith('#') || StartsWithSample().IsMatch(row) || LineProtocolField().IsMatch(row);
         return table.FirstRow.HasTime && !isSeries && sample.Lines[..table.FirstRow.End.Bytes].IndexOf("=\""u8) < 0;
     }
+
+    // The prose above a table may have what looks like a field, as in "(YYYY=year MM=month)".
+    private static bool HasPlainRows(TextSample sample) => TableLayout.Find(sample, statedDelimiter: null) is { Table.Header: [_, ..] } table
+        && !LineProtocolField().IsMatch(System.Text.Encoding.Latin1.GetString(table.FirstRow.Text));
 
     private static bool HasParquetMagic(Stream file, long offset)
     {

@@ -49,6 +49,8 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     /// <summary>The bytes read so far, before decompression.</summary>
     public double ReadBytes => Volatile.Read(ref _readBytes);
 
+    private bool HasDestination => Parameters.ContainsKey(ImportParameters.Database) || Parameters.ContainsKey(ImportParameters.RetentionPolicy);
+
     private bool KeepsDuplicates => ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
 
     /// <summary>Sends a file.</summary>
@@ -194,8 +196,8 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             return Parameters.ContainsKey(TableRequest.MeasurementParameter) ? throw new InvalidDataException("--measurement applies only to tables") : false;
         }
 
-        return TableFile.IsDescribedBy(Parameters)
-            || (!Parameters.ContainsKey(ImportParameters.Columns) && FileFormat.IsTable(sample, Format ?? FileFormat.Detect(sample, name, hasColumns: false)));
+        return TableFile.IsDescribedBy(Parameters) || (!Parameters.ContainsKey(ImportParameters.Columns)
+            && FileFormat.IsTable(sample, Format ?? FileFormat.Detect(sample, name, hasColumns: false), HasDestination));
     }
 
     // Null for line protocol.
@@ -203,8 +205,8 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     {
         if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
         {
-            return Parameters.ContainsKey(ImportParameters.Database) || Parameters.ContainsKey(ImportParameters.RetentionPolicy)
-                ? throw new InvalidDataException("--db and --rp do not apply to line protocol; use --to URL/write?db=NAME")
+            return HasDestination
+                ? throw new InvalidDataException("--db and --rp do not apply to line protocol; use --to URL/write?db=NAME, or --format csv if it is a table")
                 : null;
         }
 

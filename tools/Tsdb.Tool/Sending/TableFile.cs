@@ -89,7 +89,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     /// <exception cref="IOException">The table is ambiguous.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(TableRequest request, ITableInput input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using TablePlan plan = await Tables.PrepareAsync(request, input, note, cancellationToken);
+        using TablePlan plan = await Tables.PrepareAsync(name, request, input, note, cancellationToken);
         CheckedTable rows = plan.Rows ?? throw new IOException(new TableAdvice(name, target, parameters, request.Measurement).Describe(plan, Tables.Mode));
         RowConverter outcome = rows.Outcome;
         note(Describe(rows.Mapping));

@@ -62,6 +62,7 @@ internal static class ImportVerb
             + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
             + "A table of CSV, JSON, .xlsx or Parquet becomes rows, and its mapping is printed: tsdb import room.csv --db home\n"
             + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates is keep.\n"
+            + "A table that would overwrite the values of an earlier file of the command is refused.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again, dryRun, replace,

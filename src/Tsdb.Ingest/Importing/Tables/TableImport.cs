@@ -24,6 +24,9 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     /// <summary>Null if no other import can run at the same time.</summary>
     public SeriesTurns? Turns { get; init; }
 
+    /// <summary>Sees the plan just before the table is changed, and may throw to prevent that.</summary>
+    public Func<TablePlan, Task> Verify { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>Does everything but write the rows. Nothing is changed unless the result <see cref="TablePlan.IsReady"/>.</summary>
     /// <exception cref="MalformedMessageException">The input is no table, or the request does not fit it.</exception>
     public async Task<TablePlan> PrepareAsync(TableRequest request, CancellationToken cancellationToken)
@@ -186,6 +189,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
             return plan;
         }
 
+        await Verify(plan).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
 
         // The earlier imports are forgotten only after their rows are gone, so this can be repeated after a crash at any point.
