@@ -21,7 +21,7 @@ internal sealed partial class TableAdvice(string name, IEnumerable<string> targe
         List<string> lines = [$"{name} is ambiguous, so none of it was imported."];
         foreach ((string parameter, string message, IReadOnlyList<string> known) in plan.Questions)
         {
-            IEnumerable<string> choices = known.DefaultIfEmpty(parameter == TableRequest.ColumnsParameter ? "COLUMN:time" : "FORMAT");
+            IEnumerable<string> choices = known.DefaultIfEmpty(PlaceholderOf(parameter));
             lines.Add($"  {OptionText.Of(message)} Use {string.Join(" or ", choices.Select(choice => Options([new(parameter, choice)])))}.");
         }
 
@@ -37,6 +37,9 @@ internal sealed partial class TableAdvice(string name, IEnumerable<string> targe
 
         return string.Join('\n', lines);
     }
+
+    private static string PlaceholderOf(string parameter) =>
+        parameter switch { TableRequest.ColumnsParameter => "COLUMN:time", ImportParameters.TimeZone => "ZONE", _ => "FORMAT" };
 
     private static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(word => PlainWord().IsMatch(word) ? word : Quote(word)));
 

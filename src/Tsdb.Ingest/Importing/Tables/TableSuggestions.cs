@@ -60,7 +60,9 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
 
         TableSuggestion[] readings = [.. _found.Where(other => OtherAnswers(other).SequenceEqual(OtherAnswers(best)) && other.Rows == best.Rows)];
         TableSuggestion[] unbeaten = [.. readings.Where(one => !readings.Any(other => IsLikelier(other, one, request.ReceivedNs)))];
-        return [.. unbeaten.DefaultIfEmpty(best).DistinctBy(one => one.Range)];
+
+        // Both orders of 01/01 give one range, but the table keeps the answer for its later files.
+        return [.. unbeaten.DefaultIfEmpty(best).DistinctBy(one => (one.Range, IsDayFirst(one)))];
 
         static IEnumerable<KeyValuePair<string, string>> OtherAnswers(TableSuggestion one) =>
             one.Answers.Where(answer => answer.Key is not (ImportParameters.DateOrder or ImportParameters.TimeFormat));
@@ -77,6 +79,8 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
     }
 
     private static double ShareOf(TableSuggestion one) => (double)one.RejectedRows / Math.Max(1, one.Rows + one.RejectedRows);
+
+    private static bool IsDayFirst(TableSuggestion one) => one.Answers.Any(answer => answer.Value is "dmy" or ['d', '.' or '/' or '-', ..]);
 
     // Swapped parts of a date put rows into the future or out of order, or tear the hours of consecutive days months apart.
     private static bool IsLikelier(TableSuggestion one, TableSuggestion other, long nowNs)
@@ -95,8 +99,6 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
             || (one.HasDottedDates && IsDayFirst(one) && !IsDayFirst(other));
 
         bool IsPast(TableSuggestion suggestion) => suggestion.Range.MaxTimeNs <= nowNs + DayNs;
-
-        static bool IsDayFirst(TableSuggestion suggestion) => suggestion.Answers.Any(answer => answer.Value is "dmy" or ['d', '.', ..]);
 
         static double SpanOf(TableSuggestion suggestion) => (double)suggestion.Range.MaxTimeNs - suggestion.Range.MinTimeNs;
     }

@@ -111,9 +111,10 @@ public sealed class TableMappingTests
         Assert.That(table.Plan.Suggestions.Select(one => $"{one.Answers.Single().Value}: {one}"), Is.EqualTo([suggestion]));
     }
 
-    [Test]
-    public async Task Suggest_BothOrdersFit_OffersBoth() =>
-        Assert.That((await ConvertedTable.OfAsync("day,v\n03/04/2024,1\n")).Plan.Suggestions, Has.Length.EqualTo(2));
+    [TestCase("03/04/2024")]
+    [TestCase("01/01/2024")]
+    public async Task Suggest_BothOrdersFit_OffersBoth(string day) =>
+        Assert.That((await ConvertedTable.OfAsync($"day,v\n{day},1\n")).Plan.Suggestions, Has.Length.EqualTo(2));
 
     [Test]
     public void Parse_DocumentedMapping_IsWrittenAlike()
