@@ -64,7 +64,7 @@ test_part() {
     read -r _ project _ workers < <(grep "^$1 " <<< "$table")
     project=Tsdb.$project.Tests
     rm -rf "$results"
-    dotnet test "tests/$project/bin/Release/net10.0/$project.dll" --results-directory "$results" --blame-hang-timeout 6h --blame-hang-dump-type none \
+    dotnet test "tests/$project/bin/Release/net11.0/$project.dll" --results-directory "$results" --blame-hang-timeout 6h --blame-hang-dump-type none \
         -- "NUnit.Where=$(selection "$1")" NUnit.ExplicitMode=None "NUnit.TestOutputXml=$results" ${workers:+"NUnit.NumberOfTestWorkers=$workers"} || failed=1
     grep -q '<test-case ' "$results/$project.xml" || { echo "The part has no tests."; failed=1; }
     check_skips "$results/$project.xml" && [ $failed = 0 ]

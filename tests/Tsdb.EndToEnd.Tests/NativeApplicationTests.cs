@@ -58,7 +58,7 @@ public sealed class NativeApplicationTests
         await File.WriteAllTextAsync(directory["native.csproj"], $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <InvariantGlobalization>true</InvariantGlobalization>
                 <{mode}>true</{mode}>

@@ -63,7 +63,7 @@ public sealed class PackageTests
         string package = PackageOf(library);
         using ZipArchive content = ZipFile.OpenRead(package);
         string[] names = [.. content.Entries.Select(entry => entry.FullName)];
-        Assert.That(names, Is.SupersetOf(new[] { "README.md", $"lib/net10.0/{library}.dll", $"lib/net10.0/{library}.xml" }));
+        Assert.That(names, Is.SupersetOf(new[] { "README.md", $"lib/net11.0/{library}.dll", $"lib/net11.0/{library}.xml" }));
         Assert.That(File.Exists(Path.ChangeExtension(package, ".snupkg")), Is.True);
     }
 

@@ -34,7 +34,7 @@ public sealed class TwoLineTests
         await user.RunAsync("dotnet build");
 
         using var client = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{PeerProcess.FreePort()}") };
-        using Process app = Process.Start(new ProcessStartInfo("dotnet", ["bin/Debug/net10.0/shop.dll", "--urls", $"{client.BaseAddress}"])
+        using Process app = Process.Start(new ProcessStartInfo("dotnet", ["bin/Debug/net11.0/shop.dll", "--urls", $"{client.BaseAddress}"])
         {
             WorkingDirectory = user.WorkingDirectory,
             Environment = { ["ASPNETCORE_ENVIRONMENT"] = "Development" }, // as the launch profile of dotnet run sets it

@@ -18,7 +18,7 @@ execute_run() {
     rm -rf "$results"
     mkdir -p "$results"
     local TIMEFORMAT="%0U %0S %0R $title"
-    { time dotnet test "tests/$project/bin/Release/net10.0/$project.dll" --results-directory "$results" --logger "trx;LogFileName=$project.trx" \
+    { time dotnet test "tests/$project/bin/Release/net11.0/$project.dll" --results-directory "$results" --logger "trx;LogFileName=$project.trx" \
         ${options[@]+"${options[@]}"} -- "NUnit.TestOutputXml=$results" ${settings[@]+"${settings[@]}"} > "$results/log" 2>&1; } 2> "$results/time" || failed=1
     printf '%-52s %s\n' "$title" "$(summarize_run "$results")"
     ((failed)) || return 0

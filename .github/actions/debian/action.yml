@@ -11,7 +11,7 @@ runs:
         global-json-file: global.json
     - uses: actions/setup-node@v5
       with:
-        node-version: 22
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
     - run: |
         git config --global --add safe.directory "$PWD"

@@ -13,7 +13,7 @@ internal static class DataDirectoryResolver
     public static string Find(string path, string current, string program)
     {
         string directory = Path.GetFullPath(path, current);
-        string project = Path.GetFullPath(Path.Combine("..", "..", ".."), program); // from bin/Release/net10.0
+        string project = Path.GetFullPath(Path.Combine("..", "..", ".."), program); // from bin/Release/net11.0
         string legacy = Path.GetFullPath(path, project);
         return File.Exists(Path.Combine(project, "Tsdb.Server.csproj")) && HasFiles(legacy) && !HasFiles(directory) ? legacy : directory;
     }

@@ -9,7 +9,7 @@ public sealed class DataDirectoryResolverTests
 
     private string Project => _directory["project"];
 
-    private string Program => Path.Combine(Project, "bin", "Release", "net10.0");
+    private string Program => Path.Combine(Project, "bin", "Release", "net11.0");
 
     [SetUp]
     public void SetUp() => _directory = new TemporaryDirectory();

@@ -31,7 +31,7 @@ public static class RepositoryPaths
             : null;
 
     /// <summary>
-    /// Returns the path of a program built in the same configuration as the tests, such as src/Tsdb.Server/bin/Debug/net10.0 for tests/NAME/bin/Debug/net10.0.
+    /// Returns the path of a program built in the same configuration as the tests, such as src/Tsdb.Server/bin/Debug/net11.0 for tests/NAME/bin/Debug/net11.0.
     /// </summary>
     public static string ProgramOf(string project, string fileName)
     {

@@ -16,7 +16,7 @@ internal readonly record struct TimestampColumn(ulong Id, long MinTimeNs, long M
     /// <summary>Describes ascending timestamps, at least one.</summary>
     public static TimestampColumn Of(ReadOnlySpan<long> timestampsNs)
     {
-        ulong hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(timestampsNs)); // little-endian, like every machine .NET 10 runs this on
+        ulong hash = XxHash3.HashToUInt64(MemoryMarshal.AsBytes(timestampsNs)); // little-endian, like every machine .NET runs this on
         return new TimestampColumn(hash == 0 ? 1 : hash, timestampsNs[0], timestampsNs[^1], timestampsNs.Length);
     }
 }

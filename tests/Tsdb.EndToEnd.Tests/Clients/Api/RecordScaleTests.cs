@@ -89,7 +89,7 @@ public sealed class RecordScaleTests
         await File.WriteAllTextAsync(Path.Combine(directory["program"], "reader.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <InvariantGlobalization>true</InvariantGlobalization>
                 <ServerGarbageCollection>false</ServerGarbageCollection>

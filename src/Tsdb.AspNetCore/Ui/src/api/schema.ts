@@ -1,5 +1,4 @@
 import { identifier, measurementsOf, regexOf } from "../influxql/text";
-import { groupBy } from "../series/groupBy";
 import { defaultDatabase, listDatabases, readTables } from "./influx";
 
 const maxSearchedDatabases = 50;
@@ -23,7 +22,7 @@ export async function listMeasurements(database: string, search: string, limit: 
 /** A field with several types has the first, as in InfluxQL: it is numeric if it has numbers beside an "unavailable". */
 export async function listFields(database: string, measurements: string[], signal?: AbortSignal) {
   const rows = await rowsOf(`SHOW FIELD KEYS${from(measurements)}`, database, signal);
-  return [...groupBy(rows, ([name]) => name).values()].map(([[name, type]]) => ({ name, type }));
+  return [...Map.groupBy(rows, ([name]) => name).values()].map(([[name, type]]) => ({ name, type }));
 }
 
 export const listTagKeys = async (database: string, measurements: string[], signal?: AbortSignal) => [

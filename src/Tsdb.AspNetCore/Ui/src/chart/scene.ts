@@ -1,7 +1,6 @@
 import type { Labels } from "../promql/labels";
 import type { Exemplar } from "../series/exemplars";
 import { type Grid, stepCount } from "../series/grid";
-import { groupBy } from "../series/groupBy";
 import type { Heatmap } from "../series/heatmap";
 import type { Line } from "../series/lines";
 import { gray } from "../series/styles";
@@ -121,7 +120,7 @@ export function withExemplars(scene: Scene, exemplars: Exemplar[]): Scene {
 
 function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOptions) {
   const plotted = lines.map((styled) => ({ ...styled, tops: styled.isNegative ? styled.line.values.map((value) => -value) : styled.line.values }));
-  const traces = [...groupBy(plotted, (styled) => JSON.stringify(stackOf(styled, options))).values()].flatMap((members): Plotted[] =>
+  const traces = [...Map.groupBy(plotted, (styled) => JSON.stringify(stackOf(styled, options))).values()].flatMap((members): Plotted[] =>
     stackOf(members[0], options) === false ? members : stacked(members, stepCount(grid), options.normalize),
   );
   let minValue = Infinity;

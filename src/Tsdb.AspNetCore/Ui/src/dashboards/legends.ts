@@ -1,6 +1,5 @@
 import type { Panel } from "../api/dashboards";
 import { type Labels, labelTitle, nameLabel, splitLabels } from "../promql/labels";
-import { groupBy } from "../series/groupBy";
 import type { Line } from "../series/lines";
 import { type Bindings, interpolateText } from "./variables";
 
@@ -27,7 +26,7 @@ export function namesOf(lines: Line[], { queries = [], title }: Panel, bindings:
 /** Where lines have the same name, appends the labels in which they differ. */
 export function distinctNames(lines: Line[], nameOf: (index: number) => string): string[] {
   const names = lines.map((_, i) => nameOf(i));
-  for (const namesakes of groupBy([...lines.keys()], nameOf).values()) {
+  for (const namesakes of Map.groupBy([...lines.keys()], nameOf).values()) {
     const { differing } = splitLabels(namesakes.map((i) => lines[i].labels));
     for (const i of namesakes) names[i] = `${names[i]} ${described(lines[i].labels, differing)}`.trim();
   }

@@ -17,7 +17,6 @@ import { expandMacros, usesRateInterval } from "../promql/macros";
 import { plainSelectorOf, selectorsOf } from "../promql/selectors";
 import { hasOnlyDates } from "../series/dates";
 import { type Grid, gridFor, lastTimeOf, stepFor } from "../series/grid";
-import { groupBy } from "../series/groupBy";
 import { distributionsOf } from "../series/heatmap";
 import { maxLines } from "../series/lines";
 import type { QueryResponse, Series, TargetResponse } from "../series/response";
@@ -216,7 +215,7 @@ async function querySum(query: string, remainder: string, { start, end, step }: 
     ...(remainder === query ? [] : [queryInstant(remainder, last - count * step, { limit: maxLines }, signal)]),
     ...(count ? [queryRange(query, { start: last - (count - 1) * step, end: last, step }, { limit: maxLines }, signal)] : []),
   ]);
-  const pieces = groupBy(
+  const pieces = Map.groupBy(
     parts.flatMap(({ series }) => series),
     ({ labels }) => labelsText(labels),
   );

@@ -1,5 +1,4 @@
 import { countValues, type Labels, nameLabel, without } from "../promql/labels";
-import { groupBy } from "../series/groupBy";
 import type { Line } from "../series/lines";
 
 /** A row of a table. It has at most one line of each value column. */
@@ -17,7 +16,7 @@ export const labelKeyOf = (name: string) => `label ${name}`;
 
 /** Returns the key of the column `#1`, `#2` and so on. They are counted by query, its new labels before its values, as in Grafana's old tables. */
 export function numberedColumn(lines: Line[], name = ""): string | undefined {
-  const keys = [...groupBy(lines, ({ position }) => String(position)).values()].flatMap((own) => [
+  const keys = [...Map.groupBy(lines, ({ position }) => String(position)).values()].flatMap((own) => [
     ...[...countValues(own.map(({ labels, column }) => (column === undefined ? labels : without(labels, nameLabel)))).keys()].map(labelKeyOf),
     ...own.map(columnKeyOf),
   ]);
@@ -26,7 +25,7 @@ export function numberedColumn(lines: Line[], name = ""): string | undefined {
 
 /** Joins the lines of several queries on the labels that they share, or only on those in `keys`. Every line is in at least one row. */
 export function rowsOf(lines: Line[], keys?: string[]): Row[] {
-  const queries = [...groupBy(lines, columnKeyOf).values()];
+  const queries = [...Map.groupBy(lines, columnKeyOf).values()];
 
   // Queries of different metrics are joined, unless the name distinguishes the series of one query.
   const namesMatter = queries.some((own) => own.some(({ labels }) => labels.get(nameLabel) !== own[0].labels.get(nameLabel)));

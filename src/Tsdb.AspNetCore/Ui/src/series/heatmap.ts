@@ -4,7 +4,6 @@ import { unitOfName } from "../promql/units";
 import { parseValue, plain, roundStep, type Unit } from "../text/numbers";
 import { compare, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
-import { groupBy } from "./groupBy";
 import { onGrid } from "./lines";
 import type { Series, TargetResponse } from "./response";
 import { summarize } from "./thinning";
@@ -47,7 +46,7 @@ export const hasObservations = ({ series }: Distribution) =>
 export function distributionsOf(responses: TargetResponse[]): Distribution[] {
   if (!responses.every((response) => response.series.every((series) => isNative(series) || !Number.isNaN(upperBound(series))))) return [];
   return responses.flatMap(({ query, position, series: all }) =>
-    [...groupBy(all, (series) => labelsText(without(series.labels, "le")))]
+    [...Map.groupBy(all, (series) => labelsText(without(series.labels, "le")))]
       .filter(([, series]) => series.length > 1 || isNative(series[0]))
       .map(([key, series]) => ({ id: hash(position + key), query, position, labels: without(series[0].labels, "le"), series })),
   );

@@ -3,7 +3,6 @@ import { unitOfQuery, unitOfValues } from "../promql/units";
 import { parseValue, plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
-import { groupBy } from "./groupBy";
 import type { Latest, SampleFinder, Series, TargetResponse } from "./response";
 import { type Summary, summarize } from "./thinning";
 
@@ -55,7 +54,7 @@ export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
       return { id, position, labels, alias, column: source?.column, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
     });
   });
-  for (const onAxis of groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {
+  for (const onAxis of Map.groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {
     const largest = Math.max(...onAxis.map(({ mean }) => Math.abs(mean) || 0));
     for (const line of onAxis) line.prominence = Math.abs(line.mean) / largest || 0;
   }

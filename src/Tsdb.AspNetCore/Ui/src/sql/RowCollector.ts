@@ -1,7 +1,6 @@
 import { latestOf } from "../influxql/ages";
 import { isNumber, parseExactly } from "../influxql/tables";
 import { nameLabel } from "../promql/labels";
-import { groupBy } from "../series/groupBy";
 import { maxLines } from "../series/lines";
 import type { Cell, Series, Table } from "../series/response";
 
@@ -86,7 +85,7 @@ export class RowCollector {
     const values = [numbers, texts.filter((i) => columns[i].role !== "tag")].find((list) => list.length) ?? [texts.at(-1) ?? columns.length - 1];
     const keys = texts.filter((i) => !values.includes(i));
     const timed = this.rows.map((cells) => ({ cells, at: time === undefined ? end : Date.parse(String(cells[time])) })).filter(({ at }) => !Number.isNaN(at));
-    const groups = groupBy(
+    const groups = Map.groupBy(
       timed.filter(({ cells }) => values.some((i) => cells[i] !== null)),
       ({ cells }) => JSON.stringify(keys.map((i) => cells[i])),
     );

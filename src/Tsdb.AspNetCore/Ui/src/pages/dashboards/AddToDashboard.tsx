@@ -2,7 +2,6 @@ import { useState } from "preact/hooks";
 import { createDashboard, type Dashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
 import { defaultDatabase, listDatabases } from "../../api/influx";
 import { panelStatements, statementsOf } from "../../dashboards/statementsOf";
-import { groupBy } from "../../series/groupBy";
 import { allValues, usedBy } from "../../sql/selections";
 import { navigate, utc, view } from "../../state/url";
 import { minute } from "../../text/duration";
@@ -36,7 +35,7 @@ function withVariables(dashboard: Dashboard, panel: Panel): Dashboard {
   const { variables = [] } = dashboard;
   const missing = usedBy(panelStatements(panel), view.value.variables).filter(([name]) => !variables.some((variable) => variable.name === name));
   if (!panel.language || !missing.length) return dashboard;
-  const added = [...groupBy(missing, ([name]) => name)].map(([name, pairs]) => {
+  const added = [...Map.groupBy(missing, ([name]) => name)].map(([name, pairs]) => {
     const values = pairs.map(([, value]) => value);
     if (values[0] === allValues) return { name, multiple: true, all: values[1] };
     return values.length > 1 ? { name, values, multiple: true } : { name, default: values };

@@ -1,7 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { readRules } from "../../api/monitoring";
 import { listNamespaces } from "../../api/ruler";
-import { groupBy } from "../../series/groupBy";
 import { formatDuration, second } from "../../text/duration";
 import { Card } from "../../widgets/Card";
 import { useRequest } from "../../widgets/hooks";
@@ -28,7 +27,7 @@ export function RulesPage() {
   return (
     <ListPage name="rules" notice={notice} warnings={response.warnings} isConfigured={rules.length > 0} hint={<RulesHint />} tabs={tabs}>
       {(state, search) => {
-        const found = [...groupBy(filterEntries(rules, state, search), ({ group }) => groupKey(group))];
+        const found = [...Map.groupBy(filterEntries(rules, state, search), ({ group }) => groupKey(group))];
         return (
           found.length > 0 && (
             <Paged name="groups" items={found} size={groupsPerPage}>

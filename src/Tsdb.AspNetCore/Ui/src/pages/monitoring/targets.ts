@@ -1,6 +1,5 @@
 import type { ActiveTarget, DroppedTarget, LabelMap, RelabelStep, TargetList } from "../../api/monitoring";
 import { type Labels, toLabels } from "../../promql/labels";
-import { groupBy } from "../../series/groupBy";
 import { compareNaturally } from "../../text/strings";
 import { type Entry, filterEntries, labelMapText } from "./listing";
 
@@ -25,8 +24,8 @@ export interface Job {
 
 /** Includes the jobs without targets. */
 export function groupByJob({ activeTargets, droppedTargets, droppedTargetCounts, discoveryErrors = {} }: TargetList): Job[] {
-  const activeByJob = groupBy(activeTargets, (target) => target.scrapePool);
-  const droppedByJob = groupBy(droppedTargets, (target) => target.scrapePool);
+  const activeByJob = Map.groupBy(activeTargets, (target) => target.scrapePool);
+  const droppedByJob = Map.groupBy(droppedTargets, (target) => target.scrapePool);
   const droppedCounts = new Map(Object.entries(droppedTargetCounts));
   const errors = new Map(Object.entries(discoveryErrors));
   return [...new Set([...activeByJob.keys(), ...droppedCounts.keys()])].sort(compareNaturally).map((name) => {
@@ -44,7 +43,7 @@ export function groupByJob({ activeTargets, droppedTargets, droppedTargetCounts,
       }),
 
       // Discovery may report the same labels more than once.
-      dropped: [...groupBy(dropped, (target) => labelMapText(target.discoveredLabels))].flatMap(([labels, copies]) =>
+      dropped: [...Map.groupBy(dropped, (target) => labelMapText(target.discoveredLabels))].flatMap(([labels, copies]) =>
         copies.map((target, i) => ({ key: `${i}${labels}`, target, state: "dropped", text: `${name} ${labels}` })),
       ),
     };

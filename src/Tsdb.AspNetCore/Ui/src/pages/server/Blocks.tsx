@@ -1,7 +1,6 @@
 import { useState } from "preact/hooks";
 import { call } from "../../api/client";
 import { isAdmin } from "../../api/status";
-import { groupBy } from "../../series/groupBy";
 import { utc } from "../../state/url";
 import { humanizeDuration, second } from "../../text/duration";
 import { formatBytes, formatCount, pluralize } from "../../text/numbers";
@@ -104,7 +103,7 @@ export function Blocks({ disk: { blocks, blockCount, blocksBeingWritten }, onCom
 function Timeline({ blocks }: { blocks: Block[] }) {
   const [start, end] = [Math.min(...blocks.map((block) => block.minTime)), Math.max(...blocks.map((block) => block.maxTime))];
   const percent = (length: number) => `${(100 * length) / (end - start || 1)}%`;
-  const rows = groupBy(
+  const rows = Map.groupBy(
     blocks.toSorted((a, b) => a.rollupMs - b.rollupMs || a.level - b.level),
     kindOf,
   );

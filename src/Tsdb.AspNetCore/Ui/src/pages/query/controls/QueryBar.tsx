@@ -1,5 +1,4 @@
 import { isInfluxQL } from "../../../influxql/statements";
-import { groupBy } from "../../../series/groupBy";
 import { queryLetter } from "../../../series/response";
 import { usedBy } from "../../../sql/selections";
 import { isWide, sidebarCollapsed, toggled } from "../../../state/preferences";
@@ -75,7 +74,7 @@ export function QueryBar() {
 
 /** The values that SQL has brought along from a dashboard. */
 function Variables() {
-  const used = groupBy(usedBy(drafts.value, view.value.variables), ([name]) => name);
+  const used = Map.groupBy(usedBy(drafts.value, view.value.variables), ([name]) => name);
   const text = [...used].map(([name, pairs]) => `$${name} = ${pairs.map(([, value]) => value).join(", ")}`).join(" · ");
   return text ? (
     <p class="muted query-variables" title={text}>

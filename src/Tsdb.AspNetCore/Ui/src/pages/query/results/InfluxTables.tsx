@@ -1,7 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { hasTime, isNumber } from "../../../influxql/tables";
 import { nameLabel, splitLabels } from "../../../promql/labels";
-import { groupBy } from "../../../series/groupBy";
 import type { Cell, Table } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
 import { utc } from "../../../state/url";
@@ -55,7 +54,7 @@ function layoutOf(tables: Table[]) {
 /** The rows of an InfluxQL or SQL response. The series of a statement share a table if they have the same columns. */
 export function InfluxTables({ tables, isPart }: { tables: Table[]; isPart: boolean }) {
   const layouts = useMemo(
-    () => [...groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),
+    () => [...Map.groupBy(tables, ({ statement, columns }) => JSON.stringify([statement, columns])).values()].map(layoutOf),
     [tables, isPhone.value, utc.value],
   );
   return (
