@@ -27,7 +27,7 @@ internal static class MetricsRouting
             return chosen.Server;
         }
 
-        return resource is not ProjectResource ? null
+        return resource is not IDotnetProgramResource ? null
             : model.Resources.OfType<TsdbResource>().ToArray() is [var only] ? only
             : throw new DistributedApplicationException(
                 $"There are several TsdbServer resources: call WithTsdbMetrics or WithoutTsdbMetrics on the project '{resource.Name}'.");

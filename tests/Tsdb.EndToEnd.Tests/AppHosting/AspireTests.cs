@@ -64,7 +64,7 @@ public sealed partial class AspireTests
     {
         IDistributedApplicationBuilder builder = CreateBuilder();
         TsdbResource server = builder.AddTsdb("metrics").Resource;
-        IResource shop = builder.AddProject("shop", Shop).WithEnvironment(Otlp, "http://dashboard").Resource;
+        IResource shop = builder.AddDotnetProject("shop", Shop).WithEnvironment(Otlp, "http://dashboard").Resource;
         MetricsRouting.Apply(new DistributedApplicationModel(builder.Resources), server);
         Assert.That((await MetricsVariablesAsync(shop, Otlp))[Otlp], Is.EqualTo("http://dashboard"));
     }
@@ -75,8 +75,8 @@ public sealed partial class AspireTests
         IDistributedApplicationBuilder builder = CreateBuilder();
         builder.AddTsdb("first");
         IResourceBuilder<TsdbResource> second = builder.AddTsdb("second");
-        IResource chosen = builder.AddProject("chosen", Shop).WithTsdbMetrics(second).Resource;
-        IResource excluded = builder.AddProject("excluded", Shop).WithoutTsdbMetrics().Resource;
+        IResource chosen = builder.AddDotnetProject("chosen", Shop).WithTsdbMetrics(second).Resource;
+        IResource excluded = builder.AddDotnetProject("excluded", Shop).WithoutTsdbMetrics().Resource;
         IResource container = builder.AddContainer("cache", "redis").Resource;
         var model = new DistributedApplicationModel(builder.Resources);
         Array.ForEach([.. model.Resources.OfType<TsdbResource>()], server => MetricsRouting.Apply(model, server));
@@ -85,7 +85,7 @@ public sealed partial class AspireTests
         Assert.That(address.ValueExpression, Is.EqualTo("{second.bindings.http.url}/v1/metrics"));
         Assert.That(await MetricsVariablesAsync(excluded), Is.Empty);
         Assert.That(await MetricsVariablesAsync(container), Is.Empty);
-        builder.AddProject("undecided", Shop);
+        builder.AddDotnetProject("undecided", Shop);
         Assert.That(() => MetricsRouting.Apply(model, second.Resource), Throws.TypeOf<DistributedApplicationException>().With.Message.Contains("'undecided'"));
     }
 
@@ -101,7 +101,7 @@ public sealed partial class AspireTests
         using var directory = new TemporaryDirectory();
         IDistributedApplicationBuilder publisher = CreateBuilder("--operation", "publish", "--publisher", "manifest", "--output-path", directory["app.json"]);
         IResourceBuilder<TsdbResource> metrics = publisher.AddTsdb("metrics");
-        publisher.AddProject("shop", Shop).WithReference(hasToken ? metrics.WithToken(publisher.AddParameter("token", secret: true)) : metrics);
+        publisher.AddDotnetProject("shop", Shop).WithReference(hasToken ? metrics.WithToken(publisher.AddParameter("token", secret: true)) : metrics);
         await using (DistributedApplication application = publisher.Build())
         {
             await application.RunAsync();

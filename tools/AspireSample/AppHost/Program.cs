@@ -1,6 +1,6 @@
 IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
 
 IResourceBuilder<TsdbResource> metrics = builder.AddTsdb("metrics");
-builder.AddProject<Projects.Shop>("shop").WithHttpEndpoint().WithReference(metrics).WaitFor(metrics);
+builder.AddDotnetProject("shop", "../Shop/Shop.csproj").WithHttpEndpoint().WithReference(metrics).WaitFor(metrics);
 
 builder.Build().Run();
