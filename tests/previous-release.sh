@@ -9,7 +9,9 @@ old=$HOME/.cache/tsdb-release-$previous_release # outside the checkout, whose bu
 if [ ! -e "$old/built" ]; then
     mkdir -p "$old"
     git archive "$previous_release" | tar -x -C "$old"
-    dotnet build "$old/src/Tsdb.Server" --configuration Release --verbosity quiet -p:WebPage=plain -p:NuGetAudit=false >&2
+    rm "$old/global.json" # it names the SDK of its time, which need not be installed; nor need its runtime
+    dotnet build "$old/src/Tsdb.Server" --configuration Release --verbosity quiet -p:WebPage=plain -p:NuGetAudit=false -p:RollForward=Major \
+        -p:RestoreLockedMode=false -p:TreatWarningsAsErrors=false >&2
     touch "$old/built"
 fi
 echo "$old/src/Tsdb.Server/bin/Release/net10.0"

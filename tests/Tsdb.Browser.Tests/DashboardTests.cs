@@ -172,7 +172,7 @@ public sealed class DashboardTests : WebPageTest
                'transformations': [{'id': 'merge'}, {'id': 'organize', 'options': {'excludeByName': {'Value #A': true}, 'renameByName': {'Value #C': 'RAM'}} }],
                'fieldConfig': {'overrides': [{'matcher': {'id': 'byName', 'options': 'RAM'}, 'properties': [{'id': 'unit', 'value': 'kbytes'}]}]}}]}
             """;
-        await PutAsync("options", JsonDocument.Parse(grafana.Replace('\'', '"')).RootElement);
+        await PutAsync("options", JsonElement.Parse(grafana.Replace('\'', '"')));
         await OpenAsync("?page=dashboards&tab=options");
 
         ILocator gauge = Page.Locator(".panels .gauges text");

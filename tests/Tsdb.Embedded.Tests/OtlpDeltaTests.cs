@@ -88,7 +88,7 @@ public sealed class OtlpDeltaTests
         List<string> expected = [];
         foreach (string line in await File.ReadAllLinesAsync(Path.Combine(directory, "otlp", "delta.jsonl")))
         {
-            JsonElement written = JsonDocument.Parse(line).RootElement;
+            JsonElement written = JsonElement.Parse(line);
             IEnumerable<JsonElement> before = written.TryGetProperty("before", out JsonElement requests) ? requests.EnumerateArray() : [];
             foreach (JsonElement request in before.Append(written))
             {

@@ -92,7 +92,7 @@ public sealed class CorruptBlockTests
         using HttpResponseMessage response = await server.Client.GetAsync(path);
         string text = await response.Content.ReadAsStringAsync();
         Assert.That(response.IsSuccessStatusCode, Is.True, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     private static void Flip(string path, int offset)

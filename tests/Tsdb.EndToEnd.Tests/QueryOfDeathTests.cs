@@ -106,7 +106,7 @@ public sealed class QueryOfDeathTests
     private static async Task<JsonElement[]> ActiveAsync(ServerProcess server)
     {
         string text = await server.Client.GetStringAsync("/api/v1/status/active_queries");
-        return [.. JsonDocument.Parse(text).RootElement.GetProperty("data").EnumerateArray()];
+        return [.. JsonElement.Parse(text).GetProperty("data").EnumerateArray()];
     }
 
     // On a busy machine the timeout may expire while a large result is being sent. Status 200 was already sent, so the server aborts the connection.

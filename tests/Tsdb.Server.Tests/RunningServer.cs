@@ -181,7 +181,7 @@ internal sealed class RunningServer : ITestServer
 internal sealed record Response(int Status, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
 {
     /// <summary>The body as JSON.</summary>
-    public JsonElement Json => JsonDocument.Parse(Text).RootElement;
+    public JsonElement Json => JsonElement.Parse(Text);
 
     /// <summary>The "data" property of the body.</summary>
     public JsonElement Data => Json.GetProperty("data");

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Query.Results;
@@ -67,6 +66,6 @@ public sealed partial class ResultJsonConverter : JsonConverterFactory
             throw new NotSupportedException($"A {typeof(T).Name} cannot be deserialized; deserialize its JSON into a type of your own.");
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(writer, project(value), (JsonTypeInfo<TJson>)generated.GetTypeInfo(typeof(TJson)));
+            JsonSerializer.Serialize(writer, project(value), generated.GetTypeInfo<TJson>());
     }
 }

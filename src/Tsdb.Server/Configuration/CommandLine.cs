@@ -76,14 +76,14 @@ internal sealed class CommandLine
                 var environment = SettingLayer.OfEnvironment(_variables);
                 foreach (string warning in environment.Warnings)
                 {
-                    await errors.WriteLineAsync(warning);
+                    await errors.WriteLineAsync(warning, CancellationToken.None);
                 }
 
                 return await serve(prometheus.Read(Layers(parsed, file, environment), Program), file);
             }
             catch (SettingException error)
             {
-                await errors.WriteLineAsync(error.Message);
+                await errors.WriteLineAsync(error.Message, CancellationToken.None);
                 return 1;
             }
         });

@@ -90,7 +90,7 @@ public sealed class TableImportTests
                 Does.Contain($$"""{"n":{{rows}},"d":{{rows}}}"""));
 
             Task<string> replacing = PostAsync(server, interrupted = Options(round + 1), file);
-            await Task.WhenAny(replacing, Task.Delay(random.Next(200)));
+            await replacing.EndsWithinAsync(TimeSpan.FromMilliseconds(random.Next(200)));
             await server.KillAsync();
             await ((Task)replacing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
@@ -107,7 +106,7 @@ public sealed class SqlLimitTests
         {
             Assert.That(await _server.WriteOnceAsync($"other v=1 {RowCount + _writeCount++}000000"), Is.EqualTo(204));
         }
-        while (await Task.WhenAny(work, Task.Delay(20)) != work);
+        while (!await work.EndsWithinAsync(TimeSpan.FromMilliseconds(20)));
         Assert.That(_server.Output, Does.Not.Contain(nameof(OutOfMemoryException)));
         return await work;
     }
@@ -115,7 +114,7 @@ public sealed class SqlLimitTests
     private async Task<TimeSpan> CancelAsync(Task<string> query, TimeSpan after)
     {
         JsonNode? id = null;
-        while (id is null && await Task.WhenAny(query, Task.Delay(after)) != query)
+        while (id is null && !await query.EndsWithinAsync(after))
         {
             id = JsonNode.Parse(await _server.Client.GetStringAsync("/api/v1/status/active_queries"))!["data"]!.AsArray()
                 .FirstOrDefault(active => active!.ToString().Contains("WITH t AS", StringComparison.Ordinal))?["id"];

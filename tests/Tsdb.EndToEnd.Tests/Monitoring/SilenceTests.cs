@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.EndToEnd.Tests.Clients;
 using Tsdb.EndToEnd.Tests.Sharding;

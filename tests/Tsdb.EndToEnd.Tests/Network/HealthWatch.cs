@@ -27,7 +27,7 @@ internal static class HealthWatch
                 await client.GetStringAsync("/-/healthy");
                 times.Add(Stopwatch.GetElapsedTime(started));
             }
-            while (await Task.WhenAny(working, Task.Delay(100)) != working);
+            while (!await working.EndsWithinAsync(TimeSpan.FromMilliseconds(100)));
 
             return times.Max();
         }

@@ -170,7 +170,7 @@ public sealed class TierTests
                 string lines = string.Join('\n', Enumerable.Range(0, 1000).Select(i => $"live,id={i} value={rounds}"));
                 Assert.That(await server.WriteOnceAsync(lines), Is.EqualTo(204));
             }
-            while (await Task.WhenAny(query, Task.Delay(100)) != query);
+            while (!await query.EndsWithinAsync(TimeSpan.FromMilliseconds(100)));
 
             Assert.That((await query).Status, Is.EqualTo(503));
             slowest = watch.Elapsed > slowest ? watch.Elapsed : slowest;

@@ -49,7 +49,7 @@ public sealed class ExpositionConformanceTests
             throw new IgnoreException(RepositoryPaths.NoConformanceData);
         }
 
-        return [.. File.ReadLines(Path.Combine(folder, "textformat", name)).Select(line => JsonDocument.Parse(line).RootElement)];
+        return [.. File.ReadLines(Path.Combine(folder, "textformat", name)).Select(line => JsonElement.Parse(line))];
     }
 
     private static ImportRequest RequestFor(JsonElement test) => new()

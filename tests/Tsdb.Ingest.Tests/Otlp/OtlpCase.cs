@@ -63,7 +63,7 @@ public sealed class OtlpCase
         _case.TryGetProperty("before", out JsonElement before) ? before.EnumerateArray().Append(_case) : [_case];
 
     public static IEnumerable<OtlpCase> Read(string folder, string file) =>
-        File.ReadLines(Path.Combine(folder, "otlp", file)).Select(line => new OtlpCase(JsonDocument.Parse(line).RootElement));
+        File.ReadLines(Path.Combine(folder, "otlp", file)).Select(line => new OtlpCase(JsonElement.Parse(line)));
 
     public static string LabelText(IEnumerable<(string Name, string Value)> labels) =>
         string.Join(',', labels.OrderBy(label => label.Name, StringComparer.Ordinal).Select(label => $"{label.Name}={label.Value}"));

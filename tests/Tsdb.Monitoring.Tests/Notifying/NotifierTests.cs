@@ -160,7 +160,7 @@ public sealed class NotifierTests : IDisposable
     // The timeout is long because the fake clock runs fast.
     private static string Entry(params string[] addresses) => $"{{timeout: 1d, static_configs: [{{targets: ['{string.Join("', '", addresses)}']}}]}}";
 
-    private static JsonElement.ArrayEnumerator AlertsOf(MockReceiver.Request request) => JsonDocument.Parse(request.Body).RootElement.EnumerateArray();
+    private static JsonElement.ArrayEnumerator AlertsOf(MockReceiver.Request request) => JsonElement.Parse(request.Body).EnumerateArray();
 
     private static string?[] Summaries(IEnumerable<MockReceiver.Request> requests) =>
         [.. requests.SelectMany(request => AlertsOf(request)).Select(alert => alert.GetProperty("annotations").GetProperty("summary").GetString())];

@@ -46,7 +46,7 @@ public sealed class PrometheusReceiverTests
         await node.Host.UntilAsync(() => node.Host.Metric("prometheus_remote_storage_samples_pending") == 0
             && node.Host.Metric("prometheus_remote_storage_exemplars") >= 2);
 
-        JsonElement exemplars = JsonDocument.Parse(await prometheus.Client.GetStringAsync("/api/v1/query_exemplars?query=hits_total")).RootElement;
+        JsonElement exemplars = JsonElement.Parse(await prometheus.Client.GetStringAsync("/api/v1/query_exemplars?query=hits_total"));
         Assert.That(
             exemplars.GetProperty("data").EnumerateArray().Select(series => series.GetProperty("exemplars")[0].GetProperty("labels").GetRawText()),
             Is.EqualTo(["""{"trace":"t1"}""", """{"trace":"t1"}"""]));

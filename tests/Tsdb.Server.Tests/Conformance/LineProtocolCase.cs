@@ -48,7 +48,7 @@ internal sealed class LineProtocolCase
     /// <summary>Reads all cases from a conformance data file, numbering them from <paramref name="firstNumber"/>.</summary>
     public static IEnumerable<LineProtocolCase> Read(string directory, string file, int firstNumber) => File
         .ReadLines(System.IO.Path.Combine(directory, "lineprotocol", file))
-        .Select((line, i) => new LineProtocolCase(JsonDocument.Parse(line).RootElement, firstNumber + i));
+        .Select((line, i) => new LineProtocolCase(JsonElement.Parse(line), firstNumber + i));
 
     /// <summary>Returns the samples expected after the write. The time is null if the server assigns the timestamp.</summary>
     public IEnumerable<(string Series, double Value, long? TimeMs)> Samples()

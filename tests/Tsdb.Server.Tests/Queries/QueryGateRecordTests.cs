@@ -99,7 +99,7 @@ public sealed class QueryGateRecordTests
             CancellationToken.None);
         await Assert.ThatAsync(() => RunAsync(gate, _ => throw new InvalidOperationException("injected")), Throws.InvalidOperationException);
 
-        JsonElement[] lines = [.. ReadLog().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        JsonElement[] lines = [.. ReadLog().Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
         Assert.That(lines, Has.Length.EqualTo(2));
         Assert.That(lines[0].GetProperty("params").GetRawText(), Is.EqualTo(
             """{"query":"up","start":"1970-01-01T00:00:01.000Z","end":"1970-01-01T00:01:01.500Z","step":15}"""));

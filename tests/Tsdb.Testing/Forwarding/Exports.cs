@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.Testing.Processes;
 using Tsdb.Testing.Samples;

@@ -42,7 +42,7 @@ public sealed class AlertmanagerProcess : IAsyncDisposable
 
     /// <summary>Returns the alerts that are not resolved, as its API lists them.</summary>
     public async Task<JsonElement[]> AlertsAsync() =>
-        [.. JsonDocument.Parse(await Peer.Client.GetStringAsync("/api/v2/alerts")).RootElement.EnumerateArray()];
+        [.. JsonElement.Parse(await Peer.Client.GetStringAsync("/api/v2/alerts")).EnumerateArray()];
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -86,7 +86,7 @@ public sealed class PeerProcess : IAsyncDisposable
             throw new HttpRequestException($"The query failed with {response.StatusCode}: {text}");
         }
 
-        return JsonDocument.Parse(text).RootElement.GetProperty("data").GetProperty("result");
+        return JsonElement.Parse(text).GetProperty("data").GetProperty("result");
     }
 
     /// <summary>Sends SIGTERM and waits for the process to exit, which lets it flush its queues.</summary>

@@ -166,7 +166,7 @@ public sealed partial class ServerProcess : ITestServer
             throw new HttpRequestException($"The query failed with {response.StatusCode}: {text}");
         }
 
-        return JsonDocument.Parse(text).RootElement.GetProperty("data").GetProperty("result");
+        return JsonElement.Parse(text).GetProperty("data").GetProperty("result");
     }
 
     /// <summary>Runs an instant query that yields at most one series; returns its value, or NaN if there is none.</summary>

@@ -97,7 +97,7 @@ internal sealed class MigrationHarness(TemporaryDirectory directory, PeerProcess
         };
         using Process tool = Process.Start(start)!;
         Task<string[]> streams = Task.WhenAll(tool.StandardError.ReadToEndAsync(), tool.StandardOutput.ReadToEndAsync());
-        while (await Task.WhenAny(streams, Task.Delay(50)) != streams)
+        while (!await streams.EndsWithinAsync(TimeSpan.FromMilliseconds(50)))
         {
             try
             {

@@ -65,7 +65,7 @@ public sealed class MoveWaiterTests
 
         async Task AdvanceUntilAsync(Task done, TimeSpan step)
         {
-            while (await Task.WhenAny(done, Task.Delay(5)) != done)
+            while (!await done.EndsWithinAsync(TimeSpan.FromMilliseconds(5)))
             {
                 time.Advance(step);
             }

@@ -123,7 +123,7 @@ internal static class ServerConnection
 
         foreach (JsonElement warning in body.TryGetProperty("warnings", out JsonElement warnings) ? warnings.EnumerateArray().ToArray() : [])
         {
-            await Console.Error.WriteLineAsync(warning.GetString());
+            await Console.Error.WriteLineAsync(warning.GetString(), cancellationToken);
         }
 
         return data;

@@ -25,8 +25,8 @@ internal static class MappingVerb
         set.Arguments.Add(file);
         return new Command("mapping", "Show or edit how imported columns become those of a table.")
         {
-            Verb("show", "Print the mapping as JSON.", (_, present, _, _) =>
-                Console.Out.WriteLineAsync(JsonNode.Parse(present ?? SavedMapping.Empty.ToJson())!.ToJsonString(Readable))),
+            Verb("show", "Print the mapping as JSON.", (_, present, _, stop) =>
+                Console.Out.WriteLineAsync(JsonNode.Parse(present ?? SavedMapping.Empty.ToJson())!.ToJsonString(Readable), stop)),
             set,
             Verb("forget", "Remove the mapping. Stored tags and fields keep their roles.", (table, present, _, stop) => SaveAsync(table, present, null, stop)),
         };

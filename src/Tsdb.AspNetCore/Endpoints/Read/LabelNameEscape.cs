@@ -57,7 +57,7 @@ internal static class LabelNameEscape
 
     private static bool Append(StringBuilder text, Rune rune)
     {
-        text.Append(rune.ToString());
+        text.Append(rune);
         return true;
     }
 }

@@ -154,14 +154,14 @@ internal static class OpenApiSetup
             Properties = parameters.ToDictionary(parameter => parameter.Name, IOpenApiSchema (parameter) => Schema(parameter)),
             Required = parameters.Where(parameter => parameter.IsRequired).Select(parameter => parameter.Name).ToHashSet(),
         };
-        return new OpenApiRequestBody { Content = new Dictionary<string, OpenApiMediaType> { [FormType] = new() { Schema = schema } } };
+        return new OpenApiRequestBody { Content = new Dictionary<string, IOpenApiMediaType> { [FormType] = new OpenApiMediaType { Schema = schema } } };
     }
 
     private static OpenApiRequestBody Body(DocumentedBody body) => new()
     {
         Required = true,
         Description = body.Description,
-        Content = body.Types.ToDictionary(type => type, _ => new OpenApiMediaType
+        Content = body.Types.ToDictionary(type => type, IOpenApiMediaType (_) => new OpenApiMediaType
         {
             Schema = body.Example is null ? new OpenApiSchema { Type = JsonSchemaType.String, Format = "binary" } : Text(),
             Example = body.Example is null ? null : JsonValue.Create(body.Example),

@@ -100,7 +100,7 @@ public sealed class JsonLinesEndpointTests
 
         Response export = await _server.GetAsync("/api/v1/export?match[]=long");
 
-        JsonElement[] lines = [.. Sorted(export.Text).Select(line => JsonDocument.Parse(line).RootElement)];
+        JsonElement[] lines = [.. Sorted(export.Text).Select(line => JsonElement.Parse(line))];
         Assert.That(lines, Has.Length.EqualTo(10));
         Assert.That(lines.SelectMany(line => line.GetProperty("timestamps").EnumerateArray()).Select(time => time.GetInt64()).Order(),
             Is.EqualTo(Enumerable.Range(0, count).Select(i => 1_700_000_000_000 + (i * 1000L))));

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Tsdb.Server.Hosting;
 using Tsdb.Storage.Files;
