@@ -1,5 +1,6 @@
 using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Text;
 using Tsdb.Query.Analysis;
 using Tsdb.Query.Syntax.Printing;
 using Tsdb.Query.Syntax.Tree;
@@ -221,7 +222,7 @@ internal static class SyntaxTreeWriter
 
     private static long Milliseconds(Duration? duration) => duration switch
     {
-        DurationLiteral literal => (long)(decimal.Round((decimal)literal.Seconds * 1_000_000_000) / 1_000_000),
+        DurationLiteral literal => (long)(decimal.Round(DoubleText.ToDecimal(literal.Seconds) * 1_000_000_000) / 1_000_000),
         DurationNegation { Operand: DurationLiteral literal } => -Milliseconds(literal),
         _ => 0,
     };

@@ -28,6 +28,10 @@ internal static class DoubleText
             : $"{sign}{digits[..point]}.{digits[point..]}";
     }
 
+    /// <summary>Returns the first 15 digits. A cast keeps the binary error: it makes 0.3 into 0.2999…, which truncation then shows.</summary>
+    public static decimal ToDecimal(double value) =>
+        decimal.Parse(value.ToString("G15", CultureInfo.InvariantCulture), NumberStyles.Float, CultureInfo.InvariantCulture);
+
     /// <summary>With an exponent below 1e-6 and from 1e21 on, as JavaScript writes numbers.</summary>
     public static string Compact(double value) => Math.Abs(value) is 0 or (>= 1e-6 and < 1e21) || !double.IsFinite(value)
         ? Plain(value)

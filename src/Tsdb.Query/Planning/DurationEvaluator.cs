@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tsdb.Model.Text;
 using Tsdb.Query.Errors;
 using Tsdb.Query.Evaluation;
 using Tsdb.Query.Syntax.Tree;
@@ -30,7 +31,7 @@ internal sealed class DurationEvaluator
     {
         double seconds = Seconds(duration);
         return Math.Abs(seconds) < MaxSeconds
-            ? (long)(decimal.Round((decimal)seconds * 1_000_000_000) / 1_000_000)
+            ? (long)(decimal.Round(DoubleText.ToDecimal(seconds) * 1_000_000_000) / 1_000_000)
             : throw new QueryExecutionException($"{_context.PositionOf(duration.Span)}: duration out of range");
     }
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Text;
 using Tsdb.Query.Evaluation.Memory;
 using Tsdb.Sql.Rows;
 using Tsdb.Sql.Types;
@@ -135,6 +136,6 @@ internal sealed class PercentileAccumulator(double fraction, FieldType type, Bat
             _ => FieldValue.From((long)Interpolate(lowKey, highKey)),
         };
 
-        decimal Interpolate(decimal from, decimal to) => from + ((to - from) * (decimal)share);
+        decimal Interpolate(decimal from, decimal to) => from + ((to - from) * DoubleText.ToDecimal(share));
     }
 }

@@ -17,6 +17,7 @@ public sealed class OperatorTests
     [TestCase("sum(x)", "9223372036854775807, 5, -6", "9223372036854775806i")]
     [TestCase("median(x)", "9223372036854775807, 9223372036854775805", "9223372036854775806i")]
     [TestCase("median(x), percentile_cont(x, 0.5), approx_percentile_cont(x, 1)", "-1, -4", "-2i -2.5 -1i")]
+    [TestCase("approx_percentile_cont(x, 0.3)", "0, 10", "3i")]
     [TestCase("count(DISTINCT x), min(x), max(x), median(x)", $"0.0, -0.0, {NaN}, -{NaN}, -2.0", "3i -2 NaN 0")]
     [TestCase("var(x)", "1000000000000001, 1000000000000002, 1000000000000003", "1")]
     [TestCase("stddev(x), corr(x, i), regr_slope(i, x)", "0.1, 0.1, 0.1", "0 null null")]

@@ -31,7 +31,7 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, IAccessPolicy
         query.Description.Client,
         query.Description.Path,
         new UnixTime(query.Admitted),
-        (decimal)(time.GetUtcNow() - query.Admitted).TotalSeconds, // a small double would be written with an exponent
+        (decimal)(time.GetUtcNow() - query.Admitted).Ticks / TimeSpan.TicksPerSecond, // a small double would be written with an exponent
         query.Progress.SeriesRead,
         query.Progress.SamplesRead,
         query.HeldBytes);

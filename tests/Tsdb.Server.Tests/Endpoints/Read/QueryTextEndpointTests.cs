@@ -82,6 +82,16 @@ public sealed class QueryTextEndpointTests
         Assert.That(JsonNode.DeepEquals(data, JsonNode.Parse(tree)), Is.True, data.ToJsonString());
     }
 
+    [Test]
+    public async Task Query_LongDuration_KeepsItsLastMillisecond()
+    {
+        await _server.WriteAsync("/write?precision=ms", "old v=1 1001");
+        (string, string)[] request = [("query", "old_v[200d1ms]"), ("time", "17280001.001")];
+
+        Assert.That((await _server.PostFormAsync("/api/v1/parse_query", request)).Data.GetProperty("range").GetInt64(), Is.EqualTo(17_280_000_001));
+        Assert.That((await _server.PostFormAsync("/api/v1/query", request)).Data.GetProperty("result").GetArrayLength(), Is.EqualTo(1));
+    }
+
     [TestCase("foo/bar", "foo / bar")]
     [TestCase("sum(rate(a{z=\"1\",b=~'x'}[5m]))by(job)", "sum by (job) (rate(a{b=~\"x\",z=\"1\"}[5m]))")]
     [TestCase("quantile without(a) (0.9, {\"http.metric\", a=\"b\"})", "quantile without (a) (0.9, {__name__=\"http.metric\",a=\"b\"})")]
