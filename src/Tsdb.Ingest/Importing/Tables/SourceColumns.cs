@@ -23,26 +23,25 @@ internal sealed class SourceColumns
             return;
         }
 
-        // Equal readings make a correction likely only if they vary, or if a person has edited a file.
-        bool isPost = columns.IsJson && columns.RowCount == 1;
-        bool areAllConstant = fields.Length > 1 && (isPost || (columns.RowCount > 1 && Array.TrueForAll(fields, sample => sample.IsConstant)));
+        // A file can be imported again, but an overwritten post is lost. So in a post, less evidence suffices.
+        bool isPost = columns.IsJson && columns.RowCount == 1 && fields.Length > 1;
         ColumnSample[] values = Array.FindAll(fields, sample => sample.Shape == TimeShape.None && sample.Values.Any());
         ColumnSample[] numbers = Array.FindAll(values, sample => !IsText(sample, columns[sample.Key].Role));
         foreach (ColumnSample sample in values)
         {
-            bool isText = !numbers.Contains(sample);
-            Kind kind = (isText, IsWhole(sample)) switch
+            (bool isText, bool isFirst) = (!numbers.Contains(sample), sample == fields[0]);
+            Kind kind = isText switch
             {
-                (true, _) => IsRemark(sample) || (ColumnNames.IsReading(sample.Key) && !(isPost && areAllConstant)) ? Kind.Remark : Kind.Name,
-                _ when fields.Length == 1 || ColumnNames.IsReading(sample.Key) => Kind.Reading,
-                (_, true) when areAllConstant && sample == fields[0] => Kind.Name,
-                _ when columns.RowCount > 1 => sample.Values.All(CellValues.IsNumber) ? Kind.Number : Kind.Reading,
+                true => IsRemark(sample) || (ColumnNames.IsReading(sample.Key) && !isPost) ? Kind.Remark : Kind.Name,
+                _ when fields.Length == 1 || ColumnNames.IsReading(sample.Key) || !sample.Values.All(CellValues.IsNumber) => Kind.Reading,
+                _ when columns.RowCount > 1 => isFirst && sample.IsConstant && IsWhole(sample) ? Kind.Name : Kind.Number,
 
-                // Each number of a single row is constant, but one is its reading: a fraction, or else the last field.
-                (_, true) => sample != fields[^1] || !Array.TrueForAll(numbers, IsWhole) ? Kind.Number : Kind.Reading,
-                _ => Kind.Reading,
+                // Each number of a single row is constant, so its form and place must decide.
+                _ when !IsWhole(sample) => isFirst && numbers.Length > 1 ? Kind.Number : Kind.Reading,
+                _ when isPost => numbers.Length > 1 || sample != fields[^1] ? Kind.Name : Kind.Reading,
+                _ => sample != fields[^1] || !Array.TrueForAll(numbers, IsWhole) ? Kind.Number : Kind.Reading,
             };
-            bool mayTell = fields.Length > 1 && (isText || (IsWhole(sample) && (sample == fields[0] || sample.Repeats)))
+            bool mayTell = fields.Length > 1 && (isText || (IsWhole(sample) && (isFirst || sample.Repeats)))
                 && kind != Kind.Reading && !_candidates.Exists(other => other.TellsRowsApart);
             Add(new Candidate(columns[sample.Key].StoredName, sample.IsConstant, kind, mayTell && columns.TellsRowsApart(sample)));
         }

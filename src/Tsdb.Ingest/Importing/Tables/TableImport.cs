@@ -266,7 +266,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
 
     private static string DescribeMoved(long rows, string[] fields) =>
         $"{Counted.Of(rows, "row is", "rows are")} stored beside rows with another {string.Join(" or ", fields)}, at the next free nanosecond. " +
-        "If this was a correction, repeat it with replace=true.";
+        "To delete those rows, use replace=true.";
 
     // The posts of a device are not remembered, since each would change the catalog. A wrong zone would put their rows at least half an hour off.
     private static bool IsPost(CheckedTable rows)

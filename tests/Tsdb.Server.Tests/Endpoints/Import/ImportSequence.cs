@@ -10,7 +10,7 @@ internal sealed class ImportSequence(Random random)
 
     private readonly string[] _sources = random.Next(3) == 0 ? ["1", "2", "3"] : ["north", "south", "east"];
     private readonly int _stepSeconds = random.GetItems([10, 3600], 1)[0];
-    private readonly Dictionary<(long Second, string Source), int> _readings = [];
+    private readonly Dictionary<(long Second, string Source), string> _readings = [];
     private readonly List<string> _requests = [];
     private int _lastReading;
 
@@ -27,7 +27,7 @@ internal sealed class ImportSequence(Random random)
     /// <summary>Returns the line protocol of a first row, after its measurement.</summary>
     public string FirstLine(bool isTag)
     {
-        int reading = _readings[(FirstSecond, _sources[0])] = ++_lastReading;
+        string reading = _readings[(FirstSecond, _sources[0])] = NextReading();
         string source = isTag && !IsNumbered ? $",{Column}={_sources[0]} " : $" {Column}={Literal(_sources[0])},";
         _requests.Add($"{source}v={reading} {FirstSecond}");
         return _requests[^1];
@@ -40,12 +40,12 @@ internal sealed class ImportSequence(Random random)
         int first = random.Next(Times);
         random.Shuffle(_sources.AsSpan(1));
         string[] sources = [.. _sources.Skip(random.Next(_sources.Length)).Take(form == 0 ? 1 : random.Next(1, 4))];
-        (long Second, string Source, int Reading)[] rows =
+        (long Second, string Source, string Reading)[] rows =
         [
             .. from time in Enumerable.Range(first, form == 0 ? 1 : random.Next(1, Times + 1))
                from source in sources
                let second = FirstSecond + (time * _stepSeconds)
-               select (second, source, _readings[(second, source)] = ++_lastReading),
+               select (second, source, _readings[(second, source)] = NextReading()),
         ];
         string objects = string.Join(',', rows.Select(row => $"{{'{TimeColumn}':{row.Second},'{Column}':{Literal(row.Source)},'v':{row.Reading}}}"));
         _requests.Add(form switch
@@ -60,6 +60,9 @@ internal sealed class ImportSequence(Random random)
     public override string ToString() => string.Join('\n', _requests);
 
     private static string Iso(long second) => DateTimeOffset.FromUnixTimeSeconds(second).ToString("O", CultureInfo.InvariantCulture);
+
+    // Of two whole numbers in a post, either could be the source.
+    private string NextReading() => $"{++_lastReading}{(IsNumbered ? ".5" : "")}";
 
     private string Literal(string source) => IsNumbered ? source : $"\"{source}\"";
 }

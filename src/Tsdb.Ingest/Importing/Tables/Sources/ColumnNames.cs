@@ -99,9 +99,9 @@ internal static partial class ColumnNames
     [GeneratedRegex(@"(^|_)(tz|time_?zone|zeitzone|(utc|gmt)_?offset)(_|\z)")]
     private static partial Regex Zone();
 
-    // A hyphen or slash between two words only separates them.
+    // A hyphen or slash between two words only separates them. A header may be a comment.
     [GeneratedRegex(
-        @"(?<!\p{L})M(?=(Wh?|VA?|Ah?|Hz|Pa|J|Ω)(?!\p{L}))|(?<![\p{L}\p{N}])[-/]|[-/](?![\p{L}\p{N}])|[^-/\p{L}\p{M}\p{N}\s_()\[\]{}.,:;°%]")]
+        @"(?<!\p{L})M(?=(Wh?|VA?|Ah?|Hz|Pa|J|Ω)(?!\p{L}))|(?<![\p{L}\p{N}])[-/]|[-/](?![\p{L}\p{N}])|(?!^# )[^-/\p{L}\p{M}\p{N}\s_()\[\]{}.,:;°%]")]
     private static partial Regex Mark();
 
     [GeneratedRegex(@"(^|_)(code|id|no|number|key|zip|serial)(_\d+)?_value\z")]
