@@ -8,7 +8,8 @@ using Tsdb.Storage.Threads;
 
 namespace Tsdb.Cluster.Membership;
 
-/// <summary>Dials the Raft ports of the silent members that Raft does not call, so that one that has lost its disk founds no second cluster.</summary>
+/// <summary>Dials the Raft ports of the silent members, so that one that has lost its disk founds no second cluster.</summary>
+/// <remarks>Raft's own calls do not suffice: they end at a foreign certificate, before they present this node's.</remarks>
 /// <param name="member">This member.</param>
 /// <param name="voter">Its voter. The leader dials, or every voter while there is none.</param>
 internal sealed class SilentMemberDialer(MemberContext member, IVoter voter)
@@ -18,9 +19,9 @@ internal sealed class SilentMemberDialer(MemberContext member, IVoter voter)
     /// <summary>Runs until canceled. A transport without sockets has no Raft ports.</summary>
     public Task RunAsync(CancellationToken stop) => member.Node.Listener.Network is not null
         ? Task.CompletedTask
-        : new BackgroundLoop("non_voter_dials", Interval, member.Time).RunAsync(BackgroundLoop.Round(DialAll), member.Log, stop);
+        : new BackgroundLoop("silent_member_dials", Interval, member.Time).RunAsync(BackgroundLoop.Round(DialAll), member.Log, stop);
 
-    /// <summary>Presents a node's certificate at the Raft port of a member address.</summary>
+    /// <summary>Presents a node's certificate at the Raft port of a member address, if a node of another cluster listens there. Sends no data.</summary>
     internal static async Task DialAsync(ClusterNode node, string address, TimeProvider time)
     {
         using var timeout = new CancellationTokenSource(PeerMonitor.Timeout, time);
@@ -30,7 +31,9 @@ internal sealed class SilentMemberDialer(MemberContext member, IVoter voter)
             await socket.ConnectAsync(VoterAddress.Of(address), timeout.Token).ConfigureAwait(false);
             using var stream = new NetworkStream(socket);
             using var tls = new SslStream(stream);
-            await tls.AuthenticateAsClientAsync(RaftSetup.CreateClientTls(node), timeout.Token).ConfigureAwait(false);
+            SslClientAuthenticationOptions options = RaftSetup.CreateClientTls(node);
+            options.RemoteCertificateValidationCallback = (_, peer, _, _) => peer is not null && node.Identity.Authority.IsOfAnotherCluster(peer);
+            await tls.AuthenticateAsClientAsync(options, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception error) when (error is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
@@ -43,11 +46,9 @@ internal sealed class SilentMemberDialer(MemberContext member, IVoter voter)
     {
         if (voter.Leader is null || !voter.LeadershipToken.IsCancellationRequested)
         {
-            // A voter that was stopped before it learned of its own addition is never a candidate, so Raft calls nobody for it.
             ShardMap map = member.Map;
             Member? self = member.SelfIn(map);
-            bool callsVoters = self is null || voter.IsVoter(self.Address);
-            foreach (Member other in map.Members.Where(other => other != self && (other.IsNonVoter || !callsVoters) && member.Peers.StateOf(other.Url) is null))
+            foreach (Member other in map.Members.Where(other => other != self && member.Peers.StateOf(other.Url) is null))
             {
                 _ = DialAsync(member.Node, other.Address, member.Time);
             }

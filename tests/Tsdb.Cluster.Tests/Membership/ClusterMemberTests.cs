@@ -189,6 +189,23 @@ public sealed class ClusterMemberTests
     }
 
     [Test]
+    public async Task Founder_AtTheAddressOfAVoterWhoseClusterReturns_IsFenced()
+    {
+        TestMember first = await StartAsync("a", FreePort(), join: null);
+        await StartAsync("b", FreePort(), first.Node.Listener.Address, first.Node.CreateToken());
+        await PrimaryAsync();
+        (int lostPort, int firstPort) = (await StopAsync("b"), await StopAsync("a"));
+        TestMember founder = await StartAsync("c", lostPort, join: null);
+        await StartAsync("d", FreePort(), founder.Node.Listener.Address, founder.Node.CreateToken());
+        await PrimaryAsync();
+
+        await StartAsync("a", firstPort, join: null);
+
+        await Eventually.HoldsAsync(() => Task.FromResult(founder.Member.Voter is null), TimeSpan.FromSeconds(30), Describe);
+        Assert.That(founder.AcceptsWrites, Is.False);
+    }
+
+    [Test]
     public async Task RunningMember_IsRemoved_LearnsItAndDoesNotStartAlone()
     {
         TestMember first = await StartAsync("a", FreePort(), join: null);
