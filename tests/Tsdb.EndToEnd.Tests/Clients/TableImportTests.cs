@@ -40,7 +40,7 @@ public sealed class TableImportTests
     [Test]
     public async Task Post_MembersMissingReorderedNewAndRetyped_EachValueHasItsColumnAndSeries()
     {
-        string[] members = ["p+", "p-", "P", "p", "door", "mode", "air.t", "air_t", "last_cleaning", "cost $", "cost €"];
+        string[] members = ["p+", "p-", "P", "p", "door", "mode", "air.t", "e (mWh)", "e (MWh)", "last_cleaning", "cost $", "cost €"];
         var random = new Random(TestSize.Seed);
         var sent = new List<(string Table, long Seconds, string Device, string Member, string Value)>();
         using var directory = new TemporaryDirectory();

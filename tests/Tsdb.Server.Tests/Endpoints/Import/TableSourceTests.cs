@@ -128,6 +128,7 @@ public sealed class TableSourceTests
     [TestCase("STN", @"\u0023 STN", true)]
     [TestCase("P (mW)", "P (MW)", false)]
     [TestCase("E (mWh)", "E (MWh)", false)]
+    [TestCase("P", "p", false)]
     [TestCase("A+", "A-", false)]
     [TestCase("A", "A-", false)]
     public async Task Import_AnotherSpelling_ContinuesTheColumnUnlessItMeansAnother(string first, string second, bool continues)

@@ -12,7 +12,7 @@ internal static partial class ColumnNames
         WordBreak().Replace(header.Replace("%", " percent ", StringComparison.Ordinal).Replace('µ', 'u').Replace('²', '2').Replace('³', '3')
             .Replace('₂', '2'), "_").Trim('_').ToLowerInvariant();
 
-    /// <summary>Returns what tells headers with one key apart: signs such as those of <c>A+</c> and <c>A-</c>, and the prefix of MW, unlike mW.</summary>
+    /// <summary>Returns what tells headers with one key apart: signs as in <c>A+</c> and <c>A-</c>, and capitals as in MW and in a lone P.</summary>
     public static string Marks(string header) => string.Concat(Mark().Matches(header).Select(mark => mark.Value));
 
     /// <summary>Returns the index of the column that a user means by its key, its header or its position from 1; null if there is none.</summary>
@@ -101,7 +101,7 @@ internal static partial class ColumnNames
 
     // A hyphen or slash between two words only separates them. A header may be a comment.
     [GeneratedRegex(
-        @"(?<!\p{L})M(?=(Wh?|VA?|Ah?|Hz|Pa|J|Ω)(?!\p{L}))|(?<![\p{L}\p{N}])[-/]|[-/](?![\p{L}\p{N}])|(?!^# )[^-/\p{L}\p{M}\p{N}\s_()\[\]{}.,:;°%]")]
+        @"^\p{Lu}\z|(?<!\p{L})M(?=(Wh?|VA?|Ah?|Hz|Pa|J|Ω)(?!\p{L}))|(?<![\p{L}\p{N}])[-/]|[-/](?![\p{L}\p{N}])|(?!^# )[^-/\p{L}\p{M}\p{N}\s_()\[\]{}.,:;°%]")]
     private static partial Regex Mark();
 
     [GeneratedRegex(@"(^|_)(code|id|no|number|key|zip|serial)(_\d+)?_value\z")]
