@@ -154,7 +154,12 @@ public sealed partial class AspireTests
     }
 
     internal static IDistributedApplicationBuilder CreateBuilder(params string[] arguments) =>
-        DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = arguments, DisableDashboard = true });
+        DistributedApplication.CreateBuilder(new DistributedApplicationOptions
+        {
+            Args = arguments,
+            DisableDashboard = true,
+            ProjectDirectory = Path.Combine(RepositoryPaths.Root, "tools", "AspireSample", "AppHost"),
+        });
 
     private static async Task<Dictionary<string, object>> MetricsVariablesAsync(IResource resource, string prefix = Metrics)
     {

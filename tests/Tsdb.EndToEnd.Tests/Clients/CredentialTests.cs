@@ -178,7 +178,8 @@ public sealed class CredentialTests
             ClientProgram.PathOf("node"), "--no-deprecation", "program.mjs", _secret, _adminToken,
         ];
 
-        Assert.That(await ClientProgram.RunAsync(directory.Path, "env", [.. command, CleartextAddress, Address]), Is.EqualTo((0, "")));
+        // Its gRPC library sends the host as the TLS server name, and Node.js refuses an IP address there.
+        Assert.That(await ClientProgram.RunAsync(directory.Path, "env", [.. command, CleartextAddress, $"https://localhost:{_port}"]), Is.EqualTo((0, "")));
     }
 
     [Test]

@@ -14,16 +14,6 @@ public sealed class ExampleTests
 {
     private Assembly _assembly = null!;
 
-    // Aspire's SDK generates this for an app host.
-    private static string ProjectMetadata => $$"""
-        namespace Projects;
-
-        class Shop : Aspire.Hosting.IProjectMetadata
-        {
-            public string ProjectPath => @"{{Path.Combine(RepositoryPaths.Root, "tools", "AspireSample", "Shop", "Shop.csproj")}}";
-        }
-        """;
-
     private static IEnumerable<TestCaseData> Pages =>
         from page in Example.All.GroupBy(example => example.Page)
         from isRemote in (bool[])[false, true]
@@ -35,8 +25,7 @@ public sealed class ExampleTests
     {
         var compilation = CSharpCompilation.Create(
             "Examples",
-            Example.All.Select(example => CSharpSyntaxTree.ParseText(example.ToSource(), path: $"{example.Page}, example {example.Index + 1}"))
-                .Append(CSharpSyntaxTree.ParseText(ProjectMetadata)),
+            Example.All.Select(example => CSharpSyntaxTree.ParseText(example.ToSource(), path: $"{example.Page}, example {example.Index + 1}")),
             ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
                 .Select(path => MetadataReference.CreateFromFile(path)),
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable));

@@ -122,7 +122,7 @@ public sealed class S3ClientTests
             await server.SyncAsync();
             _s3.Intercept = request =>
             {
-                bool isOldest = request.Target.EndsWith(oldest, StringComparison.Ordinal);
+                bool isOldest = request.Target.Split('?')[0].EndsWith(oldest, StringComparison.Ordinal);
                 request.BodyDelay = (!isOldest && request.Headers.ContainsKey("Range") ? 500 : 0).Milliseconds();
                 return isOldest ? (HttpStatusCode.Forbidden, code) : null;
             };
