@@ -39,7 +39,7 @@ measure_printed() {
     read -r project pattern < <(tests_of "$scenario")
     project=Tsdb.$project.Tests
     TSDB_LONG=1 TSDB_SERVER_DIR=$server_dir TSDB_PEERS_DIR=$TSDB_PEERS_DIR TSDB_PAGE_ROUNDS=$rounds \
-        dotnet test "$1/tests/$project/bin/Release/net11.0/$project.dll" --logger 'console;verbosity=detailed' \
+        dotnet test "$1/tests/$project/bin/Release"/net*/"$project.dll" --logger 'console;verbosity=detailed' \
         -- "NUnit.Where=test =~ '$pattern'" NUnit.ExplicitMode=None | tee "$out/printed.log"
     parse_figures <"$out/printed.log" | sort -u | while read -r figure value; do record "$figure" "$value"; done
 }
