@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Spectre.Console;
 using Tsdb.Tool.Querying;
 
@@ -14,14 +13,14 @@ public sealed class QueryTableTests
         """{"resultType":"matrix","result":[{"metric":{},"values":[[1,"2"],[2,"+Inf"],[3,"NaN"],[4,"-1.5"]]}]}""",
         "{}", "4", "-1.5", "+Inf", "█")]
     [TestCase("""{"resultType":"matrix","result":[]}""", "series")]
-    public void Of_AnyResultType_ShowsExpectedCells(string data, params string[] parts)
+    public async Task PrintAsync_AnyResultType_ShowsExpectedCells(string data, params string[] parts)
     {
-        using var document = JsonDocument.Parse(data);
+        using var body = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(data));
         var writer = new StringWriter();
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer), Ansi = AnsiSupport.No });
         console.Profile.Width = 200;
 
-        console.Write(QueryTable.Of(document.RootElement));
+        await QueryTable.PrintAsync(new JsonStreamReader(body, echo: null, CancellationToken.None), console);
 
         foreach (string part in parts)
         {

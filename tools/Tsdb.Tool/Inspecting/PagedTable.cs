@@ -3,42 +3,27 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>A table that is printed in pages to bound memory use. Disposing prints the last page.</summary>
+/// <summary>A table of a report. Disposing prints its last page, also after an error. A table without rows is omitted.</summary>
 /// <param name="console">The output.</param>
 /// <param name="columns">The columns' names.</param>
 internal sealed class PagedTable(IAnsiConsole console, string[] columns) : IDisposable
 {
-    private const int RowsPerPage = 1000;
-
     private static readonly Style ErrorStyle = new(Color.Red);
 
-    private Table _page = NewPage(columns);
+    private readonly TableWriter _table = new(console, columns);
 
     /// <summary>Adds a row, as text.</summary>
-    public void Add(params string[] cells) => Add(Style.Plain, cells);
+    public void Add(params string[] cells) => _table.Add(Style.Plain, cells);
 
     /// <summary>Adds a row that reports corruption.</summary>
-    public void AddCorrupt(params string[] cells) => Add(ErrorStyle, cells);
+    public void AddCorrupt(params string[] cells) => _table.Add(ErrorStyle, cells);
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (_page.Rows.Count > 0)
+        if (!_table.IsEmpty)
         {
-            console.Write(_page);
+            _table.Finish();
         }
-    }
-
-    private static Table NewPage(string[] columns) => new Table().RoundedBorder().AddColumns(columns);
-
-    private void Add(Style style, string[] cells)
-    {
-        if (_page.Rows.Count == RowsPerPage)
-        {
-            console.Write(_page);
-            _page = NewPage(columns);
-        }
-
-        _page.AddTextRow(style, cells);
     }
 }

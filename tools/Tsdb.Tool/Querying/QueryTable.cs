@@ -5,69 +5,90 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Querying;
 
-/// <summary>Formats a query result as a table.</summary>
+/// <summary>Prints a PromQL result as a table.</summary>
 internal static class QueryTable
 {
     private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.FFF";
 
-    /// <summary>One row for each series; a range's samples are summed up and drawn.</summary>
-    /// <param name="data">The <c>data</c> of the response: resultType and result.</param>
-    public static Table Of(JsonElement data)
+    /// <summary>Prints one row for each series; a range's samples are summed up and drawn.</summary>
+    /// <param name="reader">At the <c>data</c> of the response: resultType, then result.</param>
+    /// <param name="console">The output.</param>
+    public static async Task PrintAsync(JsonStreamReader reader, IAnsiConsole console)
     {
-        JsonElement result = data.GetProperty("result");
-        Table table = new Table().RoundedBorder();
-        switch (data.GetProperty("resultType").GetString())
+        string? type = null;
+        await foreach (string member in reader.MembersAsync())
         {
-            case "matrix":
-                table.AddColumns("series", "samples", "min", "max", "last", "at", "");
-                foreach (JsonElement series in result.EnumerateArray())
-                {
-                    AddRange(table, series);
-                }
-
-                break;
-            case "vector":
-                table.AddColumns("series", "value", "at");
-                foreach (JsonElement series in result.EnumerateArray())
-                {
-                    if (series.TryGetProperty("value", out JsonElement sample))
+            switch (member)
+            {
+                case "resultType":
+                    type = (await reader.ReadAsync()).GetString();
+                    break;
+                case "result" when type is "matrix" or "vector":
+                    var rows = new TableWriter(console, type == "matrix" ? ["series", "samples", "min", "max", "last", "at", ""] : ["series", "value", "at"]);
+                    await foreach (long _ in reader.ItemsAsync())
                     {
-                        AddRow(table, SeriesName.Of(series.GetProperty("metric")), Value(sample), Time(sample));
+                        await AddSeriesAsync(reader, rows);
                     }
-                }
 
-                break;
-            default:
-                table.AddColumns("value", "at");
-                AddRow(table, Value(result), Time(result));
-                break;
+                    rows.Finish();
+                    break;
+                case "result":
+                    JsonElement sample = type is null ? throw new JsonException("The response has no resultType before its result.") : await reader.ReadAsync();
+                    var single = new TableWriter(console, ["value", "at"]);
+                    single.Add(Style.Plain, Value(sample), Time(sample));
+                    single.Finish();
+                    break;
+                default:
+                    await reader.SkipAsync();
+                    break;
+            }
         }
-
-        return table;
     }
 
-    private static void AddRange(Table table, JsonElement series)
+    private static async Task AddSeriesAsync(JsonStreamReader reader, TableWriter table)
     {
-        if (!series.TryGetProperty("values", out JsonElement samples))
+        string name = "";
+        string[] cells = [];
+        await foreach (string member in reader.MembersAsync())
         {
-            return;
+            switch (member)
+            {
+                case "metric":
+                    name = SeriesName.Of(await reader.ReadAsync());
+                    break;
+                case "value":
+                    JsonElement sample = await reader.ReadAsync();
+                    cells = [Value(sample), Time(sample)];
+                    break;
+                case "values":
+                    cells = await SumUpAsync(reader);
+                    break;
+                default:
+                    await reader.SkipAsync();
+                    break;
+            }
         }
 
-        double[] values = [.. samples.EnumerateArray().Select(sample => Number(Value(sample)))];
-        JsonElement last = samples[samples.GetArrayLength() - 1];
-        double[] numbers = [.. values.Where(value => !double.IsNaN(value))];
-        AddRow(
-            table,
-            SeriesName.Of(series.GetProperty("metric")),
-            values.Length.ToString(CultureInfo.InvariantCulture),
-            numbers.Length == 0 ? "NaN" : Text(numbers.Min()),
-            numbers.Length == 0 ? "NaN" : Text(numbers.Max()),
-            Value(last),
-            Time(last),
-            Sparkline.Of(values));
+        if (cells.Length > 0)
+        {
+            table.Add(Style.Plain, [name, .. cells]);
+        }
     }
 
-    private static void AddRow(Table table, params string[] cells) => table.AddTextRow(Style.Plain, cells);
+    private static async Task<string[]> SumUpAsync(JsonStreamReader reader)
+    {
+        var values = new SampleSummary();
+        JsonElement last = default;
+        await foreach (long _ in reader.ItemsAsync())
+        {
+            last = await reader.ReadAsync();
+            values.Add(Number(Value(last)));
+        }
+
+        return values.Count == 0
+            ? []
+            : [values.Count.ToString(CultureInfo.InvariantCulture), Text(values.Min), Text(values.Max), Value(last), Time(last), values.Draw()];
+    }
 
     private static string Value(JsonElement sample) => sample[1].GetString()!;
 

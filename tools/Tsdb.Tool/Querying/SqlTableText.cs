@@ -7,30 +7,27 @@ using Tsdb.Tool.Display;
 
 namespace Tsdb.Tool.Querying;
 
-/// <summary>Formats an SQL result as a table.</summary>
+/// <summary>Prints an SQL result as a table.</summary>
 internal static class SqlTableText
 {
-    /// <summary>Reads a whole response, so that a query that fails shows no rows. The hints are among the warnings.</summary>
-    public static async Task<(Table Table, IEnumerable<string> Warnings)> ReadAsync(Stream response, CancellationToken cancellationToken)
+    /// <summary>Prints the rows as they arrive, and returns the warnings and hints.</summary>
+    public static async Task<IEnumerable<string>> PrintAsync(Stream response, IAnsiConsole console, CancellationToken cancellationToken)
     {
         var reader = new SqlResponseReader(response);
-        Table table = new Table().RoundedBorder();
+        TableWriter? table = null;
         List<string> warnings = [];
         while (await reader.ReadAsync(cancellationToken) is { } part)
         {
             warnings.AddRange(part.Warnings.Concat(part.Hints));
-            if (table.Columns.Count == 0)
-            {
-                table.AddColumns([.. part.Tables.Single().Columns.Select(column => new TableColumn(new Text(column)))]);
-            }
-
+            table ??= new TableWriter(console, [.. part.Tables.Single().Columns]);
             foreach (object?[] row in part.Tables.SelectMany(rows => rows.Rows))
             {
-                table.AddTextRow(Style.Plain, row.Select(TextOf));
+                table.Add(Style.Plain, Array.ConvertAll(row, TextOf));
             }
         }
 
-        return (table, warnings.Distinct());
+        table?.Finish();
+        return warnings.Distinct();
     }
 
     private static string TextOf(object? cell) => cell switch

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Spectre.Console;
 using Tsdb.Model.Operations;
 using Tsdb.Model.Schema;
@@ -14,7 +13,7 @@ using Tsdb.Tool.Querying;
 namespace Tsdb.Tool.Verbs;
 
 /// <summary><c>tsdb query</c>: runs a PromQL, InfluxQL or SQL query and shows the result as a table.</summary>
-internal static partial class QueryVerb
+internal static class QueryVerb
 {
     // The server's default lookback.
     private static readonly TimeSpan DefaultLookback = TimeSpan.FromMinutes(5);
@@ -73,6 +72,7 @@ internal static partial class QueryVerb
             {
                 path = "query";
                 parameters.TryAdd("db", SchemaNames.DefaultDatabase);
+                parameters["chunked"] = parsed.GetValue(json) ? "false" : "true"; // the server then streams raw rows, but as several documents
             }
             else if (parsed.GetValue(start) is string from)
             {
@@ -99,7 +99,7 @@ internal static partial class QueryVerb
             }
 
             using var form = new FormUrlEncodedContent(parameters);
-            Task<HttpResponseMessage> Post() => client.PostAsync(new Uri(path, UriKind.Relative), form, cancellationToken);
+            Task<HttpResponseMessage> Post() => PostAsync(client, path, form, cancellationToken);
 
             // An InfluxQL statement may write.
             using HttpResponseMessage response = await (isInfluxQL ? Post() : ServerConnection.RetryAsync(Post, waitsIfBusy: false, cancellationToken));
@@ -108,10 +108,10 @@ internal static partial class QueryVerb
                 throw error.ToException();
             }
 
-            string body = await response.Content.ReadAsStringAsync(cancellationToken);
-            return isInfluxQL ? ShowInfluxQL(body, parsed.GetValue(json))
-                : parsed.GetValue(json) ? PrintJson(body, response.IsSuccessStatusCode)
-                : Show(body);
+            await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+            return await (isInfluxQL ? ShowInfluxQLAsync(body, parsed.GetValue(json), cancellationToken)
+                : parsed.GetValue(json) ? PrintJsonAsync(body, response.IsSuccessStatusCode, cancellationToken)
+                : ShowPromQLAsync(body, cancellationToken));
         });
         return command;
     }
@@ -132,25 +132,29 @@ internal static partial class QueryVerb
 
         using var content = new StringContent(request.ToJsonString(), new MediaTypeHeaderValue("application/json"));
         using HttpResponseMessage response = await ServerConnection.RetryAsync(
-            () => client.PostAsync(new Uri(SqlResponseReader.Path, UriKind.Relative), content, cancellationToken), waitsIfBusy: false, cancellationToken);
+            () => PostAsync(client, SqlResponseReader.Path, content, cancellationToken), waitsIfBusy: false, cancellationToken);
         if (!response.IsSuccessStatusCode && await ServerError.ReadAsync(response, cancellationToken) is var error && !(asJson && error.IsFromApi))
         {
             throw error.IsFromApi ? new TsdbSqlException(error.Reason) : error.ToException();
         }
 
+        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
         if (asJson)
         {
             ShowWarnings(response.Headers.Warning.Select(warning => warning.Text));
             ShowWarnings(response.Headers.TryGetValues(QueryHint.Header, out IEnumerable<string>? hints) ? hints : []);
-            return PrintJson((await response.Content.ReadAsStringAsync(cancellationToken)).TrimEnd(), response.IsSuccessStatusCode);
+            return await PrintJsonAsync(body, response.IsSuccessStatusCode, cancellationToken);
         }
 
-        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
-        (Table table, IEnumerable<string> warnings) = await SqlTableText.ReadAsync(body, cancellationToken);
-        ResultConsole.Create().Write(table);
-        ShowWarnings(warnings);
+        ShowWarnings(await SqlTableText.PrintAsync(body, ResultConsole.Create(), cancellationToken));
         return 0;
     }
+
+    private static Task<HttpResponseMessage> PostAsync(HttpClient client, string path, HttpContent content, CancellationToken cancellationToken) =>
+        client.SendAsync(
+            new HttpRequestMessage(HttpMethod.Post, new Uri(path, UriKind.Relative)) { Content = content },
+            HttpCompletionOption.ResponseHeadersRead,
+            cancellationToken);
 
     private static void ShowWarnings(IEnumerable<string> warnings)
     {
@@ -160,35 +164,19 @@ internal static partial class QueryVerb
         }
     }
 
-    private static int PrintJson(string body, bool isSuccess)
+    private static async Task<int> PrintJsonAsync(Stream body, bool isSuccess, CancellationToken cancellationToken)
     {
-        Console.Out.WriteLine(ControlCharacters().Replace(body, found => $"\\u{(int)found.Value[0]:x4}")); // an escaped character is the same JSON
+        await new JsonPrinter(Console.Out).CopyAsync(body, cancellationToken);
         return isSuccess ? 0 : 1;
     }
 
-    // A statement can fail although the status is 200.
-    private static int ShowInfluxQL(string body, bool asJson)
+    private static async Task<int> ShowInfluxQLAsync(Stream body, bool asJson, CancellationToken cancellationToken)
     {
-        var root = JsonElement.Parse(body);
-        JsonElement[] statements = InfluxTables.Items(root, "results");
-        string? error = statements.Prepend(root).Select(part => part.TryGetProperty("error", out JsonElement text) ? text.GetString() : null)
-            .FirstOrDefault(text => text is not null);
-        if (asJson)
-        {
-            return PrintJson(body.TrimEnd(), error is null);
-        }
-
-        foreach (JsonElement statement in statements)
-        {
-            foreach (Table table in InfluxTables.Of(statement))
-            {
-                ResultConsole.Create().Write(table);
-            }
-
-            ShowWarnings(InfluxTables.Items(statement, "messages").Select(message => $"{message.GetProperty("text")}"));
-        }
-
-        if (error is not null)
+        JsonPrinter? json = asJson ? new JsonPrinter(Console.Out) : null;
+        var reader = new JsonStreamReader(body, json, cancellationToken);
+        string? error = await new InfluxTables(reader, asJson ? null : ResultConsole.Create(), ShowWarnings).PrintAsync();
+        json?.EndLine();
+        if (error is not null && !asJson)
         {
             LoadProgress.Console.MarkupLineInterpolated($"[red]error[/]: {error}");
             ShowWarnings(error.StartsWith("error parsing query", StringComparison.Ordinal) ? ["If the query is SQL, add --sql."] : []);
@@ -197,24 +185,35 @@ internal static partial class QueryVerb
         return error is null ? 0 : 1;
     }
 
-    private static int Show(string body)
+    private static async Task<int> ShowPromQLAsync(Stream body, CancellationToken cancellationToken)
     {
-        using var document = JsonDocument.Parse(body);
-        JsonElement root = document.RootElement;
-        if (root.GetProperty("status").GetString() != "success")
+        var reader = new JsonStreamReader(body, echo: null, cancellationToken);
+        Dictionary<string, JsonElement> envelope = [];
+        await foreach (string member in reader.MembersAsync())
         {
-            LoadProgress.Console.MarkupLineInterpolated($"[red]{root.GetProperty("errorType")}[/]: {root.GetProperty("error")}");
+            if (member == "data" && IsSuccess())
+            {
+                await QueryTable.PrintAsync(reader, ResultConsole.Create());
+            }
+            else
+            {
+                envelope[member] = await reader.ReadAsync();
+            }
+        }
+
+        if (!IsSuccess())
+        {
+            LoadProgress.Console.MarkupLineInterpolated($"[red]{envelope.GetValueOrDefault("errorType")}[/]: {envelope.GetValueOrDefault("error")}");
             return 1;
         }
 
-        ResultConsole.Create().Write(QueryTable.Of(root.GetProperty("data")));
-        ShowWarnings(InfluxTables.Items(root, "warnings").Concat(InfluxTables.Items(root, "infos")).Select(note => $"{note}"));
+        ShowWarnings(Notes("warnings").Concat(Notes("infos")));
         return 0;
-    }
 
-    // Tab, line feed and carriage return are left out: JSON allows them between two values, where an escape would be wrong.
-    [GeneratedRegex(@"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]")]
-    private static partial Regex ControlCharacters();
+        bool IsSuccess() => $"{envelope.GetValueOrDefault("status")}" == "success";
+
+        IEnumerable<string> Notes(string name) => envelope.TryGetValue(name, out JsonElement notes) ? notes.EnumerateArray().Select(note => $"{note}") : [];
+    }
 
     private static string Seconds(DateTimeOffset time) =>
         (time - DateTimeOffset.UnixEpoch).TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
