@@ -10,6 +10,9 @@ internal interface IPairReader
     /// <summary>True if no series is ever added, and the pairs of a name come in the order of their values.</summary>
     bool IsSealed { get; }
 
+    /// <summary>The number of label names.</summary>
+    int NameCount { get; }
+
     /// <summary>Adds the numbers of all label names, in no particular order.</summary>
     void CopyNames(PostingBuffer names);
 

@@ -16,6 +16,7 @@ internal sealed class SourceLabels
     /// <summary>The cost of visiting a pair, or of checking the data of a series, in the units of <see cref="IPairReader"/>.</summary>
     private const int StepCost = 64;
 
+    private const int NamesPerSeries = 16; // reading the names of a series costs about as much as checking this many
     private const int PieceLength = 16; // short, because the first series is usually a witness
 
     private readonly ILabelIndex _index;
@@ -86,7 +87,18 @@ internal sealed class SourceLabels
     {
         var names = new PostingBuffer();
         var missing = new HashSet<uint>();
-        if (_search.MaxCount > 0)
+        if (_search.MaxCount == 0)
+        {
+            return;
+        }
+
+        // Otherwise listing the names of each of many tables would cost the names of all of them.
+        bool isNarrow = !_search.MatchesAll && _search.MaxCount < _reader.NameCount / NamesPerSeries;
+        if (isNarrow)
+        {
+            CopyNamesOfSelected(names);
+        }
+        else
         {
             _reader.CopyNames(names);
         }
@@ -97,6 +109,12 @@ internal sealed class SourceLabels
             {
                 _ = ListsAll ? found.Add(_reader.TextOf(name)) : missing.Add(name);
             }
+        }
+
+        if (isNarrow)
+        {
+            AddNamesOfSelected(missing, found);
+            return;
         }
 
         Expect(missing.Count);
@@ -215,6 +233,21 @@ internal sealed class SourceLabels
                 settled.Add(pair);
             }
         }
+    }
+
+    private void CopyNamesOfSelected(PostingBuffer names)
+    {
+        Select();
+        foreach (uint series in _selected!.Items)
+        {
+            _presence.Poll();
+            foreach (uint pair in _reader.PairsOf(series))
+            {
+                names.Add(_reader.NameOf(pair));
+            }
+        }
+
+        names.SortDistinct();
     }
 
     private void AddNamesOfSelected(HashSet<uint> missing, Utf8StringSet found)

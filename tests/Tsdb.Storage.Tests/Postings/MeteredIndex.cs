@@ -17,6 +17,8 @@ internal sealed class MeteredIndex(ILabelIndex index) : ILabelIndex, IPairReader
 
     public bool IsSealed => _reader.IsSealed;
 
+    public int NameCount => _reader.NameCount;
+
     public void CopyAll(PostingBuffer postings)
     {
         Work += index.SeriesCount;

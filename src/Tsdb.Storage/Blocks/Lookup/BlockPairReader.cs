@@ -17,6 +17,9 @@ internal sealed class BlockPairReader(BlockLabelIndex index, BlockFile file, Lab
     public bool IsSealed => true;
 
     /// <inheritdoc/>
+    public int NameCount => labels.NameCount;
+
+    /// <inheritdoc/>
     public void CopyNames(PostingBuffer names) => PostingSets.FillRun(0, names.GetSpan(labels.NameCount));
 
     /// <inheritdoc/>

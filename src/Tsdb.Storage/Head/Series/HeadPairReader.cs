@@ -15,6 +15,9 @@ internal sealed class HeadPairReader(SeriesTable table, SeriesSymbols symbols, L
     public bool IsSealed => false;
 
     /// <inheritdoc/>
+    public int NameCount => pairs.NameCount;
+
+    /// <inheritdoc/>
     public void CopyNames(PostingBuffer names) => pairs.CopyNames(names);
 
     /// <inheritdoc/>

@@ -106,6 +106,9 @@ internal sealed class LabelPairTable
         return ((uint)chain, (int)(chain >> 32));
     }
 
+    /// <summary>The number of label names.</summary>
+    public int NameCount => (int)Volatile.Read(ref _nameCount);
+
     /// <summary>Adds the symbols of all label names, oldest first.</summary>
     public void CopyNames(PostingBuffer names)
     {
