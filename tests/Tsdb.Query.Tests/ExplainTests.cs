@@ -37,6 +37,17 @@ public sealed class ExplainTests
     }
 
     [Test]
+    public void Explain_LongChain_ShortensTheInnerExpressions()
+    {
+        string query = string.Join(" or ", Enumerable.Range(0, 200).Select(host => $"cpu{{host=\"h{host}\"}}"));
+
+        using QueryResult result = Run(query, ExplainMode.Plan);
+
+        Assert.That(result.Plan!.Expression, Is.EqualTo(query));
+        Assert.That(result.Plan.Children[0].Expression, Has.Length.EqualTo(503).And.StartsWith(query[..250] + " … ").And.EndsWith("\"h198\"}"));
+    }
+
+    [Test]
     public void Explain_Measure_CountsPerNodeWithoutChangingResult()
     {
         using QueryResult plain = Run("sum(cpu) + 1", ExplainMode.None);

@@ -15,7 +15,7 @@ public sealed class PlanNode
     /// <summary>The PromQL function, aggregation or operator name, or "selector".</summary>
     public string Operator { get; }
 
-    /// <summary>The part of the query it computes.</summary>
+    /// <summary>The part of the query it computes. Beyond 500 characters its middle is omitted, except in the root and in selectors.</summary>
     public string Expression { get; }
 
     /// <summary>The number of evaluation steps.</summary>

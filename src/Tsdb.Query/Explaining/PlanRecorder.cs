@@ -12,6 +12,8 @@ namespace Tsdb.Query.Explaining;
 /// <summary>Records the plan of an explained query during planning. Not thread-safe.</summary>
 internal sealed class PlanRecorder
 {
+    private const int KeptChars = 250; // at each end of a shortened expression
+
     private readonly Stack<PlanNode> _open = new();
     private readonly TimeProvider? _clock;
 
@@ -31,7 +33,9 @@ internal sealed class PlanRecorder
     /// <summary>Opens the node for an expression. Nodes opened before it is closed become its children.</summary>
     public void Begin(QueryContext context, Expression expression, int steps)
     {
-        var node = new PlanNode(NameOf(expression), context.QueryText[expression.Span.Start..expression.Span.End], steps);
+        ReadOnlySpan<char> text = context.QueryText.AsSpan(expression.Span.Start, expression.Span.Length);
+        bool isWhole = Root is null || expression is VectorSelector or MatrixSelector || text.Length <= 2 * KeptChars;
+        var node = new PlanNode(NameOf(expression), isWhole ? text.ToString() : Shorten(text), steps);
         if (_open.TryPeek(out PlanNode? parent))
         {
             parent.Add(node);
@@ -68,6 +72,12 @@ internal sealed class PlanRecorder
         node.Measured = new PlanMeasurement();
         return new MeasuredOperator(context, plan, node.Measured, _clock);
     }
+
+    // Each operator of a chain contains all earlier ones, so their whole texts would grow with the square of its length.
+    private static string Shorten(ReadOnlySpan<char> text) => string.Concat(
+        text[..(char.IsLowSurrogate(text[KeptChars]) ? KeptChars - 1 : KeptChars)],
+        " … ",
+        text[^(char.IsLowSurrogate(text[^KeptChars]) ? KeptChars - 1 : KeptChars)..]);
 
     private static string NameOf(Expression expression) => expression switch
     {

@@ -14,6 +14,19 @@ public sealed class PrettyPrinterTests
         Assert.That(PrettyPrinter.Print(PromQlParser.Parse(query), 10), Is.EqualTo(lines));
 
     [Test]
+    public void Print_LongChain_TakesLinearSpaceAndMeansTheSame()
+    {
+        string query = string.Join(" or ", Enumerable.Range(0, 990).Select(i => $"m{i}"));
+        var expression = PromQlParser.Parse(query);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        string printed = PrettyPrinter.Print(expression);
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(2 << 20));
+        Assert.That(ExpressionPrinter.Print(PromQlParser.Parse(printed)), Is.EqualTo(query));
+    }
+
+    [Test]
     public void Print_EveryExpressionOfTheReference_GivesItsLines()
     {
         Assert.Multiple(() =>

@@ -12,8 +12,10 @@ public sealed class PrettyPrinter
     public const int DefaultWidth = 100;
 
     private const int IndentWidth = 2;
+    private const int MaxIndentLevel = 32; // each operator of a chain is a level, so the text would grow with the square of its length
 
     private readonly StringBuilder _text = new();
+    private readonly HashSet<Expression> _tooLong = new(ReferenceEqualityComparer.Instance);
     private readonly int _width;
 
     private PrettyPrinter(int width) => _width = width;
@@ -25,8 +27,28 @@ public sealed class PrettyPrinter
     {
         ArgumentNullException.ThrowIfNull(expression);
         var printer = new PrettyPrinter(width);
+        printer.Measure(expression);
         printer.Append(expression, 0);
         return printer._text.ToString();
+    }
+
+    // Returns true if a node fits on a line. It is printed to find out only if its children fit, so that no long text is printed once for each ancestor.
+    private bool Measure(Expression expression)
+    {
+        bool fits = expression switch // without short circuits, because every child needs its answer
+        {
+            Paren paren => Measure(paren.Inner),
+            Call call => call.Arguments.Count(Measure) == call.Arguments.Length,
+            Aggregate aggregate => (aggregate.Parameter is null || Measure(aggregate.Parameter)) & Measure(aggregate.Inner),
+            Unary unary => Measure(unary.Operand),
+            Subquery subquery => Measure(subquery.Inner),
+            Binary binary => Measure(binary.Left) & Measure(binary.Right),
+            _ => true,
+        };
+        if (fits && ExpressionPrinter.Print(expression).Length <= _width)
+            return true;
+        _tooLong.Add(expression);
+        return false;
     }
 
     private void Append(Expression expression, int level)
@@ -38,10 +60,9 @@ public sealed class PrettyPrinter
     // The caller has already indented the first line.
     private void AppendIndented(Expression expression, int level)
     {
-        string line = ExpressionPrinter.Print(expression);
-        if (line.Length <= _width)
+        if (!_tooLong.Contains(expression))
         {
-            _text.Append(line);
+            _text.Append(ExpressionPrinter.Print(expression));
             return;
         }
 
@@ -66,7 +87,7 @@ public sealed class PrettyPrinter
                 SelectorPrinter.AppendSuffix(_text, subquery);
                 break;
             case Binary binary:
-                _text.Append(' ', IndentWidth); // the left operand is indented one level deeper than the operator
+                _text.Append(' ', level < MaxIndentLevel ? IndentWidth : 0); // the left operand is indented one level deeper than the operator
                 AppendIndented(binary.Left, level + 1);
                 _text.Append('\n');
                 Indent(level);
@@ -74,7 +95,7 @@ public sealed class PrettyPrinter
                 Append(binary.Right, level + 1);
                 break;
             default:
-                _text.Append(line);
+                _text.Append(ExpressionPrinter.Print(expression));
                 break;
         }
     }
@@ -92,5 +113,5 @@ public sealed class PrettyPrinter
         _text.Append(')');
     }
 
-    private void Indent(int level) => _text.Append(' ', level * IndentWidth);
+    private void Indent(int level) => _text.Append(' ', Math.Min(level, MaxIndentLevel) * IndentWidth);
 }
