@@ -26,7 +26,9 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        return Task.Run(() => Succeeded(engine.Execute(engine.Parse(query, parameters.ValueOf), parameters, cancellationToken)), cancellationToken);
+        return Task.Run(
+            () => Succeeded(engine.Execute(engine.Parse(query, parameters.ValueOf, parameters.Timeout, cancellationToken), parameters, cancellationToken)),
+            cancellationToken);
     }
 
     /// <inheritdoc cref="ITsdb.QueryInfluxQLAsync(string, IReadOnlyDictionary{string, object}, string, CancellationToken)"/>
@@ -64,7 +66,7 @@ public static class InfluxQLExtensions
         ArgumentNullException.ThrowIfNull(query);
         InfluxEngine engine = database.Open.InfluxQL;
         parameters = (parameters ?? new InfluxQueryParameters()) with { Database = parameters?.Database ?? SchemaNames.DefaultDatabase };
-        InfluxScript script = engine.Parse(query, parameters.ValueOf);
+        InfluxScript script = engine.Parse(query, parameters.ValueOf, parameters.Timeout, cancellationToken);
         await foreach (InfluxStatementResult part in InfluxParts.StreamAsync(engine, script, parameters, cancellationToken).ConfigureAwait(false))
         {
             yield return part;

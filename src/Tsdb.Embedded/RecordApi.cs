@@ -37,7 +37,8 @@ internal static class RecordApi
     {
         ArgumentNullException.ThrowIfNull(query);
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), BoundValues = ParameterValues.Bind(values), WantsHints = true };
-        IAsyncEnumerable<RecordPart> parts = StreamAsync(database, engine => engine.Parse(query, parameters.ValueOf), parameters, CancellationToken.None);
+        IAsyncEnumerable<RecordPart> parts =
+            StreamAsync(database, engine => engine.Parse(query, parameters.ValueOf, timeout: null, cancellationToken), parameters, CancellationToken.None);
         return RecordReader<T>.ReadAsync(parts, onWarning, database.State.Notices, cancellationToken);
     }
 

@@ -30,12 +30,22 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
     public InfluxScript Parse(string text, Func<string, BoundValue?>? values) => new(InfluxParser.Parse(text, values, limits.Syntax));
 
+    /// <summary>Parses a caller's text, which may have a million tokens, within the timeout.</summary>
+    /// <exception cref="Query.Syntax.QuerySyntaxException">The text is invalid.</exception>
+    /// <exception cref="Query.Errors.QueryTimeoutException">The timeout has passed.</exception>
+    public InfluxScript Parse(string text, Func<string, BoundValue?>? values, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        using var deadline = new Deadline(Capped(timeout), time, cancellationToken);
+        List<Statement> statements = [];
+        return deadline.Try(() => statements = InfluxParser.Parse(text, values, limits.Syntax, deadline.Token)) is { } error ? throw error : new(statements);
+    }
+
     /// <summary>Executes the statements in order. An invalid statement, an exceeded limit and the timeout become that statement's error.</summary>
     /// <exception cref="UnavailableException">The storage, a shard group or the memory that all queries share is unavailable.</exception>
     /// <exception cref="OperationCanceledException">The caller canceled.</exception>
     public InfluxResult Execute(InfluxScript script, InfluxQueryParameters parameters, CancellationToken cancellationToken)
     {
-        using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
+        using var deadline = new Deadline(Capped(parameters.Timeout), time, cancellationToken);
         StatementContext request = Open(parameters, deadline.Token);
         try
         {
@@ -109,7 +119,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         using QueryBudget planningBudget = planning.Budget;
         return schedule.Run(store.Schema, new PolicyReader(planning), (job, lastNs) =>
         {
-            using var deadline = new Deadline(TimeoutOf(parameters), time, cancellationToken);
+            using var deadline = new Deadline(Capped(parameters.Timeout), time, cancellationToken);
             using var snapshot = new StatementSnapshot(store.Series);
             StatementContext context = AsQuery(Open(parameters, deadline.Token), allowsPartial: false) with { Snapshot = snapshot };
             using QueryBudget budget = context.Budget;
@@ -191,7 +201,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     private static StatementContext AsQuery(StatementContext context, bool allowsPartial) =>
         context with { Notes = ReadingNotes.OfQuery(allowsPartial), IsQuery = true };
 
-    private TimeSpan TimeoutOf(InfluxQueryParameters parameters) => parameters.Timeout < limits.Timeout ? parameters.Timeout.Value : limits.Timeout;
+    private TimeSpan Capped(TimeSpan? timeout) => timeout < limits.Timeout ? timeout.Value : limits.Timeout;
 
     private StatementSnapshot? SnapshotFor(Statement statement) => statement is SelectStatement ? new StatementSnapshot(store.Series) : null;
 

@@ -127,7 +127,8 @@ public sealed class QueryEngine
     /// <param name="cancellationToken">Cancels the evaluation.</param>
     internal PartResult EvaluatePart(PartRequest request, ShardSet? shards, QueryParameters parameters, CancellationToken cancellationToken)
     {
-        Expression query = (_parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax)).Get(request.QueryText, parameters.Tenant);
+        _parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax);
+        Expression query = _parsedParts.Get(request.QueryText, parameters.Tenant, cancellationToken);
         QueryMemory memory = MemoryOfParts(parameters.Tenant, request) ?? _options.Memory;
         parameters = parameters with { Memory = request.IsEarly ? ShareOfEarlyPart(memory) : memory };
         QueryContext context = NewContext(request.QueryText, request.QueryGrid, request.QueryEnd, request.IsRangeQuery, parameters, cancellationToken) with
@@ -223,21 +224,21 @@ public sealed class QueryEngine
     private QueryResult Run(
         string query, StepGrid grid, QueryTime end, bool isRangeQuery, QueryParameters parameters, CancellationToken cancellationToken)
     {
-        Expression expression = parameters.IsRecurring
-            ? _recurring.GetOrAdd(query, static (text, state) => state._parsed.Get(text, state.Tenant), (_parsed, parameters.Tenant))
-            : _parsed.Get(query, parameters.Tenant);
-        if (parameters.Scope is { } scope)
-        {
-            query = ScopedQuery.TextOf(query, expression, scope);
-            expression = _parsed.Get(query, parameters.Tenant);
-        }
-
-        _options.Reads?.Record(parameters.Tenant, expression);
         TimeSpan timeout = parameters.Timeout is { } requested && requested < _options.Timeout ? requested : _options.Timeout;
         using var deadline = new CancellationTokenSource(timeout, _timeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
+            Expression expression = parameters.IsRecurring
+                ? _recurring.GetOrAdd(query, static (text, own) => own._parsed.Get(text, own.Tenant, own.Token), (_parsed, parameters.Tenant, either.Token))
+                : _parsed.Get(query, parameters.Tenant, either.Token);
+            if (parameters.Scope is { } scope)
+            {
+                query = ScopedQuery.TextOf(query, expression, scope);
+                expression = _parsed.Get(query, parameters.Tenant, either.Token);
+            }
+
+            _options.Reads?.Record(parameters.Tenant, expression);
             try
             {
                 return Execute(expression, Context(), parameters);

@@ -62,6 +62,37 @@ public sealed class SyntaxTests
     public void Compile_VariableOfGrafana_IsASetOfValues() => Assert.That(UnanchoredRegex.Compile(@"^(a\.b|c)$").Values, Has.Count.EqualTo(2));
 
     [Test]
+    public void Parse_CanceledMidway_Stops()
+    {
+        using var stop = new CancellationTokenSource();
+        int calls = 0;
+
+        Assert.That(() => InfluxParser.Parse("SELECT $a, $a FROM m", Cancel, SyntaxLimits.Default, stop.Token), Throws.TypeOf<OperationCanceledException>());
+        Assert.That(calls, Is.EqualTo(1));
+
+        BoundValue Cancel(string name)
+        {
+            calls++;
+            stop.Cancel();
+            return new BoundDuration("1s");
+        }
+    }
+
+    [Test]
+    public async Task Execute_RepeatedColumnNames_NumbersThemInLinearMemory()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m f=1,f_2=2 10");
+        InfluxEngine engine = test.Database.Open.InfluxQL;
+        InfluxScript script = engine.Parse($"SELECT f, f AS f_1, f_2, {"f, ".Times(2999)}f FROM m", values: null);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        using InfluxResult result = engine.Execute(script, new InfluxQueryParameters { Database = "d" }, CancellationToken.None);
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(40 << 20));
+        Assert.That(result.Statements[0].Series[0].Columns, Is.EqualTo(["time", "f", .. Enumerable.Range(1, 3002).Select(suffix => $"f_{suffix}")]));
+    }
+
+    [Test]
     public async Task Execute_AtTheLimitsOfNesting_Succeeds()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m,h=a f=1 10");

@@ -2,13 +2,17 @@ using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Schema;
 using Tsdb.Tables.Time;
+using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 
 /// <summary>Names, types and validates the columns of a statement, and collects their inputs.</summary>
-internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool areWindowsInherited)
+internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool areWindowsInherited, StatementContext context)
 {
+    private const int ColumnBytes = 200;
+
+    private readonly Dictionary<string, int> _suffixes = []; // the last one that each name got
     private readonly HashSet<Expression> _inputs = [];
     private int _writtenCalls;
 
@@ -28,6 +32,7 @@ internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool
             bool isTag = value is Variable variable && schema.HoldsTag(variable);
             columns.Add(new Column(field.Alias ?? NameOf(value), value, TypeOf(value), isTag ? ColumnKind.Tag : ColumnKind.Field));
             aliased.Add(field.Alias is not null);
+            context.Budget.Take(ColumnBytes + ((long)sizeof(char) * columns[^1].Name.Length)); // each wildcard may add thousands
             if (!value.Walk().Any(part => part is Variable))
             {
                 throw new StatementException("a column must contain a field or tag");
@@ -49,16 +54,27 @@ internal sealed class ColumnBinder(SourceSchema schema, Windowing? windows, bool
     {
         Variable variable => variable.Name,
         FunctionCall call => call.Name,
-        Binary binary => string.Join('_', new[] { NameOf(binary.Left), NameOf(binary.Right) }.Where(name => name.Length > 0)),
+        Binary => string.Join('_', OperandsOf(expression, []).Select(NameOf).Where(name => name.Length > 0)),
         _ => "",
     };
 
-    private static string Unique(string name, HashSet<string> taken)
+    private static List<Expression> OperandsOf(Expression expression, List<Expression> found)
+    {
+        if (expression is Binary binary)
+        {
+            return OperandsOf(binary.Right, OperandsOf(binary.Left, found));
+        }
+
+        found.Add(expression);
+        return found;
+    }
+
+    private string Unique(string name, HashSet<string> taken)
     {
         string unique = name;
-        for (int suffix = 1; !taken.Add(unique); suffix++)
+        while (!taken.Add(unique))
         {
-            unique = $"{name}_{suffix}";
+            unique = $"{name}_{_suffixes[name] = _suffixes.GetValueOrDefault(name) + 1}";
         }
 
         return unique;

@@ -47,12 +47,12 @@ internal sealed class SelectPlanner(StatementContext context)
 
     private static string[] GroupTags(SelectStatement statement, SourceSchema schema) =>
     [
-        .. statement.Dimensions.SelectMany(dimension => dimension switch
+        .. statement.Dimensions.Distinct().SelectMany(dimension => dimension switch
         {
             FunctionCall => [],
             Variable { IsTime: true } => throw new StatementException("GROUP BY time takes a duration, such as time(1h)"),
             Variable tag => [tag.Name],
-            Wildcard or RegexLiteral => schema.Tags.Where(tag => Wildcards.Matches(dimension, tag)),
+            Wildcard or RegexLiteral => schema.TagsMatching(dimension),
             _ => throw new StatementException("GROUP BY takes tags and at most one time()"),
         }).Distinct().Order(Utf8Order.Instance),
     ];
@@ -95,13 +95,14 @@ internal sealed class SelectPlanner(StatementContext context)
         }
 
         inherited = inherited with { Range = condition.Range.Intersect(outer?.Range ?? TimeRange.All) };
-        Measurement[] measurements = [.. Measurements(statement, [.. PossibleFields(statement, condition.Rest)], inherited.Range)];
+        Measurement[] measurements = [.. Measurements(statement, [.. PossibleFields(statement, condition.Rest).Distinct()], inherited.Range)];
         SelectPlan[] subqueries = [.. statement.Sources.OfType<SubquerySource>().Select(source => Plan(source.Statement, inherited))];
-        var schema = new SourceSchema(measurements, subqueries, condition with { Range = inherited.Range }, new SchemaReader(context), context.Notes);
+        var schema = new SourceSchema(measurements, subqueries, condition with { Range = inherited.Range }, new SchemaReader(context), context);
         Expression? resolved = schema.ResolveCondition();
         string[] groupTags = GroupTags(statement, schema);
-        var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !groupTags.Contains(tag));
-        var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null);
+        HashSet<string> grouped = [.. groupTags];
+        var wildcards = new Wildcards(schema, statement.Dimensions.Any(Wildcards.AreIn) ? null : tag => !grouped.Contains(tag));
+        var binder = new ColumnBinder(schema, inherited.Windows, areWindowsInherited: ownWindows is null, context);
         bool hasWildcardCall = fields.Any(field => field.Value is FunctionCall && Wildcards.AreIn(field.Value));
         List<Column> columns = binder.Bind(fields.SelectMany(wildcards.Expand), hasWildcardCall);
         CheckClauses(statement, binder, ownWindows is not null);
@@ -132,6 +133,7 @@ internal sealed class SelectPlanner(StatementContext context)
         bool hasWildcard = statement.Fields.Any(field => field.Value is not Wildcard { Role: VariableRole.Tag } && Wildcards.AreIn(field.Value));
         foreach (MeasurementSource source in statement.Sources.OfType<MeasurementSource>())
         {
+            context.Stop.ThrowIfCancellationRequested();
             foreach (Scope scope in _policies.InPolicy(_schema.DatabaseName(source.Database), source.Policy ?? context.Policy))
             {
                 _policies.WarnOfUnassigned(scope, range, other => _schema.Find(other, source, fields));

@@ -1,22 +1,26 @@
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.InfluxQL.Values;
 using Tsdb.Model.Matching;
-using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Schema;
+using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.InfluxQL.Analysis;
 
 /// <summary>The fields and tags of all sources of a statement. Roles and types follow what the sources hold in the statement's range.</summary>
 internal sealed class SourceSchema(
-    IReadOnlyList<Measurement> measurements, IReadOnlyList<SelectPlan> subqueries, Condition condition, SchemaReader schema, ReadingNotes notes)
+    IReadOnlyList<Measurement> measurements, IReadOnlyList<SelectPlan> subqueries, Condition condition, SchemaReader schema, StatementContext context)
 {
-    private readonly ILookup<string, Column> _columns = subqueries.SelectMany(plan => plan.Columns).ToLookup(column => column.Name);
+    private readonly ILookup<string, Column> _columns =
+        subqueries.SelectMany(plan => plan.Columns).DistinctBy(column => (column.Name, column.Type, column.Kind)).ToLookup(column => column.Name);
+
+    private readonly Dictionary<string, FieldEntry[]> _entries = [];
     private readonly Dictionary<string, FieldType[]> _heldTypes = [];
     private readonly Dictionary<string, bool> _isTag = [];
     private Variable[] _compared = [];
+    private Variable[]? _fields;
 
     /// <summary>All tag keys, sorted.</summary>
     public IReadOnlyList<string> Tags => field ??=
@@ -25,21 +29,33 @@ internal sealed class SourceSchema(
             .Distinct().Order(Utf8Order.Instance),
     ];
 
+    private HashSet<string> TagSet => field ??= [.. Tags];
+
+    private HashSet<string> GroupedBySubqueries => field ??= [.. subqueries.SelectMany(plan => plan.GroupTags)];
+
+    /// <summary>Returns the tag keys that a wildcard or regular expression matches, sorted.</summary>
+    public IEnumerable<string> TagsMatching(Expression wildcard)
+    {
+        context.Stop.ThrowIfCancellationRequested();
+        return Tags.Where(tag => Wildcards.Matches(wildcard, tag));
+    }
+
     /// <summary>Returns true if a variable is a tag, or a subquery's column of tag values.</summary>
     public bool HoldsTag(Variable variable) =>
         variable.Role == VariableRole.Tag || _columns[variable.Name].Any(column => column.Kind != ColumnKind.Field);
 
     /// <summary>Returns true for a name that was resolved as a tag only because it is no field. This reads the index.</summary>
-    public bool IsUnknown(Expression expression) => expression is Variable { Role: VariableRole.Tag } tag && !Tags.Contains(tag.Name);
+    public bool IsUnknown(Expression expression) => expression is Variable { Role: VariableRole.Tag } tag && !TagSet.Contains(tag.Name);
 
     /// <summary>All fields and columns of subqueries, without their types.</summary>
-    public IEnumerable<Variable> Fields() =>
-        measurements.SelectMany(measurement => schema.WithStoredFields(measurement).Fields.Keys)
-            .Concat(_columns.Where(same => same.Any(column => column.Kind != ColumnKind.RankingTag)).Select(same => same.Key))
-            .Distinct().Select(name => new Variable(name, VariableRole.Field));
+    public IEnumerable<Variable> Fields()
+    {
+        context.Stop.ThrowIfCancellationRequested();
+        return _fields ??= [.. FindFields()];
+    }
 
     /// <summary>Returns true for a tag, which may also be a field that has no value in the range.</summary>
-    public bool IsOnlyTag(string name) => Tags.Contains(name) && IsTag(name);
+    public bool IsOnlyTag(string name) => TagSet.Contains(name) && IsTag(name);
 
     /// <summary>The statement's condition, resolved. Each table replaces the name of its measurement.</summary>
     /// <remarks>Call it first: a column prefers the type that the condition compares, since other values are not in the matching rows.</remarks>
@@ -56,7 +72,7 @@ internal sealed class SourceSchema(
     /// <param name="isCondition">True within a condition.</param>
     public Expression Resolve(Expression expression, Func<FieldType, bool>? suits = null, bool isCondition = false) => expression switch
     {
-        Variable name when isCondition && name == TagConditions.MeasurementName && subqueries.Count == 0 && !EntriesOf(name.Name).Any() => name,
+        Variable name when isCondition && name == TagConditions.MeasurementName && subqueries.Count == 0 && EntriesOf(name.Name) is [] => name,
         Variable { Role: VariableRole.Any } name when IsTag(name.Name) => Resolve(name with { Role = VariableRole.Tag }, suits),
         Variable variable => Resolve(variable, suits),
         Binary binary => binary with
@@ -70,6 +86,7 @@ internal sealed class SourceSchema(
 
     public Variable Resolve(Variable variable, Func<FieldType, bool>? suits)
     {
+        context.Stop.ThrowIfCancellationRequested();
         if (variable.Type != FieldType.None)
         {
             return variable;
@@ -98,7 +115,7 @@ internal sealed class SourceSchema(
             string fate = other == FieldType.Bool && type.IsNumber && EntriesOf(name).All(entry => entry.NumericType != FieldType.Bool) && columns is []
                 ? "read as 0 and 1"
                 : "left out";
-            notes.Warn(
+            context.Notes.Warn(
                 $"{ColumnWarnings.ReadAs(name)}{type.Keyword}, so its {other.Keyword} values are {fate}: select them with \"{name}\"::{other.Keyword}");
         }
 
@@ -113,6 +130,11 @@ internal sealed class SourceSchema(
         _ => null,
     };
 
+    private IEnumerable<Variable> FindFields() =>
+        measurements.SelectMany(measurement => schema.WithStoredFields(measurement).Fields.Keys)
+            .Concat(_columns.Where(same => same.Any(column => column.Kind != ColumnKind.RankingTag)).Select(same => same.Key))
+            .Distinct().Select(name => new Variable(name, VariableRole.Field));
+
     // By precedence alone, one stray number would hide a field of strings, and one stray string a field of Booleans.
     private FieldType Choose(string name, FieldType[] candidates, FieldType[] held)
     {
@@ -126,7 +148,8 @@ internal sealed class SourceSchema(
         ValueTally Tally(Measurement source, FieldType type) => schema.Tally(source, name, type == FieldType.Text, TagMatchers(source), condition.Range);
     }
 
-    private IEnumerable<FieldEntry> EntriesOf(string name) => measurements.Select(source => source.Fields.GetValueOrDefault(name)).OfType<FieldEntry>();
+    private FieldEntry[] EntriesOf(string name) => _entries.GetValueOrDefault(name)
+        ?? (_entries[name] = [.. measurements.Select(source => source.Fields.GetValueOrDefault(name)).OfType<FieldEntry>().Distinct()]);
 
     // One series may hold strings where another holds numbers, so the conditions on tags count.
     private FieldType[] HeldTypes(string name) => _heldTypes.GetValueOrDefault(name) ?? (_heldTypes[name] =
@@ -142,7 +165,7 @@ internal sealed class SourceSchema(
     private LabelMatcher[] TagMatchers(Measurement measurement) =>
     [
         .. from part in condition.Rest is null ? [] : TagConditions.Operands(TagConditions.For(measurement.Name, condition.Rest), BinaryOperator.And)
-           where part.Walk().OfType<Variable>().All(tag => tag.Role == VariableRole.Tag || !EntriesOf(tag.Name).Any())
+           where part.Walk().OfType<Variable>().All(tag => tag.Role == VariableRole.Tag || EntriesOf(tag.Name) is [])
            let matcher = TagConditions.TryMatcher(part, measurement.LabelOf)
            where matcher is not null
            select matcher,
@@ -153,10 +176,10 @@ internal sealed class SourceSchema(
     {
         if (!_isTag.TryGetValue(name, out bool isTag))
         {
-            isTag = EntriesOf(name).Any() && !_columns.Contains(name) && measurements.Any(source => schema.HasTag(source, name, condition.Range));
+            isTag = EntriesOf(name) is not [] && !_columns.Contains(name) && measurements.Any(source => schema.HasTag(source, name, condition.Range));
             if (isTag && measurements.Any(source => schema.HasValues(source, name, [], condition.Range)))
             {
-                notes.Warn(ColumnWarnings.FieldAndTag(name));
+                context.Notes.Warn(ColumnWarnings.FieldAndTag(name));
                 isTag = false;
             }
 
@@ -175,7 +198,7 @@ internal sealed class SourceSchema(
         }
 
         Variable resolved = Resolve(input, type => Functions.Of(call).Takes(type));
-        return resolved.Role == VariableRole.Tag && !subqueries.Any(plan => plan.GroupTags.Contains(input.Name))
+        return resolved.Role == VariableRole.Tag && !GroupedBySubqueries.Contains(input.Name)
             ? new Variable(input.Name, VariableRole.Field)
             : resolved;
     }

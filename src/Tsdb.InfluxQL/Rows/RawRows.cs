@@ -33,6 +33,8 @@ internal sealed class RawRows(SelectPlan plan, FilteredTable[] sources, Grouping
     public IEnumerable<GroupRows> Transform(TimeRange range)
     {
         Variable[] inputs = [.. plan.Calls.Select(call => call.Plan.Input).Distinct()];
+        Dictionary<Variable, int> positions = inputs.Index().ToDictionary(input => input.Item, input => input.Index);
+        int[] columns = [.. plan.Calls.Select(call => positions[call.Plan.Input])];
         using TimeScan scan = Open(sources, inputs);
         using var memory = new BatchMemory(context.Budget);
         var aligner = new CallAligner(plan, memory);
@@ -48,7 +50,7 @@ internal sealed class RawRows(SelectPlan plan, FilteredTable[] sources, Grouping
                 Batch rows = batches.Current.Rows;
                 for (int i = 0; i < results.Length; i++)
                 {
-                    Transform(transformers[i], rows.TimesNs, rows.Columns[Array.IndexOf(inputs, plan.Calls[i].Plan.Input)], results[i]);
+                    Transform(transformers[i], rows.TimesNs, rows.Columns[columns[i]], results[i]);
                 }
 
                 yield return new GroupRows(group, aligner.Take(results, openNs: rows.TimesNs[^1]));

@@ -12,12 +12,12 @@ internal static class InfluxParser
     private static readonly SyntaxLimits Widest = new() { MaxLength = int.MaxValue, MaxNesting = SyntaxLimits.DeepestNesting };
 
     /// <exception cref="QuerySyntaxException">The text is invalid or exceeds a limit.</exception>
-    public static List<Statement> Parse(string text, Func<string, BoundValue?>? parameters, SyntaxLimits limits)
+    public static List<Statement> Parse(string text, Func<string, BoundValue?>? parameters, SyntaxLimits limits, CancellationToken stop = default)
     {
-        List<Statement> statements = Requests.ParseAll(new TokenInput(new Lexer(text, parameters, limits).Read(), limits));
+        List<Statement> statements = ParseAll(text, parameters, limits, stop);
         foreach (CreateContinuousQueryStatement query in statements.OfType<CreateContinuousQueryStatement>())
         {
-            _ = ParseStored(query.Text); // rejects bound parameters, which are not stored
+            _ = ParseAll(query.Text, parameters: null, Widest, stop); // rejects bound parameters, which are not stored
         }
 
         return statements;
@@ -25,5 +25,8 @@ internal static class InfluxParser
 
     /// <summary>Parses a continuous query, regardless of the limits that are now configured.</summary>
     public static CreateContinuousQueryStatement ParseStored(string text) =>
-        (CreateContinuousQueryStatement)Requests.ParseAll(new TokenInput(new Lexer(text, parameters: null, Widest).Read(), Widest))[0];
+        (CreateContinuousQueryStatement)ParseAll(text, parameters: null, Widest, CancellationToken.None)[0];
+
+    private static List<Statement> ParseAll(string text, Func<string, BoundValue?>? parameters, SyntaxLimits limits, CancellationToken stop) =>
+        Requests.ParseAll(new TokenInput(new Lexer(text, parameters, limits).Read(stop), limits, stop));
 }

@@ -33,7 +33,7 @@ internal static class BinaryRules
     public static bool IsSetOperator(BinaryOperator op) => op is BinaryOperator.And or BinaryOperator.Or or BinaryOperator.Unless;
 
     private static string? FindSharedLabel(VectorMatching matching) =>
-        matching.On ? matching.Labels.FirstOrDefault(label => matching.Include.Contains(label)) : null;
+        matching.On ? matching.Labels.Intersect(matching.Include).FirstOrDefault() : null;
 
     // Both operands are vectors.
     private static string? FindSetError(Binary binary)

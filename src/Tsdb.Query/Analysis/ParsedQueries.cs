@@ -45,7 +45,7 @@ public sealed class ParsedQueries
     public Expression Get(string query) => Get(query, TenantId.Default);
 
     /// <summary>Caches per tenant, because response times would otherwise reveal another tenant's queries.</summary>
-    internal Expression Get(string query, TenantId tenant)
+    internal Expression Get(string query, TenantId tenant, CancellationToken stop = default)
     {
         ArgumentNullException.ThrowIfNull(query);
         Generations generations = _generations;
@@ -53,7 +53,7 @@ public sealed class ParsedQueries
             return expression;
         if (!generations.Older.TryGetValue((tenant, query), out expression))
         {
-            expression = PromQlParser.Parse(query, _limits);
+            expression = PromQlParser.ParseUntil(query, _limits, stop);
             if (_features is not null)
                 QueryAnalyzer.Check(query, expression, _features);
         }

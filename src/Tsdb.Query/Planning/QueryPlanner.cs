@@ -58,6 +58,7 @@ internal sealed class QueryPlanner : IPlanner
 
     private VectorOperator Plan(Expression expression, StepGrid grid)
     {
+        Context.CancellationToken.ThrowIfCancellationRequested();
         if (grid.Count > 1 && StepInvariance.IsInvariant(expression))
         {
             return new StepInvariantOperator(Context, Vector(expression, StepGrid.Single(grid.Start)), grid);

@@ -19,11 +19,13 @@ public static class PromQlParser
     /// <param name="query">The query text.</param>
     /// <param name="limits">The size limits.</param>
     /// <exception cref="QuerySyntaxException">The text is not PromQL or exceeds a limit.</exception>
-    public static Expression Parse(string query, SyntaxLimits limits)
+    public static Expression Parse(string query, SyntaxLimits limits) => ParseUntil(query, limits, CancellationToken.None);
+
+    internal static Expression ParseUntil(string query, SyntaxLimits limits, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(limits);
-        var tokens = new QueryTokens(query, limits);
+        var tokens = new QueryTokens(query, limits, stop);
         if (tokens[0].Kind == TokenKind.EndOfInput)
             throw new QuerySyntaxException(query, default, "no expression found in input");
         IResult<Expression> result = Expressions.Query(tokens.At(0));

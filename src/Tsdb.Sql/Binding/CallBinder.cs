@@ -48,7 +48,7 @@ internal static class CallBinder
         }
 
         GroupBinder groups = binder.Groups ?? throw node.At.Error($"the aggregate {name} is not allowed here: use HAVING or a subquery");
-        return Collect(Resolve(inner with { Groups = null, Aliases = [], Mixed = MixedFields.All }, node, isWindow: false), groups.Add);
+        return Collect(Resolve(inner with { Groups = null, Aliases = null, Mixed = MixedFields.All }, node, isWindow: false), groups.Add);
     }
 
     private static Expr BindScalar(ExpressionBinder binder, FunctionNode node)

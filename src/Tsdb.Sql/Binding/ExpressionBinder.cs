@@ -17,7 +17,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     public WindowBinder? Windows { get; init; }
 
     /// <summary>The selected columns, where the clause can refer to them.</summary>
-    public IReadOnlyList<NamedValue> Aliases { get; init; } = [];
+    public Relation? Aliases { get; init; }
 
     public bool PrefersAliases { get; init; }
 
@@ -121,12 +121,12 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
             }
         }
 
-        return (Input with { Fields = [.. Input.Fields, .. Aliases.Select(alias => alias with { Table = null })] }).Get(name).Value;
+        return (Input with { Fields = [.. Input.Fields, .. (Aliases?.Fields ?? []).Select(alias => alias with { Table = null })] }).Get(name).Value;
     }
 
-    private Expr? FindAlias(NameNode name) => name.Table is not null
+    private Expr? FindAlias(NameNode name) => name.Table is not null || Aliases is null
         ? null
-        : (Input with { Fields = [.. Aliases.Where(alias => alias.Name == name.Name).DistinctBy(alias => alias.Value)] }).Find(name)?.Value;
+        : (Input with { Fields = [.. Aliases.Named(name.Name).DistinctBy(alias => alias.Value)] }).Find(name)?.Value;
 
     private Expr BindCast(CastNode cast)
     {

@@ -20,12 +20,14 @@ internal static class JoinBinder
         var plan = new JoinPlan(left.Plan, right.Plan, kind, null);
         List<NamedValue> fields = [.. left.Fields, .. right.Fields];
         List<Expr> conditions = node.On is null ? [] : [.. new ExpressionBinder(queries, new Relation(plan, fields)).BindCondition(node.On).Conjuncts()];
+        ILookup<string, Token> named = (node.Using ?? []).ToLookup(name => name.Text);
+        Dictionary<NamedValue, NamedValue[]> replaced = [];
         foreach (Token name in node.Using ?? [])
         {
+            queries.Session.Context.Stop.ThrowIfCancellationRequested();
             NamedValue a = left.Get(new NameNode(name, null, name.Text));
             NamedValue b = right.Get(new NameNode(name, null, name.Text));
-            int place = fields.IndexOf(a);
-            if (node.Using!.Count(other => other.Text == name.Text) > 1 || a.Value is SelectorValue || b.Value is SelectorValue)
+            if (named[name.Text].Count() > 1 || a.Value is SelectorValue || b.Value is SelectorValue)
             {
                 throw name.Error($"{name} is a selector, or occurs twice in USING");
             }
@@ -33,11 +35,11 @@ internal static class JoinBinder
             Comparator comparator = node.IsAsOf && name == node.Using![^1] ? Comparator.GreaterOrEqual : Comparator.Equal;
             conditions.Add(name.Locate(() => Coercions.Comparison(comparator, a.Value, b.Value)));
             Expr merged = kind switch { JoinKind.Right => b.Value, JoinKind.Full => new Coalesce(Coercions.Unify([a.Value, b.Value])), _ => a.Value };
-            fields[fields.IndexOf(b)] = b with { NeedsTable = true };
-            fields[place] = a with { NeedsTable = true };
-            fields.Insert(place, new NamedValue(null, name.Text, queries.Session.Fold(name, merged)));
+            replaced[a] = [new NamedValue(null, name.Text, queries.Session.Fold(name, merged)), a with { NeedsTable = true }];
+            replaced[b] = [b with { NeedsTable = true }];
         }
 
+        fields = [.. fields.SelectMany(field => replaced.GetValueOrDefault(field) ?? [field])];
         return new Relation(node.IsAsOf ? AsOf(node.At, plan, conditions) : plan with { Condition = Expr.And(conditions) }, fields);
     }
 

@@ -24,6 +24,8 @@ internal sealed record NamedValue(string? Table, string Name, Expr Value)
     /// <summary>True if <c>*</c> omits it.</summary>
     public bool IsHidden { get; init; }
 
+    public bool IsIn(string? table) => table is null ? !NeedsTable : Table == table;
+
     public override string ToString() => Table is null ? Name : $"{Table}.{Name}";
 }
 
@@ -31,6 +33,8 @@ internal sealed record NamedValue(string? Table, string Name, Expr Value)
 internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
 {
     private const int MaxComparedLength = 100; // comparison takes quadratic time
+
+    private (IReadOnlyList<NamedValue> Fields, ILookup<string, NamedValue> ByName) _index; // a copy of the relation may have other fields
 
     public static Relation OneRow => new(new ValuesPlan([], [[]]), []);
 
@@ -48,9 +52,21 @@ internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
         static string Comparable(string text) => text[..Math.Min(text.Length, MaxComparedLength)].ToLowerInvariant();
     }
 
-    public IEnumerable<NamedValue> FieldsOf(string? table) => Fields.Where(field => table is null ? !field.NeedsTable : field.Table == table);
+    public IEnumerable<NamedValue> FieldsOf(string? table) => Fields.Where(field => field.IsIn(table));
 
-    public NamedValue? Find(NameNode name) => FieldsOf(name.Table).Where(field => field.Name == name.Name).ToArray() switch
+    public IEnumerable<NamedValue> Named(string name)
+    {
+        if (!ReferenceEquals(_index.Fields, Fields))
+        {
+            _index = (Fields, Fields.ToLookup(field => field.Name));
+        }
+
+        return _index.ByName[name];
+    }
+
+    public IEnumerable<NamedValue> Candidates(NameNode name) => Named(name.Name).Where(field => field.IsIn(name.Table));
+
+    public NamedValue? Find(NameNode name) => Candidates(name).ToArray() switch
     {
         [] => null,
         [var only] => only,

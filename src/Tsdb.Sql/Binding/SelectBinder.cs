@@ -19,6 +19,8 @@ internal sealed class SelectBinder
     private readonly List<NamedValue> _items = [];
     private readonly List<Token> _positions = []; // of the items
     private readonly List<Projection> _projections = []; // the items, then the keys that are not among them
+    private readonly Dictionary<Expr, ColumnRef> _projected = [];
+    private int _indexedCount; // the projections that _projected has
 
     public SelectBinder(QueryBinder queries, SelectNode select)
     {
@@ -27,6 +29,15 @@ internal sealed class SelectBinder
         _groups = new GroupBinder(_rows.Input);
         _windows = new WindowBinder(select.Windows);
     }
+
+    // These are used only after all items are bound. A query may have thousands of items and keys.
+    private Relation Selected => field ??= _rows.Input with { Fields = _items };
+
+    private Relation Aliases => field ??= _rows.Input with { Fields = [.. _items.DistinctBy(item => (item.Name, item.Value))] };
+
+    private HashSet<Expr> SelectedValues => field ??= [.. _items.Select(item => item.Value)];
+
+    private HashSet<string> SelectedTexts => field ??= [.. _select.Items.Select(item => item.Value).Select(new ExpressionNames(_rows.Input).Of)];
 
     public Relation Bind(bool isResult)
     {
@@ -39,7 +50,7 @@ internal sealed class SelectBinder
         }
 
         BindGroupKeys();
-        binder = binder with { Aliases = _items, PrefersAliases = true };
+        binder = binder with { Aliases = Aliases, PrefersAliases = true };
         Expr? having = _select.Having is null ? null : BindHaving(binder, _select.Having);
         Node[] keyNodes = [.. _select.OrderBy.Select(item => item.Value), .. _select.DistinctOn ?? []];
         Expr[] keys = Array.ConvertAll(keyNodes, node => BindSortKey(binder, node));
@@ -68,7 +79,8 @@ internal sealed class SelectBinder
     {
         SqlType type = WindowFunctions.Resolve("row_number", []).Result;
         var number = new WindowCall(new ColumnRef("row_number", type), new AggregateCall("row_number", [], type), WindowBinder.DefaultFrame);
-        var numbered = new WindowPlan(plan, keys, Array.FindAll(order, key => !keys.Contains(key.Value)), [number]);
+        HashSet<Expr> partition = [.. keys];
+        var numbered = new WindowPlan(plan, keys, Array.FindAll(order, key => !partition.Contains(key.Value)), [number]);
         return new FilterPlan(numbered, Coercions.Comparison(Comparator.Equal, number.Column, Constant.Of(FieldValue.From(1L))));
     }
 
@@ -95,14 +107,15 @@ internal sealed class SelectBinder
     // Needed before the items are bound, so it looks at the syntax: a key is a name, or the position or alias of an item that is a name.
     private HashSet<Expr> ColumnsThatAreKeys()
     {
+        ILookup<string?, Node>? byAlias = null;
         IEnumerable<Node> keys = _select.IsDistinct ? _select.Items.Select(item => item.Value) : (_select.GroupBy ?? []).Select(ItemOf);
-        return [.. keys.OfType<NameNode>().SelectMany(name => _rows.Input.FieldsOf(name.Table).Where(own => own.Name == name.Name)).Select(own => own.Value)];
+        return [.. keys.OfType<NameNode>().DistinctBy(name => (name.Table, name.Name)).SelectMany(_rows.Input.Candidates).Select(own => own.Value)];
 
         Node ItemOf(Node key) => key switch
         {
             LiteralNode { Value.Type: FieldType.Signed64 } position => _select.Items.ElementAtOrDefault((int)position.Value.AsInt64() - 1)?.Value ?? key,
-            NameNode { Table: null } name when !_rows.Input.Fields.Any(own => own.Name == name.Name) =>
-                _select.Items.FirstOrDefault(item => item.Alias?.Text == name.Name)?.Value ?? key,
+            NameNode { Table: null } name when !_rows.Input.Named(name.Name).Any() =>
+                (byAlias ??= _select.Items.ToLookup(item => item.Alias?.Text, item => item.Value))[name.Name].FirstOrDefault(key),
             _ => key,
         };
     }
@@ -122,7 +135,7 @@ internal sealed class SelectBinder
     {
         foreach (Node key in _select.GroupBy ?? [])
         {
-            _groups.AddKey(key.At, FindBinNamedLikeItsTime(key) ?? BindKey(_rows with { Aliases = _items }, key));
+            _groups.AddKey(key.At, FindBinNamedLikeItsTime(key) ?? BindKey(_rows with { Aliases = Aliases }, key));
         }
 
         for (int i = 0; _select.GroupBy is [] && i < _items.Count; i++)
@@ -138,7 +151,7 @@ internal sealed class SelectBinder
     // would return a row for each reading under the label of its hour. So an alias that is computed from a timestamp takes the place of that.
     private Expr? FindBinNamedLikeItsTime(Node key)
     {
-        if (key is not NameNode { Table: null } name || _items.FindAll(item => item.Name == name.Name) is not [{ Value: var bin }])
+        if (key is not NameNode { Table: null } name || Selected.Named(name.Name).Take(2).ToArray() is not [{ Value: var bin }])
         {
             return null;
         }
@@ -157,9 +170,8 @@ internal sealed class SelectBinder
     // A name that is both means the alias, except in a repeated key: SELECT n / 10 AS n ... GROUP BY n / 10 ORDER BY n / 10.
     private Expr BindSortKey(ExpressionBinder binder, Node node)
     {
-        var names = new ExpressionNames(_rows.Input);
-        bool isRepeated = _groups.IsGrouped && node is not NameNode && _select.Items.Select(item => names.Of(item.Value)).Contains(names.Of(node));
-        return isRepeated && BindKey(binder with { PrefersAliases = false }, node) is var key && _items.Exists(item => item.Value == key)
+        bool isRepeated = _groups.IsGrouped && node is not NameNode && SelectedTexts.Contains(new ExpressionNames(_rows.Input).Of(node));
+        return isRepeated && BindKey(binder with { PrefersAliases = false }, node) is var key && SelectedValues.Contains(key)
             ? key
             : BindKey(binder, node);
     }
@@ -211,7 +223,12 @@ internal sealed class SelectBinder
         Expr? Find(Expr value)
         {
             _rows.Session.Context.Stop.ThrowIfCancellationRequested();
-            return value is Constant ? value : _projections.Find(projection => projection.Value == value)?.Column;
+            for (; _indexedCount < _projections.Count; _indexedCount++)
+            {
+                _projected.TryAdd(_projections[_indexedCount].Value, _projections[_indexedCount].Column);
+            }
+
+            return value is Constant ? value : _projected.GetValueOrDefault(value);
         }
     }
 

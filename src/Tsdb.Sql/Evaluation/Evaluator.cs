@@ -26,13 +26,17 @@ internal abstract class Evaluator(int[] columns, BatchMemory memory)
     /// <summary>True if computing a row costs less than finding the distinct strings.</summary>
     protected virtual bool IsCheap => false;
 
-    public static Evaluator Create(Expr expression, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context)
+    public static Evaluator Create(Expr expression, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context) =>
+        Create(expression, column => input.TakeWhile(other => other != column).Count(), memory, context);
+
+    public static Evaluator Create(Expr expression, Func<ColumnRef, int> positionOf, BatchMemory memory, StatementContext context)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
-        Evaluator[] children = [.. expression.Children.Select(child => Create(child, input, memory, context))];
+        context.Stop.ThrowIfCancellationRequested();
+        Evaluator[] children = [.. expression.Children.Select(child => Create(child, positionOf, memory, context))];
         return expression switch
         {
-            ColumnRef column => new ColumnEvaluator(input.TakeWhile(other => other != column).Count(), memory),
+            ColumnRef column => new ColumnEvaluator(positionOf(column), memory),
             Constant constant => new ConstantEvaluator(new ColumnBuffer(memory).Repeat(constant.Value, 1), memory),
             Logical logical => new LogicalEvaluator(logical, children, memory),
             Case choice => new ChoiceEvaluator(children[..choice.Conditions.Count], children[choice.Conditions.Count..], memory),

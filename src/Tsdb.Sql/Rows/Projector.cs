@@ -12,11 +12,13 @@ internal sealed class Projector
 {
     private readonly Expr[] _values;
     private readonly Evaluator[] _evaluators;
+    private Dictionary<Expr, int>? _positions;
 
     public Projector(IEnumerable<Expr> values, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context)
     {
         _values = [.. values];
-        _evaluators = Array.ConvertAll(_values, value => Evaluator.Create(value, input, memory, context));
+        Dictionary<Expr, int> inputs = PositionsOf(input);
+        _evaluators = Array.ConvertAll(_values, value => Evaluator.Create(value, column => inputs[column], memory, context));
     }
 
     public int ColumnCount => _values.Length;
@@ -25,7 +27,7 @@ internal sealed class Projector
     public static Projector Extending(IReadOnlyList<ColumnRef> input, IEnumerable<Expr> values, BatchMemory memory, StatementContext context) =>
         new(input.Union(values), input, memory, context);
 
-    public int IndexOf(Expr value) => Array.IndexOf(_values, value);
+    public int IndexOf(Expr value) => (_positions ??= PositionsOf(_values)).GetValueOrDefault(value, -1);
 
     public SortColumn ColumnOf(SortKey key) => new(IndexOf(key.Value), key.IsDescending, key.NullsFirst);
 
@@ -43,5 +45,17 @@ internal sealed class Projector
         }
 
         return new RowBatch(batch.Count, columns, constants);
+    }
+
+    // A search for each of thousands of columns would take quadratic time.
+    private static Dictionary<Expr, int> PositionsOf(IReadOnlyList<Expr> values)
+    {
+        var positions = new Dictionary<Expr, int>(values.Count);
+        for (int i = 0; i < values.Count; i++)
+        {
+            positions.TryAdd(values[i], i);
+        }
+
+        return positions;
     }
 }

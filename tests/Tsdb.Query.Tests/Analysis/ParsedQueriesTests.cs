@@ -7,6 +7,11 @@ namespace Tsdb.Query.Tests.Analysis;
 public sealed class ParsedQueriesTests
 {
     [Test]
+    public void Get_Canceled_DoesNotParse() => Assert.That(
+        () => new ParsedQueries(QueryFeatures.Default).Get("a + b", Model.Placement.TenantId.Default, new CancellationToken(canceled: true)),
+        Throws.TypeOf<OperationCanceledException>());
+
+    [Test]
     public void Get_SameText_GivesTheSameTree()
     {
         var queries = new ParsedQueries(QueryFeatures.Default);

@@ -57,7 +57,7 @@ internal sealed class InfluxQueryEndpoint(
             throw new RequestException(StatusCodes.Status400BadRequest, "missing required parameter \"q\"");
         }
 
-        InfluxScript script = Parse(context, text, parameters.Find("params"));
+        InfluxScript script = Parse(context, text, parameters);
         AccessRights needed = StatementGuard.RightsFor(script);
         bool definesPolicy = script.Statements.Any(statement => statement is DefinePolicyStatement or CreateDatabaseStatement { Policy: not null });
         await (needed.HasFlag(AccessRights.Admin) || definesPolicy ? audit.ServeAsync(context, AuthorizeAndRunAsync) : AuthorizeAndRunAsync(context));
@@ -74,11 +74,12 @@ internal sealed class InfluxQueryEndpoint(
         }
     }
 
-    private InfluxScript Parse(HttpContext context, string text, string? values)
+    private InfluxScript Parse(HttpContext context, string text, RequestParameters parameters)
     {
         try
         {
-            return host.For(context).Open.InfluxQL.Parse(text, BoundParameters.Parse(values));
+            return host.For(context).Open.InfluxQL.Parse(
+                text, BoundParameters.Parse(parameters.Find("params")), QueryRequest.Timeout(parameters), context.RequestAborted);
         }
         catch (QuerySyntaxException error)
         {

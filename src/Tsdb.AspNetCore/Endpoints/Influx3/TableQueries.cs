@@ -49,7 +49,7 @@ internal sealed class TableQueries(
     public Task RunInfluxQLAsync(HttpContext context, RequestParameters parameters, TableFormat format, string? policy)
     {
         string text = parameters.Text("q");
-        InfluxScript script = Parse(context, text, parameters.Find("params"));
+        InfluxScript script = Parse(context, text, parameters);
         if (script.Statements is not [Statement statement])
         {
             throw new RequestException(StatusCodes.Status400BadRequest, $"A query must have exactly one statement, and this has {script.Statements.Count}.");
@@ -90,11 +90,12 @@ internal sealed class TableQueries(
         return running => new SqlTables(engine, running.Adapt(request), running.Stop);
     }
 
-    private InfluxScript Parse(HttpContext context, string text, string? values)
+    private InfluxScript Parse(HttpContext context, string text, RequestParameters parameters)
     {
         try
         {
-            return host.For(context).Open.InfluxQL.Parse(text, BoundParameters.Parse(values));
+            return host.For(context).Open.InfluxQL.Parse(
+                text, BoundParameters.Parse(parameters.Find("params")), QueryRequest.Timeout(parameters), context.RequestAborted);
         }
         catch (QuerySyntaxException error)
         {

@@ -54,7 +54,7 @@ internal sealed class QueryTextEndpoints(ParsedQueries queries) : IEndpoint
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         try
         {
-            return queries.Get(parameters.Find("query") ?? "", context.Tenant().Id);
+            return queries.Get(parameters.Find("query") ?? "", context.Tenant().Id, context.RequestAborted);
         }
         catch (QuerySyntaxException error)
         {

@@ -10,9 +10,13 @@ internal sealed class TokenInput : IInput
     private readonly Shared _shared;
     private readonly int _index;
 
-    public TokenInput(List<Token> tokens, SyntaxLimits limits) => _shared = new Shared(tokens, limits);
+    public TokenInput(List<Token> tokens, SyntaxLimits limits, CancellationToken stop) => _shared = new Shared(tokens, limits, stop);
 
-    private TokenInput(Shared shared, int index) => (_shared, _index) = (shared, index);
+    private TokenInput(Shared shared, int index)
+    {
+        shared.Stop.ThrowIfCancellationRequested();
+        (_shared, _index) = (shared, index);
+    }
 
     public Token Token => _shared.Tokens[_index];
 
@@ -52,7 +56,7 @@ internal sealed class TokenInput : IInput
 
     public void StartStatement() => _shared.Operators = 0;
 
-    private sealed record Shared(List<Token> Tokens, SyntaxLimits Limits)
+    private sealed record Shared(List<Token> Tokens, SyntaxLimits Limits, CancellationToken Stop)
     {
         public int Operators { get; set; }
     }

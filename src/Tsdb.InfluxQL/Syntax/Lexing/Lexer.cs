@@ -33,7 +33,7 @@ internal sealed class Lexer(string source, Func<string, BoundValue?>? parameters
 
     /// <summary>Returns the tokens. The last one is <see cref="TokenKind.End"/>.</summary>
     /// <exception cref="QuerySyntaxException">A token is invalid, or a limit is exceeded.</exception>
-    public List<Token> Read()
+    public List<Token> Read(CancellationToken stop)
     {
         if (source.Length > limits.MaxLength)
         {
@@ -42,6 +42,7 @@ internal sealed class Lexer(string source, Func<string, BoundValue?>? parameters
 
         for (SkipBlanks(); _at < source.Length; SkipBlanks())
         {
+            stop.ThrowIfCancellationRequested();
             _tokens.Add(source[_at] switch
             {
                 '\'' => Constant(new Literal(FieldValue.From(Quoted()))),

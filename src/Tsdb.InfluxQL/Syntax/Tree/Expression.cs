@@ -75,5 +75,5 @@ internal sealed record FunctionCall(string Name, IReadOnlyList<Expression> Argum
 {
     public bool Equals(FunctionCall? other) => other is not null && Name == other.Name && Arguments.SequenceEqual(other.Arguments);
 
-    public override int GetHashCode() => HashCode.Combine(Name, Arguments.Count == 0 ? null : Arguments[0]);
+    public override int GetHashCode() => Arguments.Aggregate(Name.GetHashCode(StringComparison.Ordinal), HashCode.Combine);
 }

@@ -12,15 +12,18 @@ internal sealed class QueryTokens
     private readonly List<Token> _tokens;
     private readonly QueryInput?[] _inputs;
     private readonly string? _lexicalError;
+    private readonly CancellationToken _stop;
     private int _furthest = -1;
     private string? _explanation;
 
     /// <summary>Tokenizes the query.</summary>
     /// <param name="text">The query.</param>
     /// <param name="limits">The size limits.</param>
+    /// <param name="stop">Cancels the parsing, which compiles regular expressions.</param>
     /// <exception cref="QuerySyntaxException">The query exceeds a limit.</exception>
-    public QueryTokens(string text, SyntaxLimits limits)
+    public QueryTokens(string text, SyntaxLimits limits, CancellationToken stop = default)
     {
+        _stop = stop;
         _tokens = Lexer.Scan(text, limits, out _lexicalError);
         _inputs = new QueryInput?[_tokens.Count];
     }
@@ -29,7 +32,11 @@ internal sealed class QueryTokens
     public Token this[int index] => _tokens[index];
 
     /// <summary>The position before the token at <paramref name="index"/>.</summary>
-    public QueryInput At(int index) => _inputs[index] ??= new QueryInput(this, index);
+    public QueryInput At(int index)
+    {
+        _stop.ThrowIfCancellationRequested();
+        return _inputs[index] ??= new QueryInput(this, index);
+    }
 
     /// <summary>Records that a terminal failed to match at <paramref name="index"/>.</summary>
     public void Fail(int index)
