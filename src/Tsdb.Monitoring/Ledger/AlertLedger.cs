@@ -11,7 +11,6 @@ using Tsdb.Rules.Files;
 using Tsdb.Rules.Scheduling;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
-using static System.StringComparison;
 
 namespace Tsdb.Monitoring.Ledger;
 
@@ -34,6 +33,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
     private (StateLog? State, object? Term) _term; // in which the entries were read
     private long _openedAt; // a timestamp
     private RuleScheduler? _scheduler;
+    private AlertHeirs? _heirs; // of the entries that were read
     private string? _lastFailure;
 
     /// <summary>Reviews the entries until the token is canceled. Call it before the scheduler gets its groups.</summary>
@@ -47,18 +47,21 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
     }
 
     /// <inheritdoc cref="RuleEnvironment.Inherited"/>
-    /// <remarks>An alert's link tells to which of the rules with its name it belongs. If none has that expression, any may have succeeded it.</remarks>
     public IEnumerable<AlertNotification> Inherited(Rule rule)
     {
-        Rule[] others = [.. RulesNamed(rule.Name).Where(other => other.Link != rule.Link)];
         lock (_gate)
         {
             Open();
+            AlertingRules rules = _scheduler!.Alerting;
+            if (_heirs?.Rules != rules)
+            {
+                _heirs = new AlertHeirs(rules, _scheduler.Environment.Host, _entries.Values.Where(entry => entry.IsInherited));
+            }
+
             return
             [
-                .. from entry in _entries.Values
-                   where entry is { IsInherited: true, IsResolved: false, IsForeign: false } && AlertSeries.CanProduce(rule, entry.Labels)
-                   where !others.Any(other => AlertSeries.CanProduce(other, entry.Labels) && entry.Sent.Alert.GeneratorUrl.EndsWith(other.Link, Ordinal))
+                .. from entry in _heirs!.Of(rule)
+                   where entry is { IsInherited: true, IsResolved: false, IsForeign: false } && _entries.GetValueOrDefault(entry.Sent.Alert.Labels) == entry
                    select entry.Sent.Alert with { Labels = entry.Labels },
             ];
         }
@@ -81,10 +84,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
 
     private ActiveSilences SilencesAt(DateTimeOffset now) => (options.Silences?.Of(options.TenantName ?? "") ?? SilenceSet.Empty).ActiveAt(now);
 
-    private IEnumerable<Rule> RulesNamed(string name) =>
-        _scheduler!.SnapshotAll().SelectMany(group => group.Group.Rules).Where(rule => rule.IsAlerting && rule.Name == name);
-
-    private bool KeepsItselfFiring(string name) => RulesNamed(name).Any(rule => rule.Inputs.ReadsAlerts);
+    private bool KeepsItselfFiring(string name) => _scheduler!.Alerting.ReadingAlerts.Contains(name);
 
     private QueuedAlert Own(AlertNotification alert) => new(options.TenantName ?? "", alert) { IsResponsible = options.IsResponsible };
 
@@ -98,7 +98,7 @@ internal sealed class AlertLedger(MonitoringServices services, Notifier notifier
             return state;
         }
 
-        (_term, _openedAt) = (term, services.Time.GetTimestamp());
+        (_term, _openedAt, _heirs) = (term, services.Time.GetTimestamp(), null);
         _entries.Clear();
         foreach (StateRecord record in state?.Read(StateKind.AnnouncedAlert, table => table.Of(options.Tenant).ToArray()) ?? [])
         {

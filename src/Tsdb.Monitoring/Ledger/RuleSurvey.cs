@@ -32,6 +32,7 @@ internal sealed class RuleSurvey
     public static async Task<RuleSurvey> TakeAsync(RuleScheduler scheduler, IReadOnlySet<string> names, CancellationToken cancellationToken)
     {
         var survey = new RuleSurvey();
+        Dictionary<(string, long, long), bool> wasRead = []; // rules that differ only in their expressions would read the same
         foreach (GroupStatus group in scheduler.SnapshotAll())
         {
             bool isLocal = scheduler.Environment.Host.IsAssigned(group.Group);
@@ -49,7 +50,13 @@ internal sealed class RuleSurvey
                 }
                 else
                 {
-                    survey._remote.Add((rule, group.Group, await survey.TryReadAsync(rule, group.Group, scheduler, cancellationToken).ConfigureAwait(false)));
+                    (string, long, long) reading = (rule.Identity, group.Group.IntervalMs, group.Group.QueryOffsetMs);
+                    if (!wasRead.TryGetValue(reading, out bool isRead))
+                    {
+                        wasRead[reading] = isRead = await survey.TryReadAsync(rule, group.Group, scheduler, cancellationToken).ConfigureAwait(false);
+                    }
+
+                    survey._remote.Add((rule, group.Group, isRead));
                 }
             }
         }

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Rules.Files;
 
 namespace Tsdb.Rules.Evaluation;
@@ -40,4 +41,12 @@ internal static class AlertSeries
     /// <summary>Returns true if a rule can have produced an alert, judging by its name and its constant labels.</summary>
     public static bool CanProduce(Rule rule, LabelSet alert) => rule.IsAlerting && alert[NameLabel] == rule.Name
         && rule.Labels.All(label => label.Template is not null || label.Name == NameLabel || alert[label.Name] == label.Text);
+
+    /// <summary>Returns the matchers that the present expression of a rule imposes on the labels and the series of its alerts.</summary>
+    public static IEnumerable<LabelMatcher> MatchersOf(Rule rule) => rule.Inputs.OfResult.Where(
+        matcher => matcher.Name is not (NameLabel or StateLabel or OwnerLabel) && !rule.Labels.Any(label => label.Name == matcher.Name));
+
+    /// <summary>Returns true if an alert satisfies <see cref="MatchersOf"/>.</summary>
+    public static bool IsSelected(Rule rule, LabelSet alert) =>
+        MatchersOf(rule).All(matcher => matcher.Matches(System.Text.Encoding.UTF8.GetBytes(alert[matcher.Name])));
 }

@@ -22,6 +22,9 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
     /// <summary>Its selectors, without ranges and modifiers.</summary>
     public IReadOnlyList<string> Selectors { get; private init; } = [];
 
+    /// <summary>The matchers that every series of its result satisfies.</summary>
+    public IReadOnlyList<LabelMatcher> OfResult { get; private init; } = [];
+
     /// <summary>The bucket bounds and quantiles that it names, and that have several spellings.</summary>
     public IReadOnlyList<NamedBound> Bounds { get; private init; } = [];
 
@@ -44,6 +47,7 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
             Selectors = [.. selectors.Select(one => ExpressionPrinter.Print(new VectorSelector(one.Span, one.Name, one.Matchers))).Distinct()],
             ReactsToAbsence = selectors is not []
                 && nodes.Any(node => node is Call { Function: "absent" or "absent_over_time" or "vector" } or Binary { Operator: BinaryOperator.Unless }),
+            OfResult = [.. ResultMatchers.Of(expression).DistinctBy(matcher => matcher.ToString())],
             Bounds = NamedBound.AllIn(selectors),
         };
     }

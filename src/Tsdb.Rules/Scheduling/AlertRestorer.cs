@@ -29,12 +29,16 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
     /// <exception cref="UnavailableException">The data cannot be read at the moment.</exception>
     public async Task<int> RestoreAsync(long? loggedMs, CancellationToken cancellationToken)
     {
+        // An alert that the rule inherits from a former expression may have any labels.
+        bool inheritsOthers = now.Environment.Inherited?.Invoke(rule).Any(alert => !AlertSeries.IsSelected(rule, alert.Labels)) == true;
+        string matcher = inheritsOthers ? StoredAlert.MatcherOf(rule) : StoredAlert.PresentMatcherOf(rule, now);
         Dictionary<LabelSet, StoredAlert> stored = await now.RunAsync(
-            $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, now, slot), cancellationToken).ConfigureAwait(false);
+            $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, matcher, now, slot), cancellationToken)
+            .ConfigureAwait(false);
         int count = await RestoreProducedAsync(stored, loggedMs, cancellationToken).ConfigureAwait(false);
         if (now.Environment.OldestUndelivered is not null)
         {
-            count += await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, cancellationToken).ConfigureAwait(false);
+            count += await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, matcher, cancellationToken).ConfigureAwait(false);
         }
 
         return count + AdoptInherited(stored, loggedMs);

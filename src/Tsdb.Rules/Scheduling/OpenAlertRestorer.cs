@@ -14,13 +14,14 @@ internal sealed class OpenAlertRestorer(GroupEvaluator evaluator, Rule rule, Ale
 
     /// <summary>Restores those that <see cref="AlertRestorer"/> has left, and returns their number.</summary>
     /// <param name="active">The stored alerts that had not ended.</param>
+    /// <param name="matcher">The matchers with which they were read.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    public async Task<int> RestoreAsync(Dictionary<LabelSet, StoredAlert> active, CancellationToken cancellationToken)
+    public async Task<int> RestoreAsync(Dictionary<LabelSet, StoredAlert> active, string matcher, CancellationToken cancellationToken)
     {
         Dictionary<LabelSet, TrackedAlert> owed = [];
         long lastMs = 0;
         foreach ((LabelSet labels, long firedAtMs, bool isResolved, long sampleMs) in
-            await now.RunAsync($"{AlertSeries.Open} of {rule.Name}", now.SampleMs, Read, cancellationToken).ConfigureAwait(false))
+            await now.RunAsync($"{AlertSeries.Open} of {rule.Name}", now.SampleMs, slot => Read(matcher, slot), cancellationToken).ConfigureAwait(false))
         {
             long timeMs = sampleMs + now.Group.QueryOffsetMs;
             bool isActive = active.TryGetValue(labels, out StoredAlert stored);
@@ -70,9 +71,9 @@ internal sealed class OpenAlertRestorer(GroupEvaluator evaluator, Rule rule, Ale
         }
     }
 
-    private (LabelSet Labels, long FiredAtMs, bool IsResolved, long SampleMs)[] Read(QuerySlot slot)
+    private (LabelSet Labels, long FiredAtMs, bool IsResolved, long SampleMs)[] Read(string matcher, QuerySlot slot)
     {
-        string selector = AlertSeries.Open + StoredAlert.MatcherOf(rule);
+        string selector = AlertSeries.Open + matcher;
         Dictionary<LabelSet, long> firedAt = StoredAlert.SelectTimes(selector, AlertSeries.Open, now, slot);
         var ofAlert = new LabelOverrides((LabelNames.MetricName, ""), (AlertSeries.OwnerLabel, ""));
         return firedAt.Count == 0 ? [] :

@@ -16,6 +16,7 @@ internal sealed class RuleScheduler : IAsyncDisposable
     private readonly ITimer _poll;
     private readonly List<Task> _loops = []; // guarded by _gate; awaited by DisposeAsync
     private volatile GroupRunner[] _runners = []; // replaced under _gate
+    private volatile AlertingRules _alerting = new([]); // replaced under _gate, before a runner gets a new rule
     private Task _catchUp = Task.CompletedTask; // guarded by _gate
     private bool _isDisposed; // guarded by _gate
 
@@ -30,6 +31,8 @@ internal sealed class RuleScheduler : IAsyncDisposable
 
     public RuleEnvironment Environment => _environment;
 
+    public AlertingRules Alerting => _alerting;
+
     /// <summary>Replaces all groups. An alert continues with whichever rule produces it.</summary>
     /// <param name="groups">The groups, with <see cref="RuleGroup.WithDefaults"/> applied. Of several with one key the first is used.</param>
     /// <param name="externalLabels">The external labels, for templates. Adding them to notifications is up to the sink.</param>
@@ -39,6 +42,7 @@ internal sealed class RuleScheduler : IAsyncDisposable
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
+            _alerting = new AlertingRules(distinct);
             var old = _runners.ToDictionary(runner => runner.Evaluator.Group.Key);
             (List<GroupRunner> runners, List<GroupRunner> added) = ([], []);
             foreach (RuleGroup group in distinct)

@@ -1,6 +1,8 @@
 using Tsdb.Model.Labels;
+using Tsdb.Model.Matching;
 using Tsdb.Query.Results;
-using Tsdb.Query.Syntax.Text;
+using Tsdb.Query.Syntax.Printing;
+using Tsdb.Query.Syntax.Tree;
 using Tsdb.Rules.Evaluation;
 using Tsdb.Rules.Files;
 
@@ -13,9 +15,8 @@ namespace Tsdb.Rules.Scheduling;
 internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, AlertState State)
 {
     /// <summary>Reads the alerts within the outage tolerance that a rule can have produced, by their labels.</summary>
-    public static Dictionary<LabelSet, StoredAlert> Read(Rule rule, EvaluationRun now, QuerySlot slot)
+    public static Dictionary<LabelSet, StoredAlert> Read(Rule rule, string matcher, EvaluationRun now, QuerySlot slot)
     {
-        string matcher = MatcherOf(rule);
         Dictionary<LabelSet, long> activeAt = SelectTimes(AlertSeries.ForState + matcher, AlertSeries.ForState, now, slot);
         if (activeAt.Count == 0)
         {
@@ -61,8 +62,13 @@ internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, Aler
         }
     }
 
-    /// <summary>Returns the matcher for the series of a rule's alerts, in braces.</summary>
-    public static string MatcherOf(Rule rule) => $"{{{AlertSeries.NameLabel}={QuotedText.Quote(rule.Name)}}}";
+    /// <summary>Returns the matchers, in braces, for the series of the alerts that a rule can have had with any expression.</summary>
+    public static string MatcherOf(Rule rule) => MatcherOf(rule, []);
+
+    /// <summary>Like <see cref="MatcherOf(Rule)"/>, for its present expression, so that a rule does not read the alerts of all that share its name.</summary>
+    /// <remarks>The series of a Prometheus may have the external labels in addition.</remarks>
+    public static string PresentMatcherOf(Rule rule, EvaluationRun now) =>
+        MatcherOf(rule, AlertSeries.MatchersOf(rule).Where(matcher => now.ExternalLabels[matcher.Name].Length == 0));
 
     /// <summary>Reads seconds as milliseconds, by series of a metric. The lookback finds the last sample of each unless it is a staleness marker.</summary>
     public static Dictionary<LabelSet, long> SelectTimes(string query, string metric, EvaluationRun now, QuerySlot slot)
@@ -72,5 +78,17 @@ internal readonly record struct StoredAlert(long SampleMs, long ActiveAtMs, Aler
         var named = new LabelOverrides((LabelNames.MetricName, metric));
         return result.Series.Where(series => double.IsFinite(series.First().Value))
             .ToDictionary(series => named.Apply(series.Labels, now.Scratch), series => (long)Math.Round(series.First().Value * 1000));
+    }
+
+    private static string MatcherOf(Rule rule, IEnumerable<LabelMatcher> more)
+    {
+        IEnumerable<LabelMatcher> constant =
+            from label in rule.Labels
+            where label is { Template: null, Text.Length: > 0, Name: not (AlertSeries.NameLabel or AlertSeries.StateLabel or AlertSeries.OwnerLabel) }
+            where !label.Name.StartsWith("__", StringComparison.Ordinal)
+            select Equal(label.Name, label.Text);
+        return ExpressionPrinter.Print(new VectorSelector(default, Name: null, [Equal(AlertSeries.NameLabel, rule.Name), .. constant, .. more]));
+
+        static LabelMatcher Equal(string name, string value) => new(Model.Matching.MatchType.Equal, name, value);
     }
 }

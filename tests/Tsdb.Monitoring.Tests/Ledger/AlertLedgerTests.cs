@@ -69,6 +69,19 @@ public sealed class AlertLedgerTests : IDisposable
         Assert.That(_receiver.Bodies[^1], Does.Contain(EndReasons.NoRule));
     }
 
+    [TestCase("a")]
+    [TestCase("gone")]
+    public async Task Outage_AllExpressionsOfANameHaveChanged_OneRuleContinuesTheAlert(string id)
+    {
+        InMemoryFileSystem files = await (await StartFiringAsync(Plain, _receiver.Url)).StopAsync(isCrash: false);
+        _time.Advance(TimeSpan.FromDays(1));
+
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
+        await node.LoadAsync(("f", string.Join(',', ((string[])["x", id, "y"]).Select(one => $"{{alert: Warm, expr: 'm{{id=\"{one}\"}} > 1'}}"))));
+
+        Assert.That(node.Alerts.Select(alert => alert.State), Is.EqualTo([AlertState.Firing]));
+    }
+
     [Test]
     public async Task Outage_AnotherRuleHasTheName_OnlyItsOwnRuleContinuesTheAlert()
     {

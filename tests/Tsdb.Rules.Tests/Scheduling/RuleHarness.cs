@@ -24,6 +24,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     private readonly ConcurrentQueue<AlertNotification> _sent = [];
     private RuleScheduler? _scheduler;
     private RuleGroup[] _groups = [];
+    private int _alertSeriesRead;
     private volatile bool _isAssigned = true;
     private volatile Thread? _observer; // sees the group as assigned, so that its snapshot includes it
 
@@ -51,6 +52,9 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     /// <summary>What those queries throw.</summary>
     public Exception Outage { get; set; } = new UnavailableException("There is no primary.", TimeSpan.FromSeconds(1));
+
+    /// <summary>The series of stored alerts that the rules have read.</summary>
+    public int AlertSeriesRead => Volatile.Read(ref _alertSeriesRead);
 
     public DateTimeOffset Now => _time.GetUtcNow();
 
@@ -202,8 +206,12 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     private static RuleGroup[] Aligned((string File, string Rules)[] files) =>
         [.. files.Select(one => Group(one.Rules) with { File = one.File, IsAligned = true })];
 
-    private QueryResult Evaluate(string query, long timestampMs, QueryParameters parameters, CancellationToken cancellationToken) =>
-        Unavailable is { } text && query.Contains(text, StringComparison.Ordinal)
+    private QueryResult Evaluate(string query, long timestampMs, QueryParameters parameters, CancellationToken cancellationToken)
+    {
+        QueryResult result = Unavailable is { } text && query.Contains(text, StringComparison.Ordinal)
             ? throw Outage
             : _db.Query(query, timestampMs, parameters, cancellationToken);
+        Interlocked.Add(ref _alertSeriesRead, query.Contains(AlertSeries.Alerts, StringComparison.Ordinal) ? result.Series.Count : 0);
+        return result;
+    }
 }
