@@ -116,6 +116,25 @@ public sealed class ContinuousQueryTests
         Assert.That(string.Join(' ', turns), Is.EqualTo("q0 q1 q2 q0 q2 q0 q1"));
     }
 
+    [Test]
+    public async Task Run_ManyQueriesShareAMeasurement_AllocatesInProportion()
+    {
+        Assert.That(await MeasureAsync(300), Is.LessThan(15 * await MeasureAsync(30)));
+
+        static async Task<long> MeasureAsync(int count)
+        {
+            await using TestDatabase test = await OpenAsync(Ones, [.. Enumerable.Range(0, count).Select(
+                index => $"SELECT sum(v) AS v INTO {(index % 2 == 0 ? "x FROM m" : "y FROM x")} GROUP BY time(1s)")]);
+            test.Clock.Advance(TimeSpan.FromHours(1));
+            var schedule = new ContinuousQuerySchedule(test.Clock, slice: TimeSpan.Zero, retryDelay: TimeSpan.Zero);
+            test.Database.Open.InfluxQL.RunContinuousQueries(schedule, new(), CancellationToken.None);
+
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.That(test.Database.Open.InfluxQL.RunContinuousQueries(schedule, new(), CancellationToken.None).Single().Error, Is.Null);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     private static async Task<TestDatabase> OpenAsync(string lines, params string[] queries)
     {
         TestDatabase test = await TestDatabase.OpenAsync(lines);

@@ -8,40 +8,67 @@ namespace Tsdb.InfluxQL.Statements;
 internal static class ContinuousQueryGraph
 {
     /// <summary>Sets the inputs, neighbors and rank of each query. The queries of a cycle keep the given order.</summary>
+    /// <remarks>The edges join places, not queries, since any number of those may share a measurement.</remarks>
     public static void Link(IReadOnlyList<ContinuousQueryJob> jobs, PolicyReader policies)
     {
-        (ContinuousQueryJob Job, Place[] Reads, Place[] Writes)[] nodes =
-        [
-            .. from job in jobs
-               let statement = job.Query.Statement
-               select (job, Locate(SourcesOf(statement.Query), statement.Database, policies), Locate(TargetsOf(statement.Query), statement.Database, policies)),
-        ];
-        foreach ((ContinuousQueryJob job, Place[] reads, Place[] writes) in nodes)
+        Dictionary<(string?, string?, string?, string?), Place> places = [];
+        Dictionary<ContinuousQueryJob, Place[]> sources = [];
+        Dictionary<ContinuousQueryJob, Place[]> targets = [];
+        foreach (ContinuousQueryJob job in jobs)
         {
-            job.Inputs = [.. from other in nodes where Overlap(reads, other.Writes) select other.Job];
-            job.Neighbors = [.. job.Inputs.Union(
-                from other in nodes where other.Job != job && (Overlap(writes, other.Reads) || Overlap(writes, other.Writes)) select other.Job)];
+            CreateContinuousQueryStatement statement = job.Query.Statement;
+            sources[job] = Shared(Locate(SourcesOf(statement.Query), statement.Database, policies));
+            targets[job] = Shared(Locate(TargetsOf(statement.Query), statement.Database, policies));
+            Array.ForEach(targets[job], place => place.WrittenBy.Add(job));
+        }
+
+        Place[] patterns = [.. places.Values.Where(place => place.Source.Name is null)];
+        foreach (Place place in places.Values)
+        {
+            place.Overlapping = place.Source.Name is null ? [.. places.Values.Where(place.Overlaps)] : [place, .. patterns.Where(place.Overlaps)];
         }
 
         // A query has more ancestors than any of its inputs, unless both are in one cycle.
-        foreach ((int rank, ContinuousQueryJob job) in jobs.OrderBy(CountAncestors).Index())
+        Dictionary<ContinuousQueryJob, int> counts = [];
+        foreach (IGrouping<string, ContinuousQueryJob> alike in jobs.GroupBy(job => string.Join(',', sources[job].Select(place => place.Number))))
+        {
+            HashSet<ContinuousQueryJob> ancestors = AncestorsOf(sources[alike.First()], sources);
+            alike.ToList().ForEach(job => counts[job] = ancestors.Count + (ancestors.Contains(job) ? 0 : 1));
+        }
+
+        foreach ((int rank, ContinuousQueryJob job) in jobs.OrderBy(job => counts[job]).Index())
         {
             job.Rank = rank;
+            job.Inputs = [.. Around(sources[job]).Select(place => place.Writers)];
+            job.Neighbors = [.. Around(targets[job]).SelectMany(place => (ContinuousQuerySet[])[place.Readers, place.Writers])];
+            job.Sets = [.. sources[job].Select(place => place.Readers), .. targets[job].Select(place => place.Writers)];
+            job.UpdateSets();
+        }
+
+        Place[] Shared(Place[] found) => [.. found.Select(place => places.GetValueOrDefault(place.Key) ?? Add(place)).Distinct()];
+
+        Place Add(Place place)
+        {
+            place.Number = places.Count;
+            return places[place.Key] = place;
         }
     }
 
-    private static int CountAncestors(ContinuousQueryJob job)
+    private static IEnumerable<Place> Around(Place[] places) => places.SelectMany(place => place.Overlapping).Distinct();
+
+    private static HashSet<ContinuousQueryJob> AncestorsOf(Place[] read, Dictionary<ContinuousQueryJob, Place[]> sources)
     {
-        HashSet<ContinuousQueryJob> found = [job];
-        for (var pending = new Stack<ContinuousQueryJob>(found); pending.TryPop(out ContinuousQueryJob? next);)
+        HashSet<ContinuousQueryJob> found = [];
+        HashSet<Place> visited = [];
+        for (var pending = new Stack<Place>(read); pending.TryPop(out Place? next);)
         {
-            foreach (ContinuousQueryJob input in next.Inputs.Where(found.Add))
+            foreach (ContinuousQueryJob input in next.Overlapping.Where(visited.Add).SelectMany(place => place.WrittenBy).Where(found.Add))
             {
-                pending.Push(input);
+                Array.ForEach(sources[input], pending.Push);
             }
         }
 
-        return found.Count;
+        return found;
     }
 
     private static IEnumerable<MeasurementSource> SourcesOf(SelectStatement select) =>
@@ -68,12 +95,26 @@ internal static class ContinuousQueryGraph
         }
     }
 
-    private static bool Overlap(Place[] left, Place[] right) => left.Any(place => right.Any(place.Overlaps));
-
-    private sealed record Place(string? Database, string? Policy, MeasurementSource Source)
+    private sealed class Place(string? database, string? policy, MeasurementSource source)
     {
+        public MeasurementSource Source { get; } = source;
+
+        public (string? Database, string? Policy, string? Name, string? Pattern) Key { get; } =
+            (database, policy, source.Name, source.Pattern?.Pattern.Text);
+
+        public int Number { get; set; }
+
+        /// <summary>The places that may share a measurement with it, including itself.</summary>
+        public Place[] Overlapping { get; set; } = [];
+
+        public List<ContinuousQueryJob> WrittenBy { get; } = [];
+
+        public ContinuousQuerySet Readers => field ??= new();
+
+        public ContinuousQuerySet Writers => field ??= new();
+
         // Two patterns may both match a measurement that does not exist yet.
-        public bool Overlaps(Place other) => Database == other.Database && Policy == other.Policy
+        public bool Overlaps(Place other) => Key.Database == other.Key.Database && Key.Policy == other.Key.Policy
             && (Source.Name is { } name ? other.Includes(name) : other.Source.Name is null || Includes(other.Source.Name));
 
         private bool Includes(string name) => Source.Pattern?.IsMatch(name) ?? Source.Name == name;

@@ -15,10 +15,13 @@ internal sealed class ContinuousQueryJob(string database, ContinuousQueryEntry e
     public long NextRunNs => Query.NextRunNs(Entry.CompletedNs);
 
     /// <summary>The queries whose results it reads, possibly including itself.</summary>
-    public HashSet<ContinuousQueryJob> Inputs { get; set; } = [];
+    public ContinuousQuerySet[] Inputs { get; set; } = [];
 
-    /// <summary>The queries whose order relative to it matters: its inputs, its readers, and the other writers of its target.</summary>
-    public ContinuousQueryJob[] Neighbors { get; set; } = [];
+    /// <summary>The other queries whose order relative to it matters: the readers and the writers of its target.</summary>
+    public ContinuousQuerySet[] Neighbors { get; set; } = [];
+
+    /// <summary>The sets that it belongs to.</summary>
+    public ContinuousQuerySet[] Sets { get; set; } = [];
 
     /// <summary>Its position among the runs that are due at the same time.</summary>
     public int Rank { get; set; }
@@ -34,6 +37,9 @@ internal sealed class ContinuousQueryJob(string database, ContinuousQueryEntry e
 
     /// <summary>What the last step left out, such as values of another type.</summary>
     public string? Warning { get; set; }
+
+    /// <summary>Passes its next run, its rank and whether it has failed to its sets.</summary>
+    public void UpdateSets() => Array.ForEach(Sets, set => set.Put(this));
 
     /// <summary>The latest run of this query that precedes the next run of another.</summary>
     public long LimitNsBefore(ContinuousQueryJob other) => Rank < other.Rank ? other.NextRunNs : other.NextRunNs - 1;

@@ -38,24 +38,34 @@ internal sealed class ContinuousQuerySchedule(TimeProvider time, TimeSpan slice,
     public IReadOnlyList<ContinuousQueryRun> Run(ISchemaCatalog catalog, PolicyReader policies, Stepper step)
     {
         Load(catalog);
-        ContinuousQueryGraph.Link(_jobs, policies);
-        (long started, long dueNs) = (time.GetTimestamp(), NowNs);
+        long dueNs = NowNs;
         foreach (ContinuousQueryJob failed in _jobs.Where(job => job.RetryNs <= dueNs))
         {
             failed.RetryNs = null;
         }
 
+        ContinuousQueryGraph.Link(_jobs, policies);
+        long started = time.GetTimestamp();
         var runs = new Dictionary<ContinuousQueryJob, ContinuousQueryRun>();
-        while (_jobs.Where(job => job.RetryNs is null && job.NextRunNs <= dueNs).OrderBy(job => job.TurnNs)
-            .FirstOrDefault(job => job.NextRunNs <= LimitNs(job) || FailedInputOf(job) is not null) is { } next)
+        SortedSet<(long TurnNs, int Index)> due = [.. from one in _jobs.Index() where IsDue(one.Item) select (one.Item.TurnNs, one.Index)];
+        while (due.Select(turn => (int?)turn.Index).FirstOrDefault(one => CanAdvance(_jobs[one!.Value])) is { } index)
         {
+            ContinuousQueryJob next = _jobs[index];
+            due.Remove((next.TurnNs, index));
             if (catalog.Read(next.Database).ContinuousQueries.GetValueOrDefault(next.Entry.Name) != next.Entry)
             {
                 next.RetryNs = dueNs; // it was dropped or replaced, which the next call sees
+                next.UpdateSets();
                 continue;
             }
 
             (long written, string? error) = Advance(next, dueNs, step);
+            next.UpdateSets();
+            if (IsDue(next))
+            {
+                due.Add((next.TurnNs, index));
+            }
+
             ContinuousQueryRun? earlier = runs.GetValueOrDefault(next);
             runs[next] = new(next.Query.Statement.Database, next.Entry.Name, written + (earlier?.Written ?? 0), error, next.Warning ?? earlier?.Warning);
             if (time.GetElapsedTime(started) >= slice)
@@ -65,15 +75,20 @@ internal sealed class ContinuousQuerySchedule(TimeProvider time, TimeSpan slice,
         }
 
         return [.. runs.Values];
+
+        bool IsDue(ContinuousQueryJob job) => job.RetryNs is null && job.NextRunNs <= dueNs;
     }
 
+    private static bool CanAdvance(ContinuousQueryJob job) => job.NextRunNs <= LimitNs(job) || FailedInputOf(job) is not null;
+
     // A query always waits for its inputs. It does not wait for another neighbor that has failed, or that a failure has left behind.
-    private static long LimitNs(ContinuousQueryJob job) => job.Neighbors
-        .Where(other => job.Inputs.Contains(other) || (other.RetryNs is null && other.NextRunNs >= job.Entry.CompletedNs))
+    private static long LimitNs(ContinuousQueryJob job) => job.Inputs
+        .SelectMany(inputs => (ContinuousQueryJob?[])[inputs.FirstReady(long.MinValue, job), inputs.FirstFailed, inputs.Contains(job) ? job : null])
+        .Concat(job.Neighbors.Select(others => others.FirstReady(job.Entry.CompletedNs, job))).OfType<ContinuousQueryJob>()
         .Min(other => (long?)(other == job ? job.NextRunNs : job.LimitNsBefore(other))) ?? long.MaxValue;
 
     private static ContinuousQueryJob? FailedInputOf(ContinuousQueryJob job) =>
-        job.Inputs.FirstOrDefault(input => input.RetryNs is not null && job.NextRunNs > job.LimitNsBefore(input));
+        job.Inputs.Select(inputs => inputs.FirstFailed).FirstOrDefault(input => input is not null && job.NextRunNs > job.LimitNsBefore(input));
 
     private (long Written, string? Error) Advance(ContinuousQueryJob job, long dueNs, Stepper step)
     {
