@@ -18,18 +18,29 @@ internal sealed class CsvWriter : ISampleWriter
     private const string Value = "__value__";
     private const string Timestamp = "__timestamp__";
     private const int MaxCellBytes = 40; // a value or a timestamp, plus a comma
+    private const int MaxLabelColumns = CsvColumns.MaxColumns - 3; // besides the value, the timestamp and the typed value
+    private const int MaxCellsPerWrite = 1 << 20;
 
     private readonly (string Name, TimeFormat? Time)[] _columns;
+    private readonly ILookup<string, int> _labelColumns;
+    private readonly int[] _sampleColumns; // those of values and timestamps
+    private readonly byte[] _commas;
     private readonly bool _hasHeader;
     private readonly bool _isForSpreadsheet;
-    private byte[][] _cells = []; // the label cells of the current series
+    private (int Column, byte[]? Text)[] _cells = []; // of the current series, in order, without the empty ones; a sample's have no text
 
     private CsvWriter((string Name, TimeFormat? Time)[] columns, bool hasHeader, bool isForSpreadsheet)
     {
         _columns = columns;
+        _sampleColumns = [.. Enumerable.Range(0, columns.Length).Where(index => columns[index].Name is Value or Timestamp)];
+        _labelColumns = Enumerable.Range(0, columns.Length).Except(_sampleColumns).ToLookup(index => columns[index].Name);
+        _commas = [.. Enumerable.Repeat((byte)',', columns.Length)];
         _hasHeader = hasHeader;
         _isForSpreadsheet = isForSpreadsheet;
     }
+
+    /// <inheritdoc/>
+    public int MaxSamplesPerWrite => Math.Max(1, MaxCellsPerWrite / _columns.Length);
 
     /// <inheritdoc/>
     public string ContentType => Type;
@@ -42,8 +53,12 @@ internal sealed class CsvWriter : ISampleWriter
     public static CsvWriter Of(string format, bool hasHeader, bool isForSpreadsheet) => new([.. format.Split(',').Select(Column)], hasHeader, isForSpreadsheet);
 
     /// <summary>Creates a writer with a header row and a column for each label, the value and the timestamp.</summary>
-    public static CsvWriter Of(IEnumerable<string> labelNames, bool isForSpreadsheet) =>
-        new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true, isForSpreadsheet);
+    /// <exception cref="RequestException">An import could not read that many columns.</exception>
+    public static CsvWriter Of(IReadOnlyList<string> labelNames, bool isForSpreadsheet) => labelNames.Count > MaxLabelColumns
+        ? throw new RequestException(
+            StatusCodes.Status400BadRequest,
+            $"The series have {labelNames.Count} label names, and CSV has columns for at most {MaxLabelColumns}: export JSON lines, or select fewer series.")
+        : new([.. labelNames.Append(Value).Select(name => (name, (TimeFormat?)null)), Column(Timestamp + ":rfc3339")], hasHeader: true, isForSpreadsheet);
 
     /// <inheritdoc/>
     public bool CanExpress(LabelSet series) => series.All(label => label.Name is not (Value or Timestamp or TypedLine.Column)
@@ -59,46 +74,21 @@ internal sealed class CsvWriter : ISampleWriter
     }
 
     /// <inheritdoc/>
-    public void BeginSeries(ReadOnlySpan<byte> labels)
-    {
-        var set = LabelSet.FromTrusted(labels);
-        _cells = [.. _columns.Select(column => System.Text.Encoding.UTF8.GetBytes(Cell(set[column.Name])))];
-    }
+    public void BeginSeries(ReadOnlySpan<byte> labels) =>
+        _cells = CellsOf(LabelSet.FromTrusted(labels).Select(label => (label.Name, Cell(label.Value))));
 
     /// <inheritdoc/>
     public void Write(JsonText output, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
     {
         for (int i = 0; i < values.Length; i++)
         {
-            for (int column = 0; column < _cells.Length; column++)
-            {
-                output.Raw(column == 0 ? ""u8 : ","u8);
-                if (_columns[column].Time is { } time)
-                {
-                    WriteAscii(output, time.Format(timestampsNs[i]));
-                }
-                else if (_columns[column].Name == Value)
-                {
-                    PrometheusNumber.TryFormat(values[i], output.GetSpan(MaxCellBytes), out int length);
-                    output.Advance(length);
-                }
-                else
-                {
-                    output.Raw(_cells[column]);
-                }
-            }
-
-            output.Raw("\n"u8);
+            WriteRow(output, _cells, timestampsNs[i], values[i]);
         }
     }
 
     /// <inheritdoc/>
-    public void WriteTyped(JsonText output, long timestampNs, ReadOnlySpan<byte> line)
-    {
-        string cell = Quoted(System.Text.Encoding.UTF8.GetString(line));
-        IEnumerable<string> cells = _columns.Select(column => column.Time?.Format(timestampNs) ?? (column.Name == TypedLine.Column ? cell : ""));
-        output.Raw(System.Text.Encoding.UTF8.GetBytes(string.Join(',', cells) + "\n"));
-    }
+    public void WriteTyped(JsonText output, long timestampNs, ReadOnlySpan<byte> line) =>
+        WriteRow(output, CellsOf([(TypedLine.Column, Quoted(System.Text.Encoding.UTF8.GetString(line)))]), timestampNs, value: null);
 
     /// <summary>Returns a writer that has the column of typed values.</summary>
     public CsvWriter WithTypedColumn() =>
@@ -133,6 +123,39 @@ internal sealed class CsvWriter : ISampleWriter
         Span<byte> buffer = output.GetSpan(MaxCellBytes);
         System.Text.Encoding.ASCII.TryGetBytes(text, buffer, out int length);
         output.Advance(length);
+    }
+
+    private (int Column, byte[]? Text)[] CellsOf(IEnumerable<(string Name, string Text)> named) =>
+    [
+        .. named.SelectMany(cell => _labelColumns[cell.Name], (cell, column) => (Column: column, Text: (byte[]?)System.Text.Encoding.UTF8.GetBytes(cell.Text)))
+            .Concat(_sampleColumns.Select(column => (Column: column, Text: (byte[]?)null))).OrderBy(cell => cell.Column),
+    ];
+
+    // Series with different label names leave most cells empty, so those are written in runs.
+    private void WriteRow(JsonText output, (int Column, byte[]? Text)[] cells, long timestampNs, double? value)
+    {
+        int position = 0;
+        foreach ((int column, byte[]? text) in cells)
+        {
+            output.Raw(_commas.AsSpan(position..column));
+            position = column;
+            if (text is not null)
+            {
+                output.Raw(text);
+            }
+            else if (_columns[column].Time is { } time)
+            {
+                WriteAscii(output, time.Format(timestampNs));
+            }
+            else if (value is { } number)
+            {
+                PrometheusNumber.TryFormat(number, output.GetSpan(MaxCellBytes), out int length);
+                output.Advance(length);
+            }
+        }
+
+        output.Raw(_commas.AsSpan(position..^1));
+        output.Raw("\n"u8);
     }
 
     private string Cell(string text) => Quoted(SpreadsheetText.Escape(text, _isForSpreadsheet));

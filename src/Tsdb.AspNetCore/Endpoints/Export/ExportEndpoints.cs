@@ -215,7 +215,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
 
     private static IEnumerable<int> WriteSeries(JsonOutput output, IEnumerable<ISeriesCursor> series, ISampleWriter writer, int lineLength)
     {
-        var samples = new ExportedSeries(lineLength, writer.WritesMarkers);
+        var samples = new ExportedSeries(Math.Min(lineLength, writer.MaxSamplesPerWrite), writer.WritesMarkers);
         foreach (ISeriesCursor cursor in series)
         {
             writer.BeginSeries(cursor.Labels);

@@ -8,6 +8,9 @@ internal interface ISampleWriter : IExportFormat
 {
     string ContentType { get; }
 
+    /// <summary>Bounds the output of one call of <see cref="Write"/>, which is held in memory.</summary>
+    int MaxSamplesPerWrite => int.MaxValue;
+
     /// <summary>Writes the header, if the format has one.</summary>
     void Begin(JsonOutput output)
     {

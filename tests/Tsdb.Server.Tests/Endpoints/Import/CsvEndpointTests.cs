@@ -36,6 +36,21 @@ public sealed class CsvEndpointTests
     }
 
     [Test]
+    public async Task Export_SeriesWithLabelsOfTheirOwn_HasEmptyCellsUpToTheColumnsOfAnImport()
+    {
+        IEnumerable<string> lines = Enumerable.Range(0, 100).Select(
+            table => $"t{table}{string.Concat(Enumerable.Range(0, 100).Select(tag => $",k{table}_{tag}=v"))} value=1 1700000000000000000\n");
+        await _server.WriteAsync("/write", string.Concat(lines));
+
+        Response some = await _server.GetAsync("/api/v1/export/csv?match[]=t1&format=k0_0,k1_0,k2_0,k3_0,__value__,k1_0,k4_0,k5_0");
+        Response most = await _server.GetAsync("/api/v1/export/csv?match[]={__name__=~'t.*',k0_0=''}&end=1700000001&dry_run=true");
+        Response all = await _server.GetAsync("/api/v1/export/csv?match[]={__name__=~'t.*'}");
+
+        Assert.That((some.Text, most.Status, all.Status), Is.EqualTo((",v,,,1,v,,\n", 200, 400)));
+        Assert.That(all.Text, Does.Contain("at most 9997: export JSON lines"));
+    }
+
+    [Test]
     public async Task Import_ExportOfTheWebUi_NeedsNoFormat()
     {
         await _server.WriteAsync("/api/v1/import/csv", "__name__,a,time,value\r\nm,'=1+1,2023-11-14T22:13:20Z,-1.5\r\n");
