@@ -14,6 +14,8 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
     private readonly SemaphoreSlim _gate = new(1); // guards the fields below, except reads of _groups
     private Dictionary<StateRecord, StoredGroup> _decoded = [];
     private volatile ImmutableDictionary<string, StoredGroup[]> _groups = [];
+    private object? _writtenGeneration; // while it lasts, only this store has changed the records, so a change need not read them
+    private bool _hasAllGroups; // false if some belong to a tenant that this node did not know
 
     /// <summary>The groups by tenant as last read, sorted by namespace and name. An array is replaced when it changes.</summary>
     public ImmutableDictionary<string, StoredGroup[]> Current => _groups;
@@ -25,20 +27,35 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
     public Task RefreshAsync(CancellationToken cancellationToken) => LockedAsync(() => ReadAsync(cancellationToken), cancellationToken);
 
     /// <summary>Changes the groups of a tenant, durably. Only the home primary may call it.</summary>
-    public Task ChangeAsync(Tenant tenant, Func<StoredGroup[], IEnumerable<StoredGroup>> change, CancellationToken cancellationToken) => LockedAsync(
+    /// <param name="tenant">The tenant.</param>
+    /// <param name="change">Gets the present groups. It must remove the one whose name an added group has.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task ChangeAsync(
+        Tenant tenant, Func<StoredGroup[], (StoredGroup[] Removed, StoredGroup? Added)> change, CancellationToken cancellationToken) => LockedAsync(
         async () =>
         {
-            await ReadAsync(cancellationToken);
+            object generation = state.GenerationOf(StateKind.RuleGroup);
+            if (!generation.Equals(_writtenGeneration) || !_hasAllGroups)
+            {
+                await ReadAsync(cancellationToken);
+            }
+
             StoredGroup[] before = _groups.GetValueOrDefault(tenant.Name, []);
-            StoredGroup[] after = [.. change(before)];
-            StateRecord[] records =
-            [
-                .. before.Except(after).Select(group => RuleRecords.Encode(tenant.Id, group).AsRemoval()),
-                .. after.Except(before).Select(group => RuleRecords.Encode(tenant.Id, group)),
-            ];
-            await state.WriteAsync(tenant.Name, StateKind.RuleGroup, records, cancellationToken);
+            (StoredGroup[] removed, StoredGroup? added) = change(before);
+            List<StoredGroup> after = removed is [] ? [.. before] : [.. before.Except(removed)];
+            List<StateRecord> records = [.. removed.Select(group => RuleRecords.Encode(tenant.Id, group).AsRemoval())];
+            if (added is not null)
+            {
+                int index = after.FindIndex(other => RuleRecords.Compare(other, added) > 0);
+                after.Insert(index < 0 ? after.Count : index, added);
+                records.Add(RuleRecords.Encode(tenant.Id, added)); // the last record of a key wins
+            }
+
+            _writtenGeneration = null;
+            await state.WriteAsync(tenant.Name, StateKind.RuleGroup, [.. records], cancellationToken);
             await state.SaveAsync(StateKind.RuleGroup, cancellationToken);
-            await ReadAsync(cancellationToken);
+            _groups = after is [] ? _groups.Remove(tenant.Name) : _groups.SetItem(tenant.Name, [.. after]);
+            _writtenGeneration = generation;
         },
         cancellationToken);
 
@@ -56,6 +73,7 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
             let sorted = RuleRecords.Sort(own)
             let known = _groups.GetValueOrDefault(own.Key, [])
             select KeyValuePair.Create(own.Key, known.SequenceEqual(sorted) ? known : sorted));
+        _hasAllGroups = _groups.Values.Sum(groups => groups.Length) == records.Length;
     }
 
     private async Task LockedAsync(Func<Task> work, CancellationToken cancellationToken)

@@ -19,6 +19,10 @@ internal static class RuleRecords
         return new StoredGroup(tenant, space, name, yaml);
     }
 
+    /// <summary>Compares groups by namespace and name.</summary>
+    public static int Compare(StoredGroup left, StoredGroup right) =>
+        string.CompareOrdinal(left.Namespace, right.Namespace) is not 0 and int order ? order : string.CompareOrdinal(left.Name, right.Name);
+
     /// <summary>Sorts groups by namespace and name.</summary>
     public static StoredGroup[] Sort(IEnumerable<StoredGroup> groups) =>
         [.. groups.OrderBy(group => group.Namespace, StringComparer.Ordinal).ThenBy(group => group.Name, StringComparer.Ordinal)];

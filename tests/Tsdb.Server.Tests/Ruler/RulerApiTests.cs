@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Errors;
+using Tsdb.Server.Ruler;
 using Tsdb.Server.Tests.Tenants;
 using Tsdb.Storage.Groups;
 using Tsdb.Storage.State;
@@ -186,6 +188,27 @@ public sealed class RulerApiTests
     }
 
     private static string Text(JsonElement parent, string name) => parent.GetProperty(name).GetString()!;
+
+    [Test]
+    public async Task Changes_AppliedWithoutReading_AgreeWithTheRecords()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync(Api);
+        string editor = await harness.TokenAsync("editor", "read,rules");
+        RuleStore store = harness.Server.Services.GetRequiredService<RuleStore>();
+        var random = new Random(1);
+        for (int step = 0; step < 40; step++)
+        {
+            (string space, string name) = ($"n{random.Next(3)}", $"g{random.Next(4)}");
+            await (random.Next(4) == 0
+                ? harness.SendAsync(editor, $"DELETE {Rules}/{space}{(step % 2 == 0 ? "" : $"/{name}")}")
+                : PostAsync(harness, editor, space, $"{{name: {name}, rules: [{{record: r, expr: {random.Next(2)}}}]}}"));
+        }
+
+        StoredGroup[] applied = store.Current["default"];
+        await store.RefreshAsync(CancellationToken.None);
+
+        Assert.That(store.Current["default"], Is.EqualTo(applied));
+    }
 
     private static Task<Response> PostAsync(TenantHarness harness, string secret, string space, string yaml) =>
         harness.SendAsync(secret, $"POST {Rules}/{space}", new StringContent(yaml));

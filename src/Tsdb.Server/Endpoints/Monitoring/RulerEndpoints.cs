@@ -137,7 +137,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         await ChangeAsync(context, present =>
         {
             // A version identifies the group that is replaced, so the posted one may have another name.
-            StoredGroup? namesake = Array.Find(present, other => (other.Namespace, other.Name) == (space, group.Name));
+            StoredGroup? namesake = Array.Find(present, other => other.Name == group.Name && other.Namespace == space);
             StoredGroup? replaced = version is null
                 ? namesake
                 : Array.Find(present, other => other.Namespace == space && RuleStore.VersionOf(other) == version) ?? throw Outdated();
@@ -153,10 +153,12 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             }
 
             long maxBytes = Math.Min(MaxTenantBytes, (tenant.QueryMemory?.MaxBytes ?? long.MaxValue) / MemoryPerByte);
-            return others.Any(other => $"{other.Namespace};{other.Name}" == group.Key) ? throw Invalid($"Another group has the rule_group label {group.Key}.")
+            string key = group.Key;
+            return others.Any(other => key.EndsWith(other.Name, StringComparison.Ordinal) && $"{other.Namespace};{other.Name}" == key)
+                    ? throw Invalid($"Another group has the rule_group label {key}.")
                 : others.Sum(other => (long)other.Yaml.Length) + posted.Yaml.Length > maxBytes
                     ? throw Invalid($"The tenant's groups exceed {maxBytes} bytes: 16 MiB, or 1/{MemoryPerByte} of the limit {TenantLimit.QueryBytes.Name}.")
-                : [.. others, posted];
+                : (replaced is null ? [] : [replaced], posted);
         });
     }
 
@@ -173,7 +175,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             }
 
             return version is null || present.Where(isSelected).All(group => RuleStore.VersionOf(group) == version)
-                ? present.Where(group => !isSelected(group))
+                ? ([.. present.Where(isSelected)], null)
                 : throw Outdated();
         });
     }
@@ -196,7 +198,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         }
     }
 
-    private async Task ChangeAsync(HttpContext context, Func<StoredGroup[], IEnumerable<StoredGroup>> change)
+    private async Task ChangeAsync(HttpContext context, Func<StoredGroup[], (StoredGroup[] Removed, StoredGroup? Added)> change)
     {
         Tenant tenant = context.Tenant();
         await store.ChangeAsync(tenant, present => tenant.IsBeingDeleted ? throw Invalid("The tenant was deleted.") : change(present), context.RequestAborted);

@@ -5,4 +5,8 @@ namespace Tsdb.Storage.StateFiles.Formats;
 /// <param name="Namespace">Its namespace.</param>
 /// <param name="Name">Its name.</param>
 /// <param name="Yaml">The group in block style, with one line per scalar.</param>
-internal sealed record StoredGroup(string Tenant, string Namespace, string Name, string Yaml);
+internal sealed record StoredGroup(string Tenant, string Namespace, string Name, string Yaml)
+{
+    /// <summary>Omits the text, which may be long.</summary>
+    public override int GetHashCode() => HashCode.Combine(Tenant, Namespace, Name);
+}
