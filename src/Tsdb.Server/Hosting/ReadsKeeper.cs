@@ -31,7 +31,7 @@ internal sealed partial class ReadsKeeper(
     {
         Try(Resume);
         ForgetDeleted(registry.Current);
-        registry.Changing += ForgetDeleted;
+        registry.Changing += OnChanging;
         return base.StartAsync(cancellationToken);
     }
 
@@ -75,8 +75,15 @@ internal sealed partial class ReadsKeeper(
         }
     }
 
-    private void ForgetDeleted(Registry changed) =>
-        reads.KeepOnly(changed.Tenants.Values.Where(tenant => !tenant.IsBeingDeleted).Select(tenant => TenantId.OfName(tenant.Name)).Append(TenantId.Default));
+    private void OnChanging(Registry changed)
+    {
+        if (changed.Tenants.ChangesSince(registry.Current.Tenants).Exists(change => change.Entry is not { IsBeingDeleted: false }))
+        {
+            ForgetDeleted(changed);
+        }
+    }
+
+    private void ForgetDeleted(Registry changed) => reads.KeepOnly(changed.Tenants.LiveIds.Append(TenantId.Default));
 
     private void Try(Action work)
     {

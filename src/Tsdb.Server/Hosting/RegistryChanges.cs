@@ -39,7 +39,7 @@ internal sealed class RegistryChanges(
             ClusterSettings wanted;
             do
             {
-                wanted = change(new Registry().With(committed)).ToSettings();
+                wanted = change(store.Current.ReplacedBy(committed)).ToSettings();
                 ClusterSettings former = [.. wanted.Select(setting => (setting.Key, ValuesOf(committed, setting.Key)))];
                 committed = await cluster.ChangeSettingsAsync(wanted, former, cancellationToken);
             }

@@ -122,7 +122,7 @@ internal sealed partial class TenantAccounting(
 
     private void EnableMetrics(Registry changed)
     {
-        if (!changed.Tenants.IsEmpty)
+        if (changed.Tenants.Count > 0)
         {
             _ = _metrics.Value;
             _used.TrySetResult();

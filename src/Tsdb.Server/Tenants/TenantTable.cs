@@ -22,6 +22,7 @@ internal sealed class TenantTable
     private readonly bool _isMember;
     private volatile ImmutableDictionary<string, Tenant> _byName;
     private Registry _registry;
+    private bool _isApplied; // whether all tenants agree with _registry and _database
     private TimeSeriesDatabase? _database;
     private bool _hasDeleted;
 
@@ -68,8 +69,8 @@ internal sealed class TenantTable
     {
         lock (_gate)
         {
-            _database = database;
-            database.Storage.Stored.Incarnations.Register(_atStartup.Tenants.Values);
+            (_database, _isApplied) = (database, false);
+            database.Storage.Stored.Incarnations.Register(_atStartup.Tenants.Entries);
             Apply(_registry);
         }
     }
@@ -127,16 +128,30 @@ internal sealed class TenantTable
 
     // A node that missed a change may find a new tenant under the name of a deleted one.
     private bool IsGone(Tenant tenant, Registry registry) =>
-        !registry.Tenants.TryGetValue(tenant.Name, out TenantEntry? entry) || (tenant.IsBeingDeleted && !entry.IsBeingDeleted)
+        registry.Tenants.Find(tenant.Name) is not { } entry || (tenant.IsBeingDeleted && !entry.IsBeingDeleted)
         || entry.Incarnation != _registry.Find(tenant.Name).Incarnation;
 
     private void Apply(Registry registry)
     {
         lock (_gate)
         {
-            _database?.Storage.Stored.Incarnations.Register(registry.Tenants.Values, _isMember ? registry.Find(TenantScope.Any).Incarnation : 0);
-            AreInUse = registry.Tenants.Keys.Any(name => name != Default.Name);
-            foreach (Tenant deleted in _byName.Values.Where(tenant => !tenant.IsDefault && IsGone(tenant, registry)))
+            TenantEntry defaults = registry.Find(TenantScope.Any);
+            bool affectsAll = !_isApplied || !defaults.Limits.SequenceEqual(_registry.Find(TenantScope.Any).Limits);
+            string[] names = affectsAll
+                ? [.. _byName.Keys.Union(registry.Tenants.Entries.Select(entry => entry.Name))]
+                : [.. registry.Tenants.ChangesSince(_registry.Tenants).Select(change => change.Name)];
+            _isApplied = false;
+            if (affectsAll)
+            {
+                _database?.Storage.Stored.Incarnations.Register(registry.Tenants.Entries, _isMember ? defaults.Incarnation : 0);
+            }
+            else
+            {
+                _database?.Storage.Stored.Incarnations.Update(names.Select(name => (name, registry.Tenants.Find(name))), _isMember ? defaults.Incarnation : 0);
+            }
+
+            AreInUse = registry.Tenants.Entries.Any(entry => entry.Name != Default.Name);
+            foreach (Tenant deleted in names.Select(_byName.GetValueOrDefault).OfType<Tenant>().Where(tenant => !tenant.IsDefault && IsGone(tenant, registry)))
             {
                 _byName = _byName.Remove(deleted.Name);
                 deleted.IsBeingDeleted = true;
@@ -145,7 +160,8 @@ internal sealed class TenantTable
             }
 
             _registry = registry;
-            foreach (TenantEntry entry in registry.Tenants.Values.Where(entry => !entry.IsBuiltIn).Append(registry.Find(Default.Name)))
+            IEnumerable<TenantEntry> entries = names.Select(registry.Tenants.Find).OfType<TenantEntry>();
+            foreach (TenantEntry entry in entries.Where(entry => !entry.IsBuiltIn).Append(registry.Find(Default.Name)))
             {
                 Tenant tenant = _byName.GetValueOrDefault(entry.Name) ?? _create(entry.Name);
                 if (tenant.Database is null && _database is not null)
@@ -162,6 +178,8 @@ internal sealed class TenantTable
                 tenant.Limit(LimitsOf(entry));
                 _byName = _byName.SetItem(entry.Name, tenant);
             }
+
+            _isApplied = true;
         }
     }
 }

@@ -13,18 +13,19 @@ namespace Tsdb.Storage.Tenants;
 internal sealed class TenantIncarnations
 {
     private readonly StateLog _state; // its lock guards the fields
-    private Dictionary<TenantId, TenantEntry> _registered = [];
+    private readonly Dictionary<TenantId, TenantEntry> _registered = [];
+    private readonly Dictionary<TenantId, long> _differing = []; // the held incarnations that are not the registered ones
+    private HashSet<TenantId> _unrecorded = []; // compared since the last Record
     private Dictionary<TenantId, long>? _atStartup;
     private Dictionary<TenantId, long> _assumed = [];
     private long _deletions;
-    private bool _isRecorded;
     private volatile HashSet<TenantId> _foreign = []; // replaced whole
     private volatile TenantId[] _deleted = [];
 
     public TenantIncarnations(StateLog state)
     {
         _state = state;
-        state.Observe(StateKind.Incarnation, _ => Compare());
+        state.Observe(StateKind.Incarnation, records => Compare(records.Select(record => record.Tenant)));
     }
 
     /// <summary>Raised, under the state's lock, when there may be something to <see cref="Record"/> or to purge.</summary>
@@ -43,11 +44,34 @@ internal sealed class TenantIncarnations
     {
         lock (_state.Gate)
         {
-            _registered = entries.Where(entry => !entry.IsBuiltIn).ToDictionary(entry => TenantId.OfName(entry.Name));
+            Dictionary<string, TenantEntry> byName = entries.Where(entry => !entry.IsBuiltIn).ToDictionary(entry => entry.Name);
+            _atStartup ??= byName.Values.ToDictionary(entry => TenantId.OfName(entry.Name), entry => entry.Incarnation);
+            Update([.. _registered.Values.Select(entry => entry.Name).Union(byName.Keys).Select(name => (name, byName.GetValueOrDefault(name)))], deletions);
+        }
+    }
+
+    /// <summary>Like <see cref="Register"/>, with only the entries that have changed since. That of a removed tenant is null.</summary>
+    public void Update(IEnumerable<(string Name, TenantEntry? Entry)> changes, long deletions)
+    {
+        lock (_state.Gate)
+        {
+            HashSet<TenantId> changed = [];
+
+            // Removals first, since a new name may have the id of a removed one.
+            foreach ((string name, TenantEntry? entry) in changes.Where(one => !new TenantEntry(one.Name).IsBuiltIn).OrderBy(one => one.Entry is not null))
+            {
+                var id = TenantId.OfName(name);
+                changed.Add(id);
+                _registered.Remove(id);
+                if (entry is not null)
+                {
+                    _registered.Add(id, entry);
+                }
+            }
+
             _deletions = deletions;
-            Deleting = [.. from entry in _registered where entry.Value.IsBeingDeleted select entry.Key];
-            _atStartup ??= _registered.ToDictionary(entry => entry.Key, entry => entry.Value.Incarnation);
-            Compare();
+            Deleting = [.. Deleting.Union(changed).Where(id => _registered.GetValueOrDefault(id) is { IsBeingDeleted: true })];
+            Compare(changed);
         }
     }
 
@@ -57,7 +81,7 @@ internal sealed class TenantIncarnations
         lock (_state.Gate)
         {
             _assumed = _atStartup ?? [];
-            Compare();
+            Compare(_assumed.Keys);
         }
     }
 
@@ -67,19 +91,28 @@ internal sealed class TenantIncarnations
     {
         lock (_state.Gate)
         {
-            if (_isRecorded)
+            if (_unrecorded.Count == 0)
             {
                 return;
             }
 
-            Dictionary<TenantId, long> held = ReadHeld();
-            foreach ((TenantId id, TenantEntry entry) in _registered.Where(entry => !entry.Value.IsBeingDeleted))
+            List<StateRecord> records = [];
+            foreach (TenantId id in _unrecorded)
             {
-                held[id] = held.TryGetValue(id, out long known) && !(adoptsNewer && known > entry.Incarnation) ? known : entry.Incarnation;
+                long? held = HeldBy(id);
+                if (_registered.GetValueOrDefault(id) is { IsBeingDeleted: false } entry && (held is null || (adoptsNewer && held > entry.Incarnation)))
+                {
+                    held = entry.Incarnation;
+                }
+
+                if (held is { } incarnation)
+                {
+                    records.Add(RecordOf(id, incarnation));
+                }
             }
 
-            _state.Write(held.Select(entry => RecordOf(entry.Key, entry.Value)));
-            (_assumed, _isRecorded) = ([], true);
+            _state.Write(records);
+            (_assumed, _unrecorded) = ([], []);
         }
     }
 
@@ -100,17 +133,26 @@ internal sealed class TenantIncarnations
         return new StateRecord(StateKind.Incarnation, tenant, [], value) { Shard = null };
     }
 
-    private Dictionary<TenantId, long> ReadHeld() => _state.TableOf(StateKind.Incarnation).Records
-        .Select(record => KeyValuePair.Create(record.Tenant, BinaryPrimitives.ReadInt64LittleEndian(record.Value)))
-        .UnionBy(_assumed, entry => entry.Key).ToDictionary();
+    private long? HeldBy(TenantId tenant) =>
+        _state.TableOf(StateKind.Incarnation).Find(tenant, []) is { } record ? BinaryPrimitives.ReadInt64LittleEndian(record.Value)
+        : _assumed.TryGetValue(tenant, out long assumed) ? assumed
+        : null;
 
     // A registry from before the creation of a tenant has counted no more deletions than its incarnation, so an outdated one deletes nothing.
-    private void Compare()
+    private void Compare(IEnumerable<TenantId> changed)
     {
-        KeyValuePair<TenantId, long>[] others = [.. ReadHeld().Where(held => held.Value != _registered.GetValueOrDefault(held.Key)?.Incarnation)];
-        _deleted = [.. from held in others where held.Value < (_registered.GetValueOrDefault(held.Key)?.Incarnation ?? _deletions) select held.Key];
-        _foreign = [.. others.Select(held => held.Key).Where(_registered.ContainsKey)];
-        _isRecorded = false;
+        foreach (TenantId id in changed)
+        {
+            _unrecorded.Add(id);
+            _differing.Remove(id);
+            if (HeldBy(id) is { } held && held != _registered.GetValueOrDefault(id)?.Incarnation)
+            {
+                _differing.Add(id, held);
+            }
+        }
+
+        _deleted = [.. from held in _differing where held.Value < (_registered.GetValueOrDefault(held.Key)?.Incarnation ?? _deletions) select held.Key];
+        _foreign = [.. _differing.Keys.Where(_registered.ContainsKey)];
         Changed?.Invoke();
     }
 }

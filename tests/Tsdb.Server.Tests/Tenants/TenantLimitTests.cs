@@ -24,6 +24,24 @@ public sealed class TenantLimitTests
     public async Task StopAsync() => await _harness.DisposeAsync();
 
     [Test]
+    public async Task Change_OfOneTenant_LeavesTheOthersAloneUnlikeThatOfTheDefaults()
+    {
+        TenantTable table = _harness.Server.Services.GetRequiredService<TenantTable>();
+        await _harness.TenantAsync("m");
+        IReadOnlyDictionary<TenantLimit, long> limits = table.Find("m")!.Limits;
+
+        foreach (string request in (string[])["POST ?name=z", "POST ?name=a", "PUT ?name=z&series=5", "DELETE ?name=a"])
+        {
+            await _harness.AdministerAsync(request.Replace("?", $"{TenantHarness.Tenants}?", StringComparison.Ordinal));
+        }
+
+        Assert.That(table.Find("m")!.Limits, Is.SameAs(limits));
+        await _harness.AdministerAsync($"PUT {TenantHarness.Tenants}?name=*&series=7");
+        Assert.That(
+            table.All.Select(tenant => $"{tenant.Name} {tenant.Limits.GetValueOrDefault(TenantLimit.Series)}"), Is.EqualTo(["default 0", "m 7", "z 5"]));
+    }
+
+    [Test]
     public async Task SamplesPerSecond_Exceeded_Returns503InEachProtocolUntilLifted()
     {
         string secret = await _harness.TenantAsync("a", "samples_per_second=1");

@@ -17,6 +17,7 @@ internal sealed partial class RegistryStore
     private readonly Lock _gate = new(); // guards changes
     private volatile Registry _current = new();
     private bool _isUnsaved;
+    private (Registry Source, byte[] Content)? _tokenFile; // so that a change of a tenant does not encode all tokens
 
     /// <summary>Loads the registry from the data directory.</summary>
     /// <exception cref="CorruptionException">A file is missing or corrupt, so permissions are unknown.</exception>
@@ -32,7 +33,7 @@ internal sealed partial class RegistryStore
 
         if (TryRead(TenantFile.Name) is { } tenantBytes)
         {
-            _current = _current.With(TenantFile.Decode(tenantBytes, PathOf(TenantFile.Name)));
+            _current = _current with { Tenants = TenantList.Of(TenantFile.Decode(tenantBytes, PathOf(TenantFile.Name))) };
         }
     }
 
@@ -109,13 +110,24 @@ internal sealed partial class RegistryStore
     {
         try
         {
-            Save(TenantFile.Name, TenantFile.Encode(registry.Tenants.Values), registry.Tenants.IsEmpty);
-            Save(TokenFile.Name, TokenFile.Encode(registry.ListTokens(), registry.SignInKey), registry is { Tokens.IsEmpty: true, SignInKey: null });
+            Save(TenantFile.Name, TenantFile.EncodeLines(registry.Tenants.Lines), registry.Tenants.Count == 0);
+            Save(TokenFile.Name, EncodeTokens(registry), registry is { Tokens.IsEmpty: true, SignInKey: null });
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new UnavailableException($"Cannot save tokens and tenants: {failure.Message}", TimeSpan.FromSeconds(5), failure);
         }
+    }
+
+    private byte[] EncodeTokens(Registry registry)
+    {
+        if (_tokenFile is not var (source, content) || source.Tokens != registry.Tokens || source.SignInKey != registry.SignInKey)
+        {
+            content = TokenFile.Encode(registry.ListTokens(), registry.SignInKey);
+            _tokenFile = (registry, content);
+        }
+
+        return content;
     }
 
     private void Save(string name, byte[] content, bool isEmpty)

@@ -18,7 +18,7 @@ internal static class TenantChanges
     public static Registry AddTenant(this Registry registry, string name)
     {
         var tenant = new TenantEntry(name) { Incarnation = registry.Find(TenantScope.Any).Incarnation };
-        if (tenant.IsBuiltIn || registry.Tenants.ContainsKey(name))
+        if (tenant.IsBuiltIn || registry.Tenants.Find(name) is not null)
         {
             return registry.Find(name).IsBeingDeleted ? throw Conflict($"Tenant {name} is being deleted: run tsdb tenant delete to finish.") : registry;
         }
@@ -32,8 +32,8 @@ internal static class TenantChanges
         TenantId id = TenantId.OfName(name);
         return registry.Tenants.Count >= MaxTenants ? throw Conflict($"The limit of {MaxTenants} tenants has been reached.")
             : id == TenantEntry.ReservedId ? throw Conflict($"The name {name} hashes to a reserved tenant ID: choose another name.")
-            : registry.Tenants.Keys.FirstOrDefault(other => TenantId.OfName(other) == id) is { } colliding
-                ? throw Conflict($"The name {name} hashes to the same ID as tenant {colliding}: choose another name.")
+            : registry.Tenants.Find(id) is { } colliding
+                ? throw Conflict($"The name {name} hashes to the same ID as tenant {colliding.Name}: choose another name.")
             : registry.Set(tenant);
     }
 
@@ -62,16 +62,16 @@ internal static class TenantChanges
 
     /// <summary>Removes a tenant whose data has been deleted. The default-limits entry counts it, and records that multi-tenancy is still in use.</summary>
     public static Registry EndDeleting(this Registry registry, string name) =>
-        registry.Tenants.GetValueOrDefault(name) is { IsBeingDeleted: true } && registry.Find(TenantScope.Any) is var defaults
-            ? (registry with { Tenants = registry.Tenants.Remove(name) }).Set(defaults with { Incarnation = defaults.Incarnation + 1 })
+        registry.Tenants.Find(name) is { IsBeingDeleted: true } && registry.Find(TenantScope.Any) is var defaults
+            ? (registry with { Tenants = registry.Tenants.Without(name) }).Set(defaults with { Incarnation = defaults.Incarnation + 1 })
             : registry;
 
     /// <summary>Returns the entry of a tenant.</summary>
     /// <exception cref="RequestException">There is no such tenant.</exception>
     public static TenantEntry Find(this Registry registry, string name) =>
-        registry.Tenants.GetValueOrDefault(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw TenantRequests.Unknown(name));
+        registry.Tenants.Find(name) ?? (new TenantEntry(name) is { IsBuiltIn: true } builtIn ? builtIn : throw TenantRequests.Unknown(name));
 
-    private static Registry Set(this Registry registry, TenantEntry tenant) => registry with { Tenants = registry.Tenants.SetItem(tenant.Name, tenant) };
+    private static Registry Set(this Registry registry, TenantEntry tenant) => registry with { Tenants = registry.Tenants.With(tenant) };
 
     private static RequestException Conflict(string message) => new(StatusCodes.Status409Conflict, message);
 }

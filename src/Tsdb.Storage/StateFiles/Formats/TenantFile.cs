@@ -14,10 +14,13 @@ internal static class TenantFile
     private const uint Version = 1;
     private const string Incarnation = "incarnation"; // release 0.3.0 keeps it, like a limit that it does not know
 
-    public static byte[] Encode(IEnumerable<TenantEntry> tenants) =>
+    public static byte[] Encode(IEnumerable<TenantEntry> tenants) => EncodeLines(tenants.Select(ToText));
+
+    /// <summary>Encodes the results of <see cref="ToText"/>.</summary>
+    public static byte[] EncodeLines(IEnumerable<string> lines) =>
     [
         .. RecordFormat.EncodeHeader(Magic, Version),
-        .. RecordFormat.EncodeRecord(Text.UTF8.GetBytes(string.Join('\n', tenants.Select(ToText)) + "\n"), RecordFormat.HeaderBytes),
+        .. RecordFormat.EncodeRecord(Text.UTF8.GetBytes(string.Join('\n', lines) + "\n"), RecordFormat.HeaderBytes),
     ];
 
     /// <summary>Decodes the file.</summary>
