@@ -35,8 +35,8 @@ public static class RepositoryPaths
     /// </summary>
     public static string ProgramOf(string project, string fileName)
     {
-        string[] segments = Path.GetRelativePath(Path.Combine(Root, "tests"), AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
-        return Path.Combine([Root, project, .. segments[1..], fileName]);
+        string[] segments = Path.GetRelativePath(Root, AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
+        return Path.Combine([Root, project, .. segments[2..], fileName]);
     }
 
     private static string FindRoot()
