@@ -12,7 +12,9 @@ internal static class SilenceRecords
 {
     public const int FormatVersion = 1;
 
-    public static StateRecord RemovalOf(TenantId tenant, Silence silence) => new(StateKind.Silence, tenant, UTF8.GetBytes(silence.Id), Value: null);
+    public static StateRecord RemovalOf(TenantId tenant, string id) => new(StateKind.Silence, tenant, UTF8.GetBytes(id), Value: null);
+
+    public static string IdOf(StateRecord record) => UTF8.GetString(record.Key);
 
     public static StateRecord Encode(TenantId tenant, Silence silence)
     {
@@ -27,7 +29,7 @@ internal static class SilenceRecords
             ["comment"] = silence.Comment,
             ["annotations"] = new JsonObject(silence.Annotations.Select(text => KeyValuePair.Create(text.Key, (JsonNode?)text.Value))),
         };
-        return RemovalOf(tenant, silence) with { Value = UTF8.GetBytes(json.ToJsonString()) };
+        return RemovalOf(tenant, silence.Id) with { Value = UTF8.GetBytes(json.ToJsonString()) };
     }
 
     /// <exception cref="FormatException">The record has another version.</exception>
@@ -40,7 +42,7 @@ internal static class SilenceRecords
         }
 
         LabelMatcher[] matchers = [.. json.GetProperty("matchers").EnumerateArray().Select(MatcherOf)];
-        return new Silence(UTF8.GetString(record.Key), matchers, TimeOf("startsAt"), TimeOf("endsAt"))
+        return new Silence(IdOf(record), matchers, TimeOf("startsAt"), TimeOf("endsAt"))
         {
             UpdatedAt = TimeOf("updatedAt"),
             CreatedBy = $"{json.GetProperty("createdBy")}",

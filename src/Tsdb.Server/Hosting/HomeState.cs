@@ -20,6 +20,9 @@ internal sealed class HomeState(DatabaseHost host, IClusterHost cluster, TenantT
     /// <inheritdoc/>
     public object GenerationOf(StateKind kind) => (IsElsewhere, State.Read(kind, table => table.Version - _ownChanges.GetValueOrDefault(kind)));
 
+    /// <summary>Returns the <see cref="StateTable.Hash"/> of a kind; null if another node has the records.</summary>
+    public UInt128? HashOf(StateKind kind) => IsElsewhere ? null : State.Read(kind, table => table.Hash);
+
     /// <inheritdoc/>
     public Task<StateRecord[]> ReadAsync(StateKind kind, CancellationToken cancellationToken) =>
         IsElsewhere ? cluster.ReadHomeStateAsync(kind, cancellationToken) : Task.FromResult(State.List(kind));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
@@ -14,8 +15,8 @@ internal sealed partial class SilenceStore(HomeState state, TimeProvider time, I
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2); // an alert about the home group must still go out
 
     private readonly SemaphoreSlim _gate = new(1); // guards the fields below, except reads of _sets
-    private Dictionary<StateRecord, Silence?> _decoded = []; // null for a record that this release cannot read
-    private volatile Dictionary<TenantId, SilenceSet> _sets = []; // replaced, never modified
+    private readonly StateTable _known = new(); // the records from which the sets were made
+    private readonly ConcurrentDictionary<TenantId, SilenceSet> _sets = [];
 
     /// <summary>Returns the silences of a tenant as last read.</summary>
     public SilenceSet Of(TenantId tenant) => _sets.GetValueOrDefault(tenant, SilenceSet.Empty);
@@ -50,26 +51,25 @@ internal sealed partial class SilenceStore(HomeState state, TimeProvider time, I
         }
     }
 
-    /// <summary>Replaces the silences of a tenant, durably, and returns them. Only the home primary may call it.</summary>
+    /// <summary>Changes the silences of a tenant, durably, and returns the change. Only the home primary may call it.</summary>
     /// <param name="tenant">The tenant.</param>
-    /// <param name="change">Returns the new silences, given the present ones and the time.</param>
+    /// <param name="change">Returns the change, given the present silences and the time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<Silence[]> ChangeAsync(Tenant tenant, Func<SilenceSet, DateTimeOffset, Silence[]> change, CancellationToken cancellationToken)
+    public async Task<SilenceChange> ChangeAsync(Tenant tenant, Func<SilenceSet, DateTimeOffset, SilenceChange> change, CancellationToken cancellationToken)
     {
-        Silence[] after;
+        SilenceChange made;
         await _gate.WaitAsync(cancellationToken);
         try
         {
             await ReadAsync(cancellationToken);
-            SilenceSet before = Of(tenant.Id);
-            after = change(before, DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()));
+            made = change(Of(tenant.Id), DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds()));
             StateRecord[] records =
             [
-                .. before.Stored.Except(after).Select(silence => SilenceRecords.RemovalOf(tenant.Id, silence)),
-                .. after.Except(before.Stored).Select(silence => SilenceRecords.Encode(tenant.Id, silence)),
+                .. made.Removed.Select(id => SilenceRecords.RemovalOf(tenant.Id, id)),
+                .. made.Saved.ExceptBy(made.Removed, silence => silence.Id).Select(silence => SilenceRecords.Encode(tenant.Id, silence)),
             ];
             await state.WriteAsync(tenant.Name, StateKind.Silence, records, cancellationToken);
-            await ReadAsync(cancellationToken);
+            Apply(records);
         }
         finally
         {
@@ -77,7 +77,7 @@ internal sealed partial class SilenceStore(HomeState state, TimeProvider time, I
         }
 
         await state.SaveAsync(StateKind.Silence, cancellationToken); // outside the lock, for which messages wait
-        return after;
+        return made;
     }
 
     /// <inheritdoc/>
@@ -85,19 +85,31 @@ internal sealed partial class SilenceStore(HomeState state, TimeProvider time, I
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
-        StateRecord[] records = await state.ReadAsync(StateKind.Silence, cancellationToken);
-        if (records.Length == _decoded.Count && Array.TrueForAll(records, _decoded.ContainsKey))
+        if (state.HashOf(StateKind.Silence) != _known.Hash)
         {
-            return;
+            StateRecord[] records = await state.ReadAsync(StateKind.Silence, cancellationToken);
+            Apply([.. _known.Records.Except(records, StateRecord.ByKey).Select(record => record.AsRemoval()), .. records]);
         }
-
-        _decoded = records.ToDictionary(record => record, record => _decoded.TryGetValue(record, out Silence? known) ? known : Decode(record));
-        _sets = records.GroupBy(record => record.Tenant, record => _decoded[record]).ToDictionary(own => own.Key, own => SetOf(own.Key, own.OfType<Silence>()));
     }
 
-    // An unchanged set keeps its index.
-    private SilenceSet SetOf(TenantId tenant, IEnumerable<Silence> silences) =>
-        Of(tenant).Stored.SequenceEqual(silences) ? Of(tenant) : new SilenceSet([.. silences]);
+    // An unchanged set keeps its index. A record that this release cannot read counts as a removal.
+    private void Apply(StateRecord[] records)
+    {
+        foreach (IGrouping<TenantId, StateRecord> own in records.Where(_known.IsChangedBy).GroupBy(record => record.Tenant))
+        {
+            Silence[] saved = [.. own.Where(record => record.Value is not null).Select(Decode).OfType<Silence>()];
+            string[] removed = [.. own.Select(SilenceRecords.IdOf).Except(saved.Select(silence => silence.Id))];
+            if ((_sets[own.Key] = Of(own.Key).After(new SilenceChange(saved, removed))).Count == 0)
+            {
+                _sets.TryRemove(own.Key, out _);
+            }
+
+            foreach (StateRecord record in own)
+            {
+                _known.Apply(record);
+            }
+        }
+    }
 
     private Silence? Decode(StateRecord record)
     {

@@ -9,7 +9,8 @@ internal sealed class SettableSilences : ISilences
 
     /// <summary>Replaces the silences with one for each list of matchers.</summary>
     public void Mute(params IEnumerable<string> matchers) =>
-        _set = new([.. matchers.Select(text => new Silence(text, AlertMatchers.Parse(text), DateTimeOffset.MinValue, DateTimeOffset.MaxValue))]);
+        _set = SilenceSet.Empty.After(new SilenceChange(
+            [.. matchers.Select(text => new Silence(text, AlertMatchers.Parse(text), DateTimeOffset.MinValue, DateTimeOffset.MaxValue))], Removed: []));
 
     public SilenceSet Of(string tenant) => _set;
 

@@ -25,32 +25,45 @@ public sealed class SilenceSetTests
     [Test]
     public void ActiveAt_AnyTime_MutesFromTheStartUntilBeforeTheEnd()
     {
-        var set = new SilenceSet([Posted("a=b") with { StartsAt = Now.AddMinutes(10) }]);
+        SilenceSet set = SetOf([Posted("a=b") with { StartsAt = Now.AddMinutes(10) }]);
         int[] minutes = [9, 10, 59, 60, 30];
 
         Assert.That(minutes.Select(one => set.ActiveAt(Now.AddMinutes(one)).Mutes(LabelSet.Of(("a", "b")))), Is.EqualTo([false, true, true, false, true]));
     }
 
     [Test]
-    public void With_FiveDaysAfterAnEnd_RemovesThatSilence()
+    public void Post_FiveDaysAfterAnEnd_RemovesThatSilence()
     {
-        var set = new SilenceSet([Posted("a=b") with { Id = "old" }]);
+        SilenceSet set = SetOf([Posted("a=b") with { Id = "old" }]);
         Silence next = Posted("c=d") with { EndsAt = Now.AddDays(9) };
 
-        Assert.That(set.With(next, former: null, Now.AddDays(5)), Has.Length.EqualTo(2));
-        Assert.That(set.With(next, former: null, Now.AddDays(6)), Has.Length.EqualTo(1));
+        Assert.That(set.After(set.Post(next, former: null, Now.AddDays(5))).Count, Is.EqualTo(2));
+        Assert.That(set.After(set.Post(next, former: null, Now.AddDays(6))).Count, Is.EqualTo(1));
         Assert.That(set.Find("old", Now.AddDays(6)), Is.Null);
     }
 
     [Test]
-    public void With_AtTheLimit_NeedsAnExpiredOneToRemove()
+    public void Post_AtTheLimit_NeedsAnExpiredOneToRemove()
     {
         Silence silence = Posted("a=b");
-        var full = new SilenceSet([.. Enumerable.Range(0, SilenceSet.MaxCount).Select(i => silence with { Id = $"{i}" })]);
+        SilenceSet full = SetOf([.. Enumerable.Range(0, SilenceSet.MaxCount).Select(i => silence with { Id = $"{i}" })]);
 
-        Assert.That(() => full.With(silence, former: null, Now), Throws.TypeOf<FormatException>().With.Message.Contains("10000 silences"));
-        Silence[] after = new SilenceSet(full.Expire(full.Stored[7], Now)).With(silence, former: null, Now);
-        Assert.That(full.Stored.Except(after).Select(one => one.Id), Is.EqualTo(["7"]));
+        Assert.That(() => full.Post(silence, former: null, Now), Throws.TypeOf<FormatException>().With.Message.Contains("10000 silences"));
+        Assert.That(full.After(full.Expire(full.Find("7", Now)!, Now)).Post(silence, former: null, Now).Removed, Is.EqualTo(["7"]));
+    }
+
+    [Test]
+    public void Changes_AmongManySilences_AllocateLittle()
+    {
+        Silence silence = Posted("a=b");
+        SilenceSet set = SetOf([.. Enumerable.Range(1, SilenceSet.MaxCount - 1).Select(i => silence with { Id = $"{i}" })]);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        set = set.After(set.Post(silence, former: null, Now));
+        set = set.After(set.Expire(set.Find("7", Now)!, Now));
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(40_000)); // one array of all has 80,000
+        Assert.That((set.Count, set.Find("7", Now)!.EndsAt), Is.EqualTo((SilenceSet.MaxCount, Now)));
     }
 
     [Test]
@@ -72,6 +85,8 @@ public sealed class SilenceSetTests
         Assert.That(SilenceRecords.Encode(TenantId.Default, SilenceRecords.Decode(record)).Value, Is.EqualTo(record.Value));
         Assert.That(() => SilenceRecords.Decode(record with { Value = [.. """{"version":2}"""u8] }), Throws.TypeOf<FormatException>());
     }
+
+    private static SilenceSet SetOf(Silence[] silences) => SilenceSet.Empty.After(new SilenceChange(silences, Removed: []));
 
     private static Silence Posted(string matchers) => new("", AlertMatchers.Parse(matchers), Now, Now.AddHours(1));
 }

@@ -144,11 +144,11 @@ internal sealed class SilenceEndpoints(IServiceProvider services, TimeProvider t
         try
         {
             Silence posted = Convert(body, time.GetUtcNow());
-            Silence[] stored = await Store.ChangeAsync(
+            SilenceChange change = await Store.ChangeAsync(
                 context.Tenant(),
-                (present, now) => present.With(posted, former: posted.Id is "" ? null : present.Find(posted.Id, now) ?? throw NotFound(), now),
+                (present, now) => present.Post(posted, former: posted.Id is "" ? null : present.Find(posted.Id, now) ?? throw NotFound(), now),
                 context.RequestAborted);
-            await JsonOutput.RespondAsync(context, new SavedSilence(stored[^1].Id), MonitoringJson.Default.SavedSilence);
+            await JsonOutput.RespondAsync(context, new SavedSilence(change.Saved[^1].Id), MonitoringJson.Default.SavedSilence);
         }
         catch (FormatException error)
         {
