@@ -107,7 +107,7 @@ internal sealed class HiddenBlocks(PublishedBlocks published, SampleMasks masks,
         }
 
         double hiddenNs = 0;
-        foreach (TimeRange range in hidden.Ranges)
+        foreach (TimeRange range in hidden.Within(entry.Range))
         {
             double fromNs = Math.Max(range.MinTimeNs, entry.Range.MinTimeNs);
             double toNs = Math.Min(range.MaxTimeNs, entry.Range.MaxTimeNs);

@@ -36,35 +36,43 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
     /// <param name="all">All tombstones; at least one must be later than <see cref="Through"/>.</param>
     /// <param name="block">The block, held by the caller.</param>
     public BlockDeletions With(ImmutableArray<Tombstone> all, Block block) =>
-        Apply(all.Where(tombstone => tombstone.Sequence > Through), block) with { Through = all[^1].Sequence };
+        Apply(Tombstone.After(all, Through), block) with { Through = all[^1].Sequence };
 
-    private BlockDeletions Apply(IEnumerable<Tombstone> tombstones, Block block)
+    private BlockDeletions Apply(IReadOnlyList<Tombstone> tombstones, Block block)
     {
         var hidden = new Dictionary<uint, HiddenTimes>();
-        ImmutableList<Tombstone> matching = Matching;
+        var matching = new HashSet<Tombstone>(ReferenceEqualityComparer.Instance);
         ShardMask shards = Shards;
-        foreach (Tombstone tombstone in tombstones)
+
+        // A shard mask has a layer for each range, so its tombstones are evaluated one by one.
+        foreach (IGrouping<(DeletionTarget Target, TimeRange? Layer), Tombstone> group in tombstones
+            .Where(tombstone => RangeOf(tombstone).Overlaps(block.Meta.Range))
+            .GroupBy(tombstone => (
+                new DeletionTarget(tombstone.Matchers, tombstone.Shards),
+                tombstone is { Shards: not null, Matchers.Count: 0 } ? RangeOf(tombstone) : (TimeRange?)null)))
         {
-            TimeRange range = RangeIn(block.Meta, tombstone.Range);
-            ReadOnlySpan<uint> rows = range.Overlaps(block.Meta.Range) ? FindRows(tombstone, range, block) : [];
-            if (rows.IsEmpty)
+            var times = HiddenTimes.Of([.. group.Select(RangeOf)]);
+            PostingBuffer rows = FindRows(group.Key.Target, block);
+            if (KeepAffected(rows, times, block, needsAllChunks: group.Count() > 1) is not { } affected)
             {
                 continue;
             }
 
-            matching = matching.Add(tombstone);
-            if (tombstone is { Shards: not null, Matchers.Count: 0 })
+            matching.UnionWith(group.Where(tombstone => affected.Overlaps(RangeOf(tombstone))));
+            if (group.Key.Layer is { } range)
             {
-                shards = shards.With(rows, block.SeriesCount, range);
+                shards = shards.With(rows.Items, block.SeriesCount, range);
             }
             else
             {
-                Hide(rows, HiddenTimes.Of(range), hidden);
+                Hide(rows.Items, times, hidden);
             }
         }
 
         block.ConfirmIndex();
-        return new BlockDeletions(Through, matching, Rows.With(hidden), shards);
+        return new BlockDeletions(Through, Matching.AddRange(tombstones.Where(matching.Contains)), Rows.With(hidden), shards);
+
+        TimeRange RangeOf(Tombstone tombstone) => RangeIn(block.Meta, tombstone.Range);
     }
 
     // A rollup is timestamped at the start of its interval, and is deleted if any sample in the interval is.
@@ -72,17 +80,17 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         ? samples
         : new TimeRange(Timestamps.AddSaturating(samples.MinTimeNs, -block.RollupNs), Timestamps.AddSaturating(samples.MaxTimeNs, -1));
 
-    // The rows that lose samples, in any order.
-    private static ReadOnlySpan<uint> FindRows(Tombstone tombstone, TimeRange range, Block block)
+    // The selected rows, in any order.
+    private static PostingBuffer FindRows(DeletionTarget target, Block block)
     {
         var rows = new PostingBuffer();
         if (block.Meta.RollupNs > 0)
         {
             // The shard section of a rollup block cannot be used: its hashes include the column label.
-            SeriesSelector.Select(block, [.. tombstone.Matchers, RollupLabel.SeriesRows], rows);
-            ShardFilter.Apply(new RollupIndex(block), tombstone.Shards, rows);
+            SeriesSelector.Select(block, [.. target.Matchers, RollupLabel.SeriesRows], rows);
+            ShardFilter.Apply(new RollupIndex(block), target.Shards, rows);
         }
-        else if (tombstone is { Shards: { } shards, Matchers.Count: 0 })
+        else if (target is { Shards: { } shards, Matchers.Count: 0 })
         {
             foreach (VirtualShard shard in Enumerable.Range(0, VirtualShard.Count).Select(number => new VirtualShard((ushort)number)).Where(shards.Contains))
             {
@@ -91,43 +99,50 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         }
         else
         {
-            SeriesSelector.Select(block, tombstone.Matchers, rows);
-            ShardFilter.Apply(block, tombstone.Shards, rows);
+            SeriesSelector.Select(block, target.Matchers, rows);
+            ShardFilter.Apply(block, target.Shards, rows);
         }
 
+        return rows;
+    }
+
+    // Keeps the rows that lose samples, and returns the times of the chunks that do; null if there are none.
+    private static HiddenTimes? KeepAffected(PostingBuffer rows, HiddenTimes times, Block block, bool needsAllChunks)
+    {
+        HiddenTimes? affected = null;
         Span<uint> found = rows.GetWritableItems();
         int kept = 0;
         foreach (uint row in found)
         {
-            if (HasSamples(block, row, range))
+            bool isAffected = false;
+            ChunkEntryReader entries = block.ChunkEntriesOf(row);
+            while ((needsAllChunks || !isAffected) && entries.TryRead(out ChunkEntry entry))
+            {
+                if (times.Overlaps(entry.Range))
+                {
+                    isAffected = true;
+                    affected = affected is null ? HiddenTimes.Of(entry.Range) : needsAllChunks ? affected.With(HiddenTimes.Of(entry.Range)) : affected;
+                }
+            }
+
+            if (isAffected)
             {
                 found[kept++] = row;
             }
         }
 
-        return found[..kept];
+        rows.Truncate(kept);
+        return affected;
     }
 
-    private static void Hide(ReadOnlySpan<uint> rows, HiddenTimes times, Dictionary<uint, HiddenTimes> hidden)
+    // Rows that shared their hidden times go on sharing them.
+    private void Hide(ReadOnlySpan<uint> rows, HiddenTimes times, Dictionary<uint, HiddenTimes> hidden)
     {
+        Dictionary<HiddenTimes, HiddenTimes> unions = [];
         foreach (uint row in rows)
         {
             ref HiddenTimes? known = ref CollectionsMarshal.GetValueRefOrAddDefault(hidden, row, out _);
-            known = HiddenTimes.Union(known, times);
+            known = (known ?? Rows.Of(row)) is { } before ? CollectionsMarshal.GetValueRefOrAddDefault(unions, before, out _) ??= before.With(times) : times;
         }
-    }
-
-    private static bool HasSamples(Block block, uint row, TimeRange range)
-    {
-        ChunkEntryReader entries = block.ChunkEntriesOf(row);
-        while (entries.TryRead(out ChunkEntry entry))
-        {
-            if (entry.Range.Overlaps(range))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

@@ -27,17 +27,37 @@ internal sealed class RowMask : ISeriesMask
         return index < 0 ? null : _times[index];
     }
 
-    /// <summary>Returns a mask that also hides the given ranges.</summary>
-    /// <param name="added">Hidden times by row.</param>
-    public RowMask With(IReadOnlyDictionary<uint, HiddenTimes> added)
+    /// <summary>Returns a mask in which some rows have other hidden times.</summary>
+    /// <param name="changed">The new hidden times by row.</param>
+    public RowMask With(IReadOnlyDictionary<uint, HiddenTimes> changed)
     {
-        if (added.Count == 0)
+        if (changed.Count == 0)
         {
             return this;
         }
 
-        uint[] rows = [.. _rows.Concat(added.Keys.Where(row => Of(row) is null))];
-        Array.Sort(rows);
-        return new RowMask(rows, Array.ConvertAll(rows, row => HiddenTimes.Union(Of(row), added.GetValueOrDefault(row))!));
+        uint[] changedRows = [.. changed.Keys];
+        Array.Sort(changedRows);
+        uint[] rows = new uint[_rows.Length + changedRows.Count(row => Of(row) is null)];
+        var times = new HiddenTimes[rows.Length];
+        int read = 0, written = 0;
+        foreach (uint row in changedRows)
+        {
+            int index = _rows.AsSpan(read).BinarySearch(row);
+            Keep(index < 0 ? ~index : index);
+            read += index < 0 ? 0 : 1;
+            (rows[written], times[written]) = (row, changed[row]);
+            written++;
+        }
+
+        Keep(_rows.Length - read);
+        return new RowMask(rows, times);
+
+        void Keep(int count)
+        {
+            Array.Copy(_rows, read, rows, written, count);
+            Array.Copy(_times, read, times, written, count);
+            (read, written) = (read + count, written + count);
+        }
     }
 }

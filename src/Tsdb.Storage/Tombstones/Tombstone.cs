@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
@@ -16,6 +17,20 @@ internal sealed record Tombstone(SequenceNumber Sequence, TenantId Tenant, IRead
 {
     /// <summary>Limits the deletion to the series of these virtual shards; null for all.</summary>
     public ShardSet? Shards { get; init; }
+
+    /// <summary>Returns the tombstones after a sequence number, without going through the earlier ones.</summary>
+    /// <param name="all">Tombstones in sequence order.</param>
+    /// <param name="last">The last number to omit.</param>
+    public static Tombstone[] After(ImmutableArray<Tombstone> all, SequenceNumber last)
+    {
+        int first = all.Length;
+        while (first > 0 && all[first - 1].Sequence > last)
+        {
+            first--;
+        }
+
+        return [.. all.AsSpan()[first..]];
+    }
 
     /// <summary>The deleted series and times, with labels as stored.</summary>
     public SeriesSelection ToSelection() => new(Matchers, Range) { Shards = Shards };

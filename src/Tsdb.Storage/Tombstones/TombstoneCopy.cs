@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
+using Tsdb.Model.Samples;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Tombstones;
@@ -65,7 +66,7 @@ internal sealed class TombstoneCopy : IDisposable
     /// <exception cref="IOException">The disk write failed; the next call retries.</exception>
     public void Write(ImmutableArray<Tombstone> all)
     {
-        Tombstone[] unrecorded = [.. all.SkipWhile(tombstone => tombstone.Sequence.Value <= _recorded)];
+        Tombstone[] unrecorded = Tombstone.After(all, new SequenceNumber(_recorded));
         if (unrecorded.Length == 0)
         {
             return;

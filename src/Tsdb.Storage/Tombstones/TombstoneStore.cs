@@ -70,14 +70,15 @@ internal sealed class TombstoneStore : IDisposable
     /// <exception cref="IOException">The disk write failed; none was removed.</exception>
     public void Remove(IReadOnlyCollection<Tombstone> obsolete)
     {
+        HashSet<Tombstone> removed = [.. obsolete];
         lock (_fileGate)
         {
             ImmutableArray<Tombstone> all = All;
             Write(all);
-            _files.Keep(all.RemoveRange(obsolete));
+            _files.Keep(all.RemoveAll(removed.Contains));
             lock (_gate)
             {
-                Volatile.Write(ref _all, new Snapshot(All.RemoveRange(obsolete))); // keeps those added concurrently
+                Volatile.Write(ref _all, new Snapshot(All.RemoveAll(removed.Contains))); // keeps those added concurrently
             }
         }
     }

@@ -21,6 +21,8 @@ public sealed class HiddenTimesTests
         Assert.That(Enumerable.Range(0, 280).Where(time => hidden.Contains(time)), Is.EqualTo(Enumerable.Range(0, 280).Where(time => IsHidden(time))));
         Assert.That(hidden.Overlaps(asked), Is.EqualTo(times.Any(IsHidden)));
         Assert.That(hidden.Covers(asked), Is.EqualTo(times.All(IsHidden)));
+        Assert.That(hidden.Within(asked).ToArray(), Is.EqualTo(hidden.Ranges.ToArray().Where(asked.Overlaps)));
+        Assert.That(ranges.Select(HiddenTimes.Of).Aggregate((all, next) => all.With(next)).Ranges.ToArray(), Is.EqualTo(hidden.Ranges.ToArray()));
 
         double[] values = [.. times.Select(time => time * 0.5)];
         long[] expected = [.. times.Where(time => !IsHidden(time))];

@@ -42,7 +42,7 @@ internal sealed class ChunkTimes
         }
 
         Int128 nextNs = FirstAfter((Int128)wanted.MinTimeNs - 1, held.MinTimeNs, stepNs);
-        foreach (TimeRange gap in hidden is null ? [] : hidden.Ranges)
+        foreach (TimeRange gap in hidden is null ? [] : hidden.Within(wanted))
         {
             if (nextNs >= gap.MinTimeNs && nextNs <= gap.MaxTimeNs)
             {

@@ -4,12 +4,12 @@ using Tsdb.Storage.Chunks;
 namespace Tsdb.Storage.Head.Memtable;
 
 /// <summary>The deleted time ranges by slot. Single writer, lock-free readers.</summary>
-/// <remarks>Series are written together, so a deletion of many series mostly records the same few ranges. Equal ranges share one object.</remarks>
+/// <remarks>Series are written together, so a deletion of many series mostly records the same few ranges. Equal histories share one object.</remarks>
 internal sealed class DeletedTimes
 {
     private const int PageBits = 6; // small pages, because deleted slots are often far apart
 
-    private readonly Dictionary<TimeRange, HiddenTimes> _recent = []; // writer only
+    private readonly Dictionary<(HiddenTimes? Before, TimeRange Added), HiddenTimes> _recent = []; // writer only
     private HiddenTimes?[]?[] _pages = []; // replaced atomically by the writer when it grows
 
     /// <summary>The deleted ranges of a series; null if none.</summary>
@@ -37,25 +37,22 @@ internal sealed class DeletedTimes
         }
 
         ref HiddenTimes? deleted = ref times[slot & ((1 << PageBits) - 1)];
-        if (deleted?.Covers(range) != true)
-        {
-            Volatile.Write(ref deleted, HiddenTimes.Union(deleted, Shared(range)));
-        }
+        Volatile.Write(ref deleted, Shared(deleted, range));
     }
 
-    private HiddenTimes Shared(TimeRange range)
+    private HiddenTimes Shared(HiddenTimes? before, TimeRange range)
     {
         const int maxRecent = 256;
-        if (_recent.TryGetValue(range, out HiddenTimes? shared))
+        if (_recent.TryGetValue((before, range), out HiddenTimes? shared))
         {
             return shared;
         }
 
-        if (_recent.Count == maxRecent)
+        if (_recent.Count >= maxRecent)
         {
             _recent.Clear();
         }
 
-        return _recent[range] = HiddenTimes.Of(range);
+        return _recent[(before, range)] = before is null ? HiddenTimes.Of(range) : before.With(Shared(null, range));
     }
 }
