@@ -89,7 +89,7 @@ internal sealed class ProxiedRequest : IDisposable
     {
         if (context.Features.Get<IFormFeature>()?.Form is not { } form)
         {
-            return RequestHead.HasBody(context) ? context.Request.BodyReader : PipeReader.Create(ReadOnlySequence<byte>.Empty);
+            return RequestHead.HasBody(context) ? new ArrivingBody(context) : PipeReader.Create(ReadOnlySequence<byte>.Empty);
         }
 
         // An endpoint had to read the form to learn that the request needs the primary.

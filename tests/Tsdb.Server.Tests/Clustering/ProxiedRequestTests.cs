@@ -19,6 +19,7 @@ public sealed class ProxiedRequestTests
         var client = new Pipe();
         using var budget = new RequestBudget(SettingTests.Read());
         var http = new DefaultHttpContext { Request = { Body = client.Reader.AsStream() }, RequestAborted = CancellationToken.None };
+        http.Features.Set(budget);
         using var request = new ProxiedRequest(http, budget, 1 << 20, time);
         Task attempt = request.ServeAsync(context => context.Request.Body.CopyToAsync(Stream.Null));
         time.Advance(TimeSpan.FromSeconds(uploadSeconds));

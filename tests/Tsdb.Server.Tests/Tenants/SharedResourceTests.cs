@@ -22,10 +22,11 @@ public sealed class SharedResourceTests
         await using TenantHarness harness = await TenantHarness.StartAsync(("Http:MaxTotalRequestBytes", "1MiB"));
         (_, string quiet) = (await harness.TenantAsync("busy"), await harness.TenantAsync("quiet"));
         RequestBudget budget = harness.Server.Services.GetRequiredService<RequestBudget>();
+        budget.PauseSecond = TimeSpan.FromHours(1); // the uploads stand for slow ones, which are not ended
         string body = string.Concat(Enumerable.Repeat("m value=1 1\n", 6000));
         List<TcpClient> uploads = [];
 
-        // Each upload announces 64 KiB, which are reserved, and stalls late enough to keep the minimum data rate. The last one is rejected.
+        // Each upload takes a buffer of 64 KiB, and stalls late enough to keep the minimum data rate. The last one is rejected.
         do
         {
             long before = budget.UsedBytes;

@@ -58,12 +58,10 @@ internal sealed class DashboardEndpoints(IDatabaseHost host, DashboardStore stor
             size.MaxRequestBodySize = DashboardDocument.MaxBytes;
         }
 
-        RequestBody.ReserveForParsing(context, factor: 10); // the text, the document's index and the result
-        using var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+        byte[] body = await RequestBody.ReadForParsingAsync(context, factor: 10); // the text, the document's index and the result
         try
         {
-            return DashboardDocument.Parse(body.GetBuffer().AsMemory(0, (int)body.Length));
+            return DashboardDocument.Parse(body);
         }
         catch (DashboardException error)
         {

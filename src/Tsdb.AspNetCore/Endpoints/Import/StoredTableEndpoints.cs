@@ -45,12 +45,7 @@ internal sealed class StoredTableEndpoints(IDatabaseHost host) : IEndpoint
             .WithStatuses(StatusCodes.Status204NoContent, StatusCodes.Status400BadRequest);
     }
 
-    private static async Task<string> ReadBodyAsync(HttpContext context)
-    {
-        RequestBody.ReserveForParsing(context, ParsingFactor);
-        using var text = new StreamReader(context.Request.Body, leaveOpen: true);
-        return await text.ReadToEndAsync(context.RequestAborted);
-    }
+    private static Task<string> ReadBodyAsync(HttpContext context) => RequestBody.ReadTextAsync(context, ParsingFactor);
 
     private ImportedTable TableOf(HttpContext context)
     {

@@ -40,8 +40,8 @@ internal sealed class CompressedBody : IAsyncDisposable
         _maxKeptBytes = Math.Min(MaxKeptBytes, _memory.MaxBytes / BudgetShare);
         long? declaredBytes = context.Request.ContentLength;
         int inMemoryBytes = (int)Math.Min(declaredBytes ?? long.MaxValue, _maxKeptBytes / 2);
-        _encoded = new RereadableBody(
-            context.Request.Body, inMemoryBytes, limitBytes + MaxFramingBytes, () => _memory.DirectoryFor(declaredBytes ?? limitBytes));
+        Stream body = new ArrivingBody(context).AsStream(leaveOpen: true);
+        _encoded = new RereadableBody(body, inMemoryBytes, limitBytes + MaxFramingBytes, () => _memory.DirectoryFor(declaredBytes ?? limitBytes));
         _decoded = Decode(declaredBytes > SmallSegmentBytes && _maxKeptBytes == MaxKeptBytes ? LargeSegmentBytes : SmallSegmentBytes);
     }
 
@@ -103,9 +103,9 @@ internal sealed class CompressedBody : IAsyncDisposable
         ReservedBytes = bytes;
     }
 
-    private PipeReader Decode(int segmentBytes) => PipeReader.Create(
+    private PipeReader Decode(int maxSegmentBytes) => PipeReader.Create(
         _isZstd ? new DecoderStream(OpenZstd(), "zstd") : new DecoderStream(new StrictGzipStream(_encoded), "gzip"),
-        new StreamPipeReaderOptions(bufferSize: segmentBytes));
+        new StreamPipeReaderOptions(new GrowingSegments(maxSegmentBytes)));
 
     private DecompressionStream OpenZstd()
     {

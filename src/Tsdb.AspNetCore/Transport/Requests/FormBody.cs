@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Http.Features;
@@ -22,7 +23,7 @@ internal static class FormBody
         HttpRequest request = context.Request;
         if (!request.HasFormContentType)
         {
-            return await IsEmptyAsync(request.BodyReader, context.RequestAborted) ? null : throw new RequestException(
+            return await IsEmptyAsync(new ArrivingBody(context), context.RequestAborted) ? null : throw new RequestException(
                 StatusCodes.Status415UnsupportedMediaType,
                 $"The body {(string.IsNullOrEmpty(request.ContentType) ? "has no Content-Type" : $"is {request.ContentType}")}, but parameters " +
                 "must be in the URL or in a form body with Content-Type: application/x-www-form-urlencoded.");
@@ -33,17 +34,35 @@ internal static class FormBody
             throw new RequestException(StatusCodes.Status415UnsupportedMediaType, $"The Content-Encoding \"{encoding}\" is not supported for forms.");
         }
 
-        RequestBody.ReserveForParsing(context, factor: 3); // the bytes, and their text in UTF-16
         try
         {
-            IFormCollection form = await (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true
-                ? request.ReadFormAsync(InMemory, context.RequestAborted)
-                : request.ReadFormAsync(context.RequestAborted));
+            IFormCollection form = context.Features.Get<IFormFeature>()?.Form ?? await ParseAsync(context);
             return form.Files.Count == 0 ? form : request.Form = await WithFilesAsFieldsAsync(form, context.RequestAborted);
         }
         catch (InvalidDataException error)
         {
             throw new RequestException(StatusCodes.Status400BadRequest, $"error parsing form values: {error.Message}");
+        }
+    }
+
+    // The framework's parser reads the request, so the bytes that have arrived stand in for its body meanwhile.
+    private static async Task<IFormCollection> ParseAsync(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        byte[] bytes = await RequestBody.ReadForParsingAsync(context, factor: 3); // the bytes, and their text in UTF-16
+        (Stream body, IRequestBodyPipeFeature? pipe) = (request.Body, context.Features.Get<IRequestBodyPipeFeature>());
+        request.Body = new MemoryStream(bytes);
+        context.Features.Set<IRequestBodyPipeFeature>(new ArrivedBody(PipeReader.Create(new ReadOnlySequence<byte>(bytes))));
+        try
+        {
+            return await (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true
+                ? request.ReadFormAsync(InMemory, context.RequestAborted)
+                : request.ReadFormAsync(context.RequestAborted));
+        }
+        finally
+        {
+            request.Body = body;
+            context.Features.Set(pipe);
         }
     }
 
@@ -67,4 +86,6 @@ internal static class FormBody
         body.AdvanceTo(read.Buffer.End);
         return isEmpty;
     }
+
+    private sealed record ArrivedBody(PipeReader Reader) : IRequestBodyPipeFeature;
 }

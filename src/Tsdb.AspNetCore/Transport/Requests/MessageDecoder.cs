@@ -35,7 +35,7 @@ internal sealed class MessageDecoder : IDisposable
 
         long maxBodyBytes = SnappyBlock.MaxBlockBytes(limitBytes);
         RequestBody.Admit(context, maxBodyBytes, limitBytes, limit);
-        using PooledBytes body = await PooledBytes.ReadAsync(context, context.Request.BodyReader, maxBodyBytes)
+        using PooledBytes body = await PooledBytes.ReadAsync(context, new ArrivingBody(context), maxBodyBytes)
             ?? throw new RequestTooLargeException(limitBytes, limit.Key);
         return encoding == "zstd" ? DecodeZstd(body.Memory.Span, Rent) : DecodeSnappy(body.Memory, Rent);
 

@@ -7,8 +7,6 @@ namespace Tsdb.AspNetCore.Transport.Requests;
 /// <summary>Bytes in a pooled array, which is returned on dispose. Not thread-safe.</summary>
 internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
 {
-    private const int MaxInitialBytes = 1 << 20; // a declared length reserves no more than this before the bytes arrive
-
     private readonly RequestMemory? _memory;
     private byte[] _array;
 
@@ -34,7 +32,7 @@ internal sealed class PooledBytes : IBufferWriter<byte>, IDisposable
     /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
     public static async Task<PooledBytes?> ReadAsync(HttpContext context, PipeReader body, long maxBytes)
     {
-        var bytes = new PooledBytes((int)Math.Clamp(context.Request.ContentLength ?? 0, 1, MaxInitialBytes), RequestMemory.Of(context));
+        var bytes = new PooledBytes(capacity: 1, RequestMemory.Of(context)); // the declared length may never arrive
         try
         {
             ReadResult result;

@@ -12,6 +12,7 @@ internal sealed class RequestBody : IAsyncDisposable
 {
     // Covers the connection's read-ahead buffer and the parser's batch.
     private const long StreamingBytes = 2 << 20;
+    private const int MaxParsedBytes = 1 << 30;
 
     private readonly MeteredReader _reader;
     private readonly CompressedBody? _compressed;
@@ -37,7 +38,7 @@ internal sealed class RequestBody : IAsyncDisposable
         string encoding = context.Request.Headers.ContentEncoding.ToString();
         if (encoding.ToLowerInvariant() is "" or "identity")
         {
-            return new RequestBody(new MeteredReader(context.Request.BodyReader, RequestMemory.Of(context), StreamingBytes), null);
+            return new RequestBody(new MeteredReader(new ArrivingBody(context), RequestMemory.Of(context), StreamingBytes), null);
         }
 
         var compressed = new CompressedBody(context, encoding, limitBytes);
@@ -53,22 +54,32 @@ internal sealed class RequestBody : IAsyncDisposable
         }
     }
 
-    /// <summary>Reserves memory for a parser that buffers the entire body, until the request ends.</summary>
+    /// <summary>Reads the entire body, and then reserves memory for its parser until the request ends.</summary>
     /// <param name="context">A request other than a write, which therefore has a small limit.</param>
-    /// <param name="factor">How many bytes the parser needs for each byte of the body.</param>
+    /// <param name="factor">How many bytes the parser needs for each byte of the body, including that byte.</param>
     /// <inheritdoc cref="RequestMemory.Reserve" path="/exception"/>
-    public static void ReserveForParsing(HttpContext context, int factor)
+    public static async Task<byte[]> ReadForParsingAsync(HttpContext context, int factor)
     {
-        long limitBytes = context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize ?? StreamingBytes;
-        RequestMemory.Of(context).Reserve(Math.Min(context.Request.ContentLength ?? limitBytes, limitBytes) * factor);
+        using PooledBytes body = await PooledBytes.ReadAsync(context, new ArrivingBody(context), MaxParsedBytes)
+            ?? throw new RequestException(StatusCodes.Status413PayloadTooLarge, $"The request body is longer than {MaxParsedBytes} bytes.");
+        RequestMemory.Of(context).Reserve((long)body.Length * factor);
+        return body.Memory.ToArray();
+    }
+
+    /// <summary>Reads the entire body as text.</summary>
+    /// <inheritdoc cref="ReadForParsingAsync"/>
+    public static async Task<string> ReadTextAsync(HttpContext context, int factor)
+    {
+        using var text = new StreamReader(new MemoryStream(await ReadForParsingAsync(context, factor)));
+        return await text.ReadToEndAsync(context.RequestAborted);
     }
 
     /// <summary>Parses a small JSON body.</summary>
     /// <exception cref="JsonException">It is not JSON.</exception>
-    public static Task<JsonDocument> ReadJsonAsync(HttpContext context)
+    public static async Task<JsonDocument> ReadJsonAsync(HttpContext context)
     {
-        ReserveForParsing(context, factor: 8); // the document's index has 12 bytes for each value
-        return JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
+        using var json = new MemoryStream(await ReadForParsingAsync(context, factor: 8)); // the document's index has 12 bytes for each value
+        return await JsonDocument.ParseAsync(json, cancellationToken: context.RequestAborted);
     }
 
     /// <summary>Returns a string member of a JSON body; null if the body has none of that name.</summary>

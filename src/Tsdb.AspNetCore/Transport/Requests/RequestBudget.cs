@@ -18,7 +18,7 @@ internal sealed class RequestBudget : IDisposable
         DataDirectory = options.DataDirectory;
         _meter.CreateObservableGauge("request_memory", () => UsedBytes, "By", "Memory in use by request bodies.");
         _meter.CreateObservableCounter(
-            "request_memory_rejections", () => Volatile.Read(ref _rejections), "{request}", "Requests rejected with 503 at the request body memory limit.");
+            "request_memory_rejections", () => Rejections, "{request}", "Requests rejected with 503 at the request body memory limit.");
     }
 
     /// <summary>The size of the budget.</summary>
@@ -32,6 +32,16 @@ internal sealed class RequestBudget : IDisposable
 
     /// <summary>The bytes currently in use.</summary>
     public long UsedBytes => Volatile.Read(ref _usedBytes);
+
+    /// <summary>How many reservations were rejected.</summary>
+    public long Rejections => Volatile.Read(ref _rejections);
+
+    /// <summary>The unit in which <see cref="ArrivingBody"/> measures a pause. Tests shorten it.</summary>
+    public TimeSpan PauseSecond { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns the budget that applies to a request.</summary>
+    public static RequestBudget Of(HttpContext context) =>
+        context.Features.Get<RequestBudget>() ?? context.RequestServices.GetRequiredService<RequestBudget>(); // an application sets the feature
 
     /// <summary>Reserves bytes; returns false, and reserves nothing, if the budget or a tenant's <see cref="FairShare"/> would be exceeded.</summary>
     public bool TryReserve(long bytes, RequestShare? share = null)

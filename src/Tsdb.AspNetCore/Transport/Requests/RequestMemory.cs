@@ -24,6 +24,9 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
     /// <summary>The most that this request can reserve.</summary>
     public long MaxBytes => _share is null ? Budget.LimitBytes : FairShare.MaxOf(Budget.LimitBytes);
 
+    /// <summary>What this request holds of the budget.</summary>
+    public long ChargedBytes => Charged(_heldBytes);
+
     /// <summary>Returns the account of a request, creating it on first use.</summary>
     public static RequestMemory Of(HttpContext context)
     {
@@ -100,6 +103,6 @@ internal sealed class RequestMemory(HttpContext context) : IDisposable
     private RequestBudget OpenBudget()
     {
         context.Response.RegisterForDispose(this);
-        return context.Features.Get<RequestBudget>() ?? context.RequestServices.GetRequiredService<RequestBudget>(); // an application sets the feature
+        return RequestBudget.Of(context);
     }
 }

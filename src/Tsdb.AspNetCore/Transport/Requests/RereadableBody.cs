@@ -8,14 +8,13 @@ namespace Tsdb.AspNetCore.Transport.Requests;
 /// <remarks>ASP.NET Core's FileBufferingReadStream creates its file in the temporary directory first, whichever directory it is given.</remarks>
 internal sealed class RereadableBody : SequentialStream
 {
-    private const int MaxPooledBytes = 1 << 20;
-
     private readonly Stream _body;
     private readonly int _maxMemoryBytes;
     private readonly long _limitBytes;
     private readonly Func<string> _directory;
-    private byte[]? _rented;
-    private Stream _copy;
+    private readonly PooledBytes _start = new(capacity: 1); // the copy, until it moves to a file
+    private Stream? _file;
+    private ReadOnlyMemory<byte> _unread; // of a rewound copy in memory
     private bool _isRewound;
 
     /// <summary>Wraps a body, which stays open.</summary>
@@ -23,13 +22,8 @@ internal sealed class RereadableBody : SequentialStream
     /// <param name="maxMemoryBytes">The length beyond which the copy moves to a file.</param>
     /// <param name="limitBytes">The length beyond which a read throws <see cref="IOException"/>.</param>
     /// <param name="directory">Returns the directory of the file.</param>
-    public RereadableBody(Stream body, int maxMemoryBytes, long limitBytes, Func<string> directory)
-    {
+    public RereadableBody(Stream body, int maxMemoryBytes, long limitBytes, Func<string> directory) =>
         (_body, _maxMemoryBytes, _limitBytes, _directory) = (body, maxMemoryBytes, limitBytes, directory);
-        _rented = maxMemoryBytes <= MaxPooledBytes ? ArrayPool<byte>.Shared.Rent(maxMemoryBytes) : null;
-        _copy = _rented is null ? new MemoryStream() : new MemoryStream(_rented);
-        _copy.SetLength(0);
-    }
 
     /// <summary>The bytes that were read from the body.</summary>
     public long ReceivedBytes { get; private set; }
@@ -38,7 +32,11 @@ internal sealed class RereadableBody : SequentialStream
     public long MemoryBytes => Math.Min(ReceivedBytes, _maxMemoryBytes);
 
     /// <summary>Makes further reads return the copy, from its start.</summary>
-    public void Rewind() => (_copy.Position, _isRewound) = (0, true);
+    public void Rewind()
+    {
+        (_unread, _isRewound) = (_start.Memory, true);
+        _file?.Position = 0;
+    }
 
     /// <inheritdoc/>
     /// <exception cref="UnavailableException">The file could not be written.</exception>
@@ -46,7 +44,7 @@ internal sealed class RereadableBody : SequentialStream
     {
         if (_isRewound)
         {
-            return await _copy.ReadAsync(buffer, cancellationToken);
+            return _file is null ? ReadKept(buffer.Span) : await _file.ReadAsync(buffer, cancellationToken);
         }
 
         int count = await _body.ReadAsync(buffer, cancellationToken);
@@ -69,28 +67,39 @@ internal sealed class RereadableBody : SequentialStream
     {
         if (disposing)
         {
-            _copy.Dispose();
-            if (Interlocked.Exchange(ref _rented, null) is { } rented)
-            {
-                ArrayPool<byte>.Shared.Return(rented);
-            }
+            _file?.Dispose();
+            _start.Dispose();
         }
 
         base.Dispose(disposing);
     }
 
+    private int ReadKept(Span<byte> buffer)
+    {
+        int count = Math.Min(buffer.Length, _unread.Length);
+        _unread.Span[..count].CopyTo(buffer);
+        _unread = _unread[count..];
+        return count;
+    }
+
     private async ValueTask KeepAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
+        if (ReceivedBytes <= _maxMemoryBytes)
+        {
+            _start.Append(new ReadOnlySequence<byte>(bytes));
+            return;
+        }
+
         try
         {
-            if (ReceivedBytes > _maxMemoryBytes && _copy is MemoryStream memory)
+            if (_file is null)
             {
-                _copy = SpillDirectory.CreateFile(_directory());
-                memory.Position = 0;
-                await memory.CopyToAsync(_copy, cancellationToken);
+                _file = SpillDirectory.CreateFile(_directory());
+                await _file.WriteAsync(_start.Memory, cancellationToken);
+                _start.Dispose();
             }
 
-            await _copy.WriteAsync(bytes, cancellationToken);
+            await _file.WriteAsync(bytes, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

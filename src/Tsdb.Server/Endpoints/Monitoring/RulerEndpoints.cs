@@ -91,9 +91,7 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
             size.MaxRequestBodySize = MaxGroupBytes;
         }
 
-        RequestBody.ReserveForParsing(context, factor: 32); // text, nodes and syntax trees
-        using var reader = new StreamReader(context.Request.Body, leaveOpen: true);
-        return await reader.ReadToEndAsync(context.RequestAborted);
+        return await RequestBody.ReadTextAsync(context, factor: 32); // text, nodes and syntax trees
     }
 
     // Grafana shows a group that only /api/v1/rules has as being deleted.

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Endpoints.Otlp;
+using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Cluster.Transport;
 
 namespace Tsdb.Server.Endpoints.Otlp;
@@ -37,7 +37,12 @@ internal static class OtlpGrpcCall
 
         // Only the prefix is read here. The endpoint reads the message, after authorization and within the limits of any other request body.
         request.Path = OtlpMetricsEndpoint.Path;
-        if (await ReadPrefixAsync(context) is not [0 or 1, ..] prefix)
+        if (await ReadPrefixAsync(context) is not { } prefix)
+        {
+            return End(context.Response, StatusCodes.Status503ServiceUnavailable, "The message did not arrive in time; retry the call.");
+        }
+
+        if (prefix is not [0 or 1, ..])
         {
             return End(context.Response, StatusCodes.Status400BadRequest, GrpcMessageReader.InvalidFramingMessage);
         }
@@ -67,14 +72,21 @@ internal static class OtlpGrpcCall
         return status;
     }
 
-    // Empty if the body is shorter than a prefix.
-    private static async Task<byte[]> ReadPrefixAsync(HttpContext context)
+    // Empty if the body is shorter than a prefix; null if the sender has stalled.
+    private static async Task<byte[]?> ReadPrefixAsync(HttpContext context)
     {
-        PipeReader body = context.Request.BodyReader;
-        ReadOnlySequence<byte> buffer = (await body.ReadAtLeastAsync(PrefixBytes, context.RequestAborted)).Buffer;
-        byte[] prefix = buffer.Length < PrefixBytes ? [] : buffer.Slice(0, PrefixBytes).ToArray();
-        body.AdvanceTo(buffer.GetPosition(prefix.Length));
-        return prefix;
+        var body = new ArrivingBody(context);
+        try
+        {
+            ReadOnlySequence<byte> buffer = (await body.ReadAtLeastAsync(PrefixBytes, context.RequestAborted)).Buffer;
+            byte[] prefix = buffer.Length < PrefixBytes ? [] : buffer.Slice(0, PrefixBytes).ToArray();
+            body.AdvanceTo(buffer.GetPosition(prefix.Length));
+            return prefix;
+        }
+        catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status408RequestTimeout)
+        {
+            return null;
+        }
     }
 
     private static async Task<(int Status, byte[] Reply)> ServeAsync(HttpContext context, RequestDelegate requests, string encoding, uint length)
