@@ -12,6 +12,9 @@ public sealed class QueryTableTests
     [TestCase(
         """{"resultType":"matrix","result":[{"metric":{},"values":[[1,"2"],[2,"+Inf"],[3,"NaN"],[4,"-1.5"]]}]}""",
         "{}", "4", "-1.5", "+Inf", "█")]
+    [TestCase("""{"resultType":"vector","result":[{"metric":{},"histogram":[1,{"count":"3","sum":"1.5"}]}]}""", "{count:3 sum:1.5}")]
+    [TestCase(
+        """{"resultType":"matrix","result":[{"metric":{},"values":[[1,"7.5"]],"histograms":[[2,{"count":"3","sum":"1.5"}]]}]}""", "7.5", "{count:3 sum:1.5}")]
     [TestCase("""{"resultType":"matrix","result":[]}""", "series")]
     public async Task PrintAsync_AnyResultType_ShowsExpectedCells(string data, params string[] parts)
     {

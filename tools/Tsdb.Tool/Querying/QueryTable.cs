@@ -10,7 +10,7 @@ internal static class QueryTable
 {
     private const string TimeFormat = "yyyy-MM-dd HH:mm:ss.FFF";
 
-    /// <summary>Prints one row for each series; a range's samples are summed up and drawn.</summary>
+    /// <summary>Prints one row for each series; a range's samples are summed up and drawn, histograms by their counts.</summary>
     /// <param name="reader">At the <c>data</c> of the response: resultType, then result.</param>
     /// <param name="console">The output.</param>
     public static async Task PrintAsync(JsonStreamReader reader, IAnsiConsole console)
@@ -48,7 +48,7 @@ internal static class QueryTable
     private static async Task AddSeriesAsync(JsonStreamReader reader, TableWriter table)
     {
         string name = "";
-        string[] cells = [];
+        List<string[]> rows = []; // a range may have both numbers and histograms
         await foreach (string member in reader.MembersAsync())
         {
             switch (member)
@@ -56,12 +56,12 @@ internal static class QueryTable
                 case "metric":
                     name = SeriesName.Of(await reader.ReadAsync());
                     break;
-                case "value":
+                case "value" or "histogram":
                     JsonElement sample = await reader.ReadAsync();
-                    cells = [Value(sample), Time(sample)];
+                    rows.Add([Value(sample), Time(sample)]);
                     break;
-                case "values":
-                    cells = await SumUpAsync(reader);
+                case "values" or "histograms":
+                    rows.Add(await SumUpAsync(reader));
                     break;
                 default:
                     await reader.SkipAsync();
@@ -69,7 +69,7 @@ internal static class QueryTable
             }
         }
 
-        if (cells.Length > 0)
+        foreach (string[] cells in rows.Where(row => row.Length > 0))
         {
             table.Add(Style.Plain, [name, .. cells]);
         }
@@ -82,7 +82,7 @@ internal static class QueryTable
         await foreach (long _ in reader.ItemsAsync())
         {
             last = await reader.ReadAsync();
-            values.Add(Number(Value(last)));
+            values.Add(Number(IsHistogram(last) ? last[1].GetProperty("count").GetString()! : Value(last)));
         }
 
         return values.Count == 0
@@ -90,7 +90,10 @@ internal static class QueryTable
             : [values.Count.ToString(CultureInfo.InvariantCulture), Text(values.Min), Text(values.Max), Value(last), Time(last), values.Draw()];
     }
 
-    private static string Value(JsonElement sample) => sample[1].GetString()!;
+    private static bool IsHistogram(JsonElement sample) => sample[1].ValueKind == JsonValueKind.Object;
+
+    private static string Value(JsonElement sample) =>
+        IsHistogram(sample) ? $"{{count:{sample[1].GetProperty("count")} sum:{sample[1].GetProperty("sum")}}}" : sample[1].GetString()!;
 
     private static string Time(JsonElement sample) =>
         DateTimeOffset.UnixEpoch.AddSeconds(sample[0].GetDouble()).ToString(TimeFormat, CultureInfo.InvariantCulture);
