@@ -293,7 +293,7 @@ internal static class ServerApplication
             services.AddHostedService(provider => provider.GetRequiredService<UdpListener>());
         }
 
-        services.AddSingleton(new QueryMemory(options.Query.Engine.Memory.MaxBytes));
+        services.AddSingleton(new QueryMemory(options.Query.Engine.Memory.MaxBytes) { Setting = QuerySettings.MaxTotalBytes.Key });
         services.AddSingleton<IDatabaseHost>(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<IClusterView>(provider => provider.GetRequiredService<IClusterHost>());
         services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());

@@ -69,6 +69,7 @@ internal sealed class ApplicationEndpoints
     {
         long maxRequestBytes = _services.GetRequiredService<EndpointOptions>().Http.MaxRequestBytes;
         RequestBudget budget = _services.GetRequiredService<RequestBudget>();
+        SendTimeout sendTimeout = _services.GetRequiredService<SendTimeout>();
         ApplicationAccess access = _services.GetRequiredService<ApplicationAccess>();
         AuditLog audit = _services.GetRequiredService<AuditLog>();
         var csrf = new CsrfMiddleware(handler, _services.GetRequiredService<CsrfGuard>());
@@ -78,6 +79,7 @@ internal sealed class ApplicationEndpoints
         {
             context.Features.Set(_tenant);
             context.Features.Set(budget);
+            context.Features.Set(sendTimeout);
             context.Features.Set(new UrlOnlyParameter(TenantRequests.Parameter));
             if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
             {

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Embedded.JsonWriting;
 
 namespace Tsdb.AspNetCore.Json;
@@ -119,7 +120,7 @@ internal sealed class JsonOutput : JsonText
             // The response is chunked. Send the final chunk now; otherwise the client waits until the request pipeline has finished.
             Commit();
             _text.Drain(isLast: true);
-            await _response.CompleteAsync().WaitAsync(cancellationToken);
+            await SendTimeout.WaitAsync(Context, _response.CompleteAsync(), cancellationToken);
             return;
         }
 
@@ -133,20 +134,32 @@ internal sealed class JsonOutput : JsonText
         if (_isFlushed)
         {
             _text.Drain(isLast);
-            await _pipe.FlushAsync(cancellationToken);
+            await WaitAsync(_pipe.FlushAsync(cancellationToken), cancellationToken);
             return;
         }
 
-        // The last chance to send an error instead. The first flush is not cancelable: a partial one could be neither withdrawn nor followed by an error.
+        // The last chance to send an error instead. The first flush is canceled only if it waits: a partial one could not be followed by an error.
         cancellationToken.ThrowIfCancellationRequested();
-        _isFlushed = true;
         _text.Drain(isLast);
+        _isFlushed = true;
         if (isLast && !_response.HasStarted)
         {
             _response.ContentLength = _text.DrainedBytes;
         }
 
-        await _pipe.FlushAsync(CancellationToken.None);
+        await WaitAsync(_pipe.FlushAsync(CancellationToken.None), cancellationToken);
+    }
+
+    private async ValueTask WaitAsync(ValueTask<FlushResult> flush, CancellationToken cancellationToken)
+    {
+        if (flush.IsCompleted)
+        {
+            await flush;
+        }
+        else
+        {
+            await SendTimeout.WaitAsync(Context, flush.AsTask(), cancellationToken);
+        }
     }
 
     private sealed class SerializerPipe(JsonOutput output) : PipeWriter

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
+using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 
@@ -62,6 +63,12 @@ internal sealed class ResponseBuffer(HttpResponse response, bool suitsJsonGzip) 
         if (_held is not { } held)
         {
             return;
+        }
+
+        if (_gzip is null) // nothing was drained yet
+        {
+            long bytes = held.Length + _fragments.Sum(static part => (long)part.Fragment.Bits.Length);
+            LargeResponses.Admit(response.HttpContext, isLast ? bytes : Math.Max(bytes, LargeResponses.MinBytes));
         }
 
         if (_gzip is null && (held.Length >= CompressionPolicy.MinBytes || _fragments.Count > 0) && TakesFragments)

@@ -14,6 +14,7 @@ internal sealed partial class ActiveQueries(
     private const int SlotPools = 6; // queries and parts, each short, long, or the only one of a tenant
 
     private readonly ConcurrentDictionary<long, RunningQuery> _queries = new();
+    private readonly LargeResponses _responses = new(memory);
     private volatile ActiveQueryJournal? _journal;
     private long _lastId;
 
@@ -49,13 +50,22 @@ internal sealed partial class ActiveQueries(
     {
         QueryMemory share = description.Tenant?.QueryMemory ?? memory;
         var query = new RunningQuery(
-            Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => share.Open(options.Engine.MaxBytesPerQuery));
+            Interlocked.Increment(ref _lastId), description, time.GetUtcNow(), () => share.Open(options.Engine.MaxBytesPerQuery))
+        {
+            Responses = _responses,
+            RuleMemory = description.Priority == QueryPriority.Rule ? share.ForRules : null,
+        };
+        description.Request?.Features.Set(query);
         _queries[query.Id] = query;
         return query;
     }
 
     /// <summary>Removes a query.</summary>
-    public void Remove(RunningQuery query) => _queries.TryRemove(query.Id, out _);
+    public void Remove(RunningQuery query)
+    {
+        _queries.TryRemove(query.Id, out _);
+        _responses.Remove(query);
+    }
 
     /// <summary>Evaluates a query, recording it in the journal while it runs.</summary>
     public T RunJournaled<T>(RunningQuery query, Func<RunningQuery, T> evaluate)

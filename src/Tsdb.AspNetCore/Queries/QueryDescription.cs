@@ -10,6 +10,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>The requesting tenant; null for internal queries.</summary>
     public Tenant? Tenant { get; init; }
 
+    /// <summary>The request that gets the result as its response; null for none.</summary>
+    public HttpContext? Request { get; init; }
+
     /// <summary>The database of an InfluxQL or SQL request.</summary>
     public string Database { get; init; } = "";
 
@@ -55,6 +58,7 @@ internal sealed record QueryDescription(string Text)
     public static QueryDescription Of(HttpContext context, string text) => new(text)
     {
         Tenant = context.Features.Get<Tenant>(),
+        Request = context,
         Client = context.Connection.RemoteIpAddress?.ToString() ?? "unix socket",
         Method = context.Request.Method,
         Path = context.Request.Path,

@@ -69,8 +69,17 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>The error of an InfluxQL statement, which fails within a successful response.</summary>
     public string? StatementError { get; set; }
 
+    /// <summary>Admits its response if that is large; null once the query has ended.</summary>
+    public LargeResponses? Responses { get; set; }
+
+    /// <summary>True once <see cref="Responses"/> has admitted it.</summary>
+    public bool HasLargeResponse { get; set; }
+
     /// <summary>Evaluation progress, updated by the query engine.</summary>
     public QueryProgress Progress { get; } = new();
+
+    /// <summary>The budget of a rule or a continuous query; null for other queries.</summary>
+    public QueryMemory? RuleMemory { private get; init; }
 
     /// <summary>The memory account for work other than PromQL evaluation. Released when the response has been sent.</summary>
     public MemoryAccount Memory => _memory ??= _openMemory();
@@ -78,11 +87,13 @@ internal sealed class RunningQuery : IDisposable
     /// <summary>The memory that the query currently uses.</summary>
     public long HeldBytes => Progress.HeldBytes + (_memory?.HeldBytes ?? 0);
 
+    private QueryMemory? Budget => RuleMemory ?? Description.Tenant?.QueryMemory;
+
     /// <summary>Adds this query's progress, memory and helpers to evaluation parameters.</summary>
     public QueryParameters Adapt(QueryParameters parameters) => parameters with
     {
         Progress = Progress,
-        Memory = Description.Tenant?.QueryMemory,
+        Memory = Budget,
         CallHelper = CallHelper,
         GiveWay = CreateGiveWay(),
     };
@@ -91,7 +102,7 @@ internal sealed class RunningQuery : IDisposable
     public InfluxQueryParameters Adapt(InfluxQueryParameters parameters) => parameters with
     {
         Progress = Progress,
-        Memory = Description.Tenant?.QueryMemory,
+        Memory = Budget,
         CallHelper = CallHelper,
         GiveWay = CreateGiveWay(),
     };
@@ -100,7 +111,7 @@ internal sealed class RunningQuery : IDisposable
     public SqlRequest Adapt(SqlRequest parameters) => parameters with
     {
         Progress = Progress,
-        Memory = Description.Tenant?.QueryMemory,
+        Memory = Budget,
         CallHelper = CallHelper,
         GiveWay = CreateGiveWay(),
     };

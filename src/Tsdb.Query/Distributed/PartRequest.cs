@@ -65,7 +65,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
         DefaultSubqueryStepMs = context.DefaultSubqueryStepMs,
         DetectsResets = context.DetectsResets,
         Features = context.Features,
-        MemoryShare = context.MemoryShare is { } share ? (share.MaxBytes, share.Setting) : null,
+        MemoryShare = context.MemoryShare is { IsRootForRules: false } share ? (share.MaxBytes, share.Setting) : null,
     };
 
     /// <exception cref="UnsupportedQueryException">The request has another version.</exception>

@@ -1,3 +1,4 @@
+using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Json;
 using Tsdb.Model.Matching;
 using Tsdb.Monitoring.Relabeling;
@@ -65,7 +66,8 @@ internal sealed record RuleListing(
         var listed = new ListedRule(
             State: null, rule.Name, QueryOf(group, rule), Duration: null, KeepFiringFor: null,
             rule.Labels.Count > 0 || rule.IsAlerting ? MapOf(rule.Labels) : null,
-            Annotations: null, Alerts: null, status.LastEvaluation is null ? "unknown" : status.Error is null ? "ok" : "err", status.Error,
+            Annotations: null, Alerts: null, status.LastEvaluation is null ? "unknown" : status.Error is null ? "ok" : "err",
+            status.Error is null ? null : Failure.Translated(status.Error),
             status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording", status.Warning);
         return !rule.IsAlerting ? listed : listed with
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Endpoints.Documentation;
 using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Errors;
@@ -9,6 +10,7 @@ using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
@@ -20,10 +22,11 @@ namespace Tsdb.AspNetCore.Endpoints.Export;
 
 /// <summary><c>/api/v1/export</c>: exports raw samples as text that this and other databases can import.</summary>
 /// <remarks>
-/// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait. On a
-/// corrupt block the connection is aborted, so that a partial export cannot look complete. Each piece is computed in a query slot.
+/// An export may take hours, so the query timeout does not apply. It is streamed at the client's pace, with limited concurrency; further exports wait,
+/// but not for one whose client is slow. On a corrupt block the connection is aborted, so that a partial export cannot look complete. Each piece is computed
+/// in a query slot.
 /// </remarks>
-internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, QueryGate gate, TimeProvider time) : IEndpoint
+internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, QueryGate gate, QueryOptions options, TimeProvider time) : IEndpoint
 {
     private const string LineProtocol = "lp";
     private const string LineLengthName = "max_rows_per_line";
@@ -37,7 +40,13 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     private const int MaxSamplesPerLine = 500_000; // at up to 47 bytes each, they fit the longest line that an import accepts
     private const int PieceBytes = 512 << 10; // outweighs the handoff to a query thread
 
-    private readonly QueryLimiter _slots = new(Math.Max(2, Environment.ProcessorCount), int.MaxValue, "Too many exports are queued.", time);
+    private static readonly TimeSpan SlowClientDelay = TimeSpan.FromMilliseconds(100); // computing a piece takes a fraction of it
+
+    private readonly QueryLimiter _slots = new(
+        Math.Max(2, Environment.ProcessorCount),
+        options.QueueLength,
+        $"Too many exports: {options.QueueLength} are queued (setting {QuerySettings.QueueLength.Key}).",
+        time);
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -101,10 +110,9 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
 
     private async Task HandleAsync(HttpContext context, Exporter export)
     {
-        // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
-        using IDisposable slot = await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(context.RequestAborted);
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
         DatabaseScope? scope = await DatabaseScope.ReadAsync(context, host);
+        using IDisposable slot = await AcquireAsync(context);
         long started = time.GetTimestamp();
         using RunningQuery query = active.Add(QueryDescription.Of(context));
         using CancellationTokenRegistration onAdminCancel = query.AdminCancellation.Token.Register(context.Abort);
@@ -115,16 +123,45 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
             using IEnumerator<int> pieces = export(output, parameters, scope, query).Where(pendingBytes => pendingBytes >= PieceBytes).GetEnumerator();
             while (await gate.ContinueAsync(query, _ => pieces.MoveNext()))
             {
-                await output.FlushIfLargeAsync(query.Stop);
+                await SendAsync(output.FlushIfLargeAsync(query.Stop), slot);
             }
 
-            await output.EndAsync(query.Stop);
+            await SendAsync(output.EndAsync(query.Stop), slot);
         }
         finally
         {
             active.Remove(query);
             context.Tenant().Count(new Usage(Samples: 0, Queries: 1, time.GetElapsedTime(started) - query.EvaluationTime)); // the gate has counted that
         }
+    }
+
+    // A tenant with its own limit waits only for its own exports, because those of other tenants may take hours.
+    private async Task<IDisposable> AcquireAsync(HttpContext context)
+    {
+        using var timeout = new CancellationTokenSource(options.Engine.Timeout, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        try
+        {
+            return await (context.Tenant().ExportLimiter ?? _slots).AcquireAsync(stop.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"The export waited for other exports for {PrometheusDuration.Format(options.Engine.Timeout)} (setting {QuerySettings.Timeout.Key}).");
+        }
+    }
+
+    // An export that its client slows down uses little CPU time, so it continues without its slot.
+    private async Task SendAsync(ValueTask piece, IDisposable slot)
+    {
+        Task sending = piece.AsTask();
+        await sending.WaitAsync(SlowClientDelay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!sending.IsCompleted)
+        {
+            slot.Dispose(); // a second call does nothing
+        }
+
+        await sending;
     }
 
     private IEnumerable<int> WriteLines(JsonOutput output, RequestParameters parameters, DatabaseScope? scope, RunningQuery query)

@@ -53,7 +53,7 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
             (results, running) =>
             {
                 WarningHeader.Add(context.Response, notes);
-                return RespondAsync(context, request.Form, results, running.Stop);
+                return RespondAsync(context, request.Form, results, running);
             },
             timeout: null,
             context.RequestAborted);
@@ -75,17 +75,19 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
         return [.. queries.Select(query => reader.Read(query, running.Stop))];
     }
 
-    private static async Task RespondAsync(
-        HttpContext context, RemoteReadForm form, List<IReadOnlyList<RemoteReadSeries>> results, CancellationToken stop)
+    private static async Task RespondAsync(HttpContext context, RemoteReadForm form, List<IReadOnlyList<RemoteReadSeries>> results, RunningQuery query)
     {
+        CancellationToken stop = query.Stop;
         if (form == RemoteReadForm.Chunks)
         {
+            LargeResponses.Admit(context, Math.Min(query.HeldBytes, FlushBytes));
             await StreamAsync(context, results, stop);
             return;
         }
 
         ReadOnlyMemory<byte> message = new RemoteReadAnswer().WriteSamples(results);
         stop.ThrowIfCancellationRequested(); // errors cannot be reported once the response has started
+        LargeResponses.Admit(context, message.Length);
         context.Response.ContentType = "application/x-protobuf";
         context.Response.Headers.ContentEncoding = "snappy";
         await context.Response.BodyWriter.WriteAsync(message, stop);

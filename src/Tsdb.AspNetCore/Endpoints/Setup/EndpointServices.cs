@@ -46,7 +46,7 @@ internal static class EndpointServices
         services.AddSingleton<CpuClock>();
         services.AddSingleton<QueryGate>();
         services.AddSingleton<LiveQueries>();
-        services.AddSingleton<StreamPump>();
+        services.AddSingleton<StreamPump>().AddSingleton<SendTimeout>();
         services.AddSingleton<RequestBudget>();
         services.AddSingleton<LineProtocolReceiver>();
         services.AddSingleton<ImportReceiver>();

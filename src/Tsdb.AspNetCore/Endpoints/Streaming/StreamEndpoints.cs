@@ -96,7 +96,7 @@ internal sealed class StreamEndpoints(EndpointOptions options, IDatabaseHost hos
         };
         using Watcher watcher = live.Watch(
             new LiveRequest(host.For(context), expression, stepMs, limits),
-            QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0),
+            QueryDescription.Of(context, expression, startMs: 0, endMs: 0, stepMs: 0) with { Request = null }, // the query outlives it
             lastId,
             delivery.IsPoll ? PollLinger : TimeSpan.Zero);
         await pump.RunAsync(context, watcher, delivery);

@@ -8,6 +8,7 @@ namespace Tsdb.Query;
 public sealed class QueryMemory
 {
     private long _heldBytes; // by Interlocked
+    private QueryMemory? _forRules;
 
     /// <summary>Creates an empty budget.</summary>
     /// <param name="maxBytes">The limit in bytes. At least 1 MiB.</param>
@@ -24,12 +25,23 @@ public sealed class QueryMemory
     public long HeldBytes => Interlocked.Read(ref _heldBytes);
 
     /// <summary>The setting that changes <see cref="MaxBytes"/>, for errors.</summary>
-    internal string Setting { get; private init; } = LimitNames.Memory;
+    internal string Setting { get; init; } = LimitNames.Memory;
 
     /// <summary>The parent budget; null for the root.</summary>
     internal QueryMemory? Parent { get; private init; }
 
+    /// <summary>The child budget of rules. While they hold at most an eighth of the limit, they get it even if other queries have taken all.</summary>
+    /// <remarks>That eighth is beyond the limit, so that a database without rules loses nothing.</remarks>
+    internal QueryMemory ForRules => _forRules ?? CreateForRules();
+
+    /// <summary>True if it has the limit of the root, and only adds the reserve of rules.</summary>
+    internal bool IsRootForRules => HasReserve && Parent!.Parent is null;
+
     private bool IsFair { get; init; }
+
+    private bool HasReserve { get; init; }
+
+    private long ReserveBytes => MaxBytes / 8;
 
     /// <summary>Creates a child budget for a subset of queries. Their memory is charged to both budgets.</summary>
     /// <param name="maxBytes">The child's limit in bytes. At least 1 MiB.</param>
@@ -49,13 +61,18 @@ public sealed class QueryMemory
     internal bool TryCharge(long bytes, out QueryMemory full)
     {
         full = this;
-        if (!TryChargeLocal(bytes))
+        if (!TryChargeLocal(bytes, MaxBytes))
         {
             return false;
         }
 
         full = Parent ?? this;
         if (Parent is null || ((!IsFair || FairShare.Allows(HeldBytes, Parent.HeldBytes + bytes, Parent.MaxBytes)) && Parent.TryCharge(bytes, out full)))
+        {
+            return true;
+        }
+
+        if (HasReserve && HeldBytes <= ReserveBytes && Parent.TryChargeReserve(bytes))
         {
             return true;
         }
@@ -70,10 +87,32 @@ public sealed class QueryMemory
         Parent?.Release(bytes);
     }
 
-    private bool TryChargeLocal(long bytes)
+    private QueryMemory CreateForRules()
+    {
+        Interlocked.CompareExchange(ref _forRules, new QueryMemory(MaxBytes) { Parent = this, Setting = Setting, HasReserve = true }, null);
+        return _forRules;
+    }
+
+    private bool TryChargeReserve(long bytes)
+    {
+        if (!TryChargeLocal(bytes, MaxBytes + ReserveBytes))
+        {
+            return false;
+        }
+
+        if (Parent is null || Parent.TryChargeReserve(bytes))
+        {
+            return true;
+        }
+
+        Interlocked.Add(ref _heldBytes, -bytes);
+        return false;
+    }
+
+    private bool TryChargeLocal(long bytes, long maxBytes)
     {
         long held = Interlocked.Read(ref _heldBytes);
-        while (bytes <= MaxBytes - held)
+        while (bytes <= maxBytes - held)
         {
             long before = Interlocked.CompareExchange(ref _heldBytes, held + bytes, held);
             if (before == held)

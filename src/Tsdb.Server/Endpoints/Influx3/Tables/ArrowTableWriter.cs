@@ -1,5 +1,6 @@
 using Apache.Arrow;
 using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
+using Tsdb.AspNetCore.Queries;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
@@ -80,7 +81,12 @@ internal sealed class ArrowTableWriter(HttpResponse response, ResultLayout layou
 
     private void WriteBatch()
     {
-        _messages ??= new ArrowMessages(response, ArrowSchemas.Of(layout, messages), isFlight);
+        if (_messages is null)
+        {
+            LargeResponses.Admit(response.HttpContext, 2L * _columns.Sum(column => column.Bytes)); // in the columns, and as a message
+            _messages = new ArrowMessages(response, ArrowSchemas.Of(layout, messages), isFlight);
+        }
+
         if (_rows > 0)
         {
             _messages.WriteBatch(layout.Columns.Select(ArrayOf), _rows);
