@@ -293,7 +293,8 @@ internal static class ServerApplication
             services.AddHostedService(provider => provider.GetRequiredService<UdpListener>());
         }
 
-        services.AddSingleton(new QueryMemory(options.Query.Engine.Memory.MaxBytes) { Setting = QuerySettings.MaxTotalBytes.Key });
+        long queryBytes = options.Query.Engine.Memory.MaxBytes;
+        services.AddSingleton(new QueryMemory(queryBytes) { Setting = QuerySettings.MaxTotalBytes.Key, SpareBytes = queryBytes / 16 });
         services.AddSingleton<IDatabaseHost>(provider => provider.GetRequiredService<DatabaseHost>());
         services.AddSingleton<IClusterView>(provider => provider.GetRequiredService<IClusterHost>());
         services.AddSingleton<IContinuousQueryRunner>(provider => provider.GetRequiredService<ContinuousQueryService>());

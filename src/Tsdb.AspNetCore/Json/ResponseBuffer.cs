@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
-using Tsdb.AspNetCore.Queries;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 
@@ -68,7 +67,7 @@ internal sealed class ResponseBuffer(HttpResponse response, bool suitsJsonGzip) 
         if (_gzip is null) // nothing was drained yet
         {
             long bytes = held.Length + _fragments.Sum(static part => (long)part.Fragment.Bits.Length);
-            LargeResponses.Admit(response.HttpContext, isLast ? bytes : Math.Max(bytes, LargeResponses.MinBytes));
+            ResponseAdmission.Admit(response.HttpContext, isLast ? bytes : Math.Max(bytes, ResponseAdmission.MinBytes));
         }
 
         if (_gzip is null && (held.Length >= CompressionPolicy.MinBytes || _fragments.Count > 0) && TakesFragments)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.Model.Files;
 using Tsdb.Model.Time;
 using Tsdb.Query;
@@ -55,7 +56,7 @@ internal sealed partial class ActiveQueries(
             Responses = _responses,
             RuleMemory = description.Priority == QueryPriority.Rule ? share.ForRules : null,
         };
-        description.Request?.Features.Set(query);
+        description.Request?.Features.Set<IResponseAdmission>(query);
         _queries[query.Id] = query;
         return query;
     }

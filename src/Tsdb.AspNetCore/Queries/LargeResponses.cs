@@ -10,9 +10,6 @@ namespace Tsdb.AspNetCore.Queries;
 /// <remarks>A stalled client cannot be told from a slow one in time, so a new response is rejected before its first byte, and none is cut off for it.</remarks>
 internal sealed class LargeResponses(QueryMemory memory)
 {
-    /// <summary>A smaller response fits the buffer of a connection and the first window of an HTTP/2 stream, so its query does not wait.</summary>
-    public const int MinBytes = 64_000;
-
     private const long BufferBytes = 1 << 20; // of the writer, the compressor and the connection, which no query is charged for
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
@@ -20,41 +17,11 @@ internal sealed class LargeResponses(QueryMemory memory)
     private readonly Lock _gate = new();
     private readonly Dictionary<RunningQuery, long> _buffers = []; // guarded by _gate
 
-    /// <summary>Admits the response of a request's query, if it has one. Call it before the first byte is written.</summary>
-    /// <param name="context">The request.</param>
-    /// <param name="bytes">The size of the response, or of the part that is written first.</param>
+    /// <summary>Admits a response whose first part has a size. The only one is always admitted: its query has already met the limits.</summary>
     /// <exception cref="UnavailableException">Other responses hold too much memory.</exception>
-    public static void Admit(HttpContext context, long bytes)
+    public void Add(RunningQuery query, long firstBytes)
     {
-        if (bytes >= MinBytes && context.Features.Get<RunningQuery>() is { } query)
-        {
-            query.Responses?.Add(query, BufferBytes + (2 * bytes)); // the connection has a copy
-        }
-    }
-
-    /// <summary>Forgets a query that has ended.</summary>
-    public void Remove(RunningQuery query)
-    {
-        query.Responses = null;
-        if (query.HasLargeResponse)
-        {
-            lock (_gate)
-            {
-                _buffers.Remove(query);
-            }
-        }
-    }
-
-    private static long ShareOf(QueryMemory budget) => budget.MaxBytes - (budget.MaxBytes / 4);
-
-    private static UnavailableException Full(int count, long bytes, string setting) => new(
-        $"Too many large responses: {count} are being sent to their clients and hold {bytes} bytes of memory; with this one, they would exceed their " +
-        $"share (setting {setting}).",
-        RetryAfter);
-
-    // The only response is always admitted: its query has already met the limits.
-    private void Add(RunningQuery query, long bufferBytes)
-    {
+        long bufferBytes = BufferBytes + (2 * firstBytes); // the connection has a copy
         Tenant? tenant = query.Description.Tenant;
         long bytes = query.HeldBytes + bufferBytes;
         lock (_gate)
@@ -82,4 +49,24 @@ internal sealed class LargeResponses(QueryMemory memory)
             query.HasLargeResponse = true;
         }
     }
+
+    /// <summary>Forgets a query that has ended.</summary>
+    public void Remove(RunningQuery query)
+    {
+        query.Responses = null;
+        if (query.HasLargeResponse)
+        {
+            lock (_gate)
+            {
+                _buffers.Remove(query);
+            }
+        }
+    }
+
+    private static long ShareOf(QueryMemory budget) => budget.MaxBytes - (budget.MaxBytes / 4);
+
+    private static UnavailableException Full(int count, long bytes, string setting) => new(
+        $"Too many large responses: {count} are being sent to their clients and hold {bytes} bytes of memory; with this one, they would exceed their " +
+        $"share (setting {setting}).",
+        RetryAfter);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.InfluxQL;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
@@ -7,7 +8,7 @@ using Tsdb.Sql;
 namespace Tsdb.AspNetCore.Queries;
 
 /// <summary>A query from admission to the end of its response. Evaluated on one thread; other threads may read its state.</summary>
-internal sealed class RunningQuery : IDisposable
+internal sealed class RunningQuery : IResponseAdmission, IDisposable
 {
     private readonly Func<MemoryAccount> _openMemory;
     private MemoryAccount? _memory;
@@ -122,6 +123,9 @@ internal sealed class RunningQuery : IDisposable
 
     /// <summary>Releases what was charged to <see cref="Memory"/>, before the evaluation starts again.</summary>
     public void ResetMemory() => Interlocked.Exchange(ref _memory, null)?.Dispose();
+
+    /// <inheritdoc/>
+    public void Admit(long bytes) => Responses?.Add(this, bytes);
 
     /// <inheritdoc/>
     public void Dispose() => _memory?.Dispose();

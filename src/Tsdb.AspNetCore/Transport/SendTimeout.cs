@@ -2,7 +2,7 @@ using Tsdb.AspNetCore.Configuration;
 
 namespace Tsdb.AspNetCore.Transport;
 
-/// <summary>Ends a response whose client has stopped reading. Each piece has the whole time, so a slow client may take hours. Safe for concurrent use.</summary>
+/// <summary>Ends a response whose client has stopped reading. The time is for each piece, so a slow one may take hours. Safe for concurrent use.</summary>
 internal sealed class SendTimeout(EndpointOptions options, TimeProvider time)
 {
     /// <summary>Waits until a piece is sent. If the time or the token ends the wait, it aborts the request, so the response cannot look complete.</summary>

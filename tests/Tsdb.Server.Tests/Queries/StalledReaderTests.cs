@@ -84,7 +84,7 @@ public sealed class StalledReaderTests
     }
 
     [Test]
-    public async Task Rule_OtherQueriesHoldAllMemory_GetsAnEighth()
+    public async Task RuleAndSmallQuery_OtherQueriesHoldAllMemory_Run()
     {
         await AllEndedAsync(_server);
         QueryMemory memory = _server.Services.GetRequiredService<QueryMemory>();
@@ -95,6 +95,8 @@ public sealed class StalledReaderTests
 
         Assert.That(() => TakeAsRuleAsync(memory.MaxBytes / 4), Throws.TypeOf<UnavailableException>().With.Message.Contains("(setting Query:MaxTotalBytes)"));
         Assert.That((await _server.GetAsync("/api/v1/query?query=m")).Status, Is.EqualTo(503));
+        Assert.That((await _server.GetAsync("/api/v1/query?query=vector(1)")).Status, Is.EqualTo(200));
+        await AllEndedAsync(_server);
         Assert.That(memory.HeldBytes, Is.EqualTo(memory.MaxBytes));
 
         Task TakeAsRuleAsync(long bytes) => _server.Services.GetRequiredService<QueryGate>().RunAsync(

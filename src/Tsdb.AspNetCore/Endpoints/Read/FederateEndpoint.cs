@@ -75,14 +75,14 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
             context.Response.ContentType = $"{MetricFamilies.MediaType}; proto=io.prometheus.client.MetricFamily; encoding=delimited; escaping={escaping}";
             byte[] messages = Messages(latest, allowsUtf8);
             stop.ThrowIfCancellationRequested();
-            LargeResponses.Admit(context, messages.Length);
+            ResponseAdmission.Admit(context, messages.Length);
             return context.Response.Body.WriteAsync(messages, stop).AsTask();
         }
 
         context.Response.ContentType = $"text/plain; version={(allowsUtf8 ? "1.0.0" : "0.0.4")}; charset=utf-8; escaping={escaping}";
         string text = Text(latest, allowsUtf8);
         stop.ThrowIfCancellationRequested(); // errors cannot be reported once the response has started
-        LargeResponses.Admit(context, text.Length);
+        ResponseAdmission.Admit(context, text.Length);
         return context.Response.WriteAsync(text, stop);
     }
 

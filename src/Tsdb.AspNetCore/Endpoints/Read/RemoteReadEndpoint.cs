@@ -80,14 +80,14 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
         CancellationToken stop = query.Stop;
         if (form == RemoteReadForm.Chunks)
         {
-            LargeResponses.Admit(context, Math.Min(query.HeldBytes, FlushBytes));
+            ResponseAdmission.Admit(context, Math.Min(query.HeldBytes, FlushBytes));
             await StreamAsync(context, results, stop);
             return;
         }
 
         ReadOnlyMemory<byte> message = new RemoteReadAnswer().WriteSamples(results);
         stop.ThrowIfCancellationRequested(); // errors cannot be reported once the response has started
-        LargeResponses.Admit(context, message.Length);
+        ResponseAdmission.Admit(context, message.Length);
         context.Response.ContentType = "application/x-protobuf";
         context.Response.Headers.ContentEncoding = "snappy";
         await context.Response.BodyWriter.WriteAsync(message, stop);

@@ -86,7 +86,7 @@ public sealed class MemoryAccount : IMemoryAccount, IDisposable
         if (!_memory.TryCharge(wanted, out _))
         {
             wanted = bytes;
-            if (!_memory.TryCharge(wanted, out QueryMemory full))
+            if (!_memory.TryCharge(wanted, _grantedBytes + wanted, out QueryMemory full))
             {
                 throw new UnavailableException(
                     $"Running queries use {full.HeldBytes} bytes of memory ({_heldBytes} for this query); allocating {bytes} more would " +

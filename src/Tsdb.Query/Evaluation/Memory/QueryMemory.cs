@@ -30,6 +30,9 @@ public sealed class QueryMemory
     /// <summary>The parent budget; null for the root.</summary>
     internal QueryMemory? Parent { get; private init; }
 
+    /// <summary>The memory beyond the limit for small readers, each of which holds at most an eighth of it. So large ones cannot starve them.</summary>
+    internal long SpareBytes { get; init; }
+
     /// <summary>The child budget of rules. While they hold at most an eighth of the limit, they get it even if other queries have taken all.</summary>
     /// <remarks>That eighth is beyond the limit, so that a database without rules loses nothing.</remarks>
     internal QueryMemory ForRules => _forRules ?? CreateForRules();
@@ -58,16 +61,20 @@ public sealed class QueryMemory
         new(maxBytes) { Parent = this, Setting = setting, IsFair = maxBytes <= FairShare.MaxOf(MaxBytes) };
 
     /// <summary>Charges this budget and its parent. On failure, returns false and the exhausted budget.</summary>
-    internal bool TryCharge(long bytes, out QueryMemory full)
+    internal bool TryCharge(long bytes, out QueryMemory full) => TryCharge(bytes, readerBytes: long.MaxValue, out full);
+
+    /// <summary>Like the other overload, for a reader that would then hold <paramref name="readerBytes"/>.</summary>
+    internal bool TryCharge(long bytes, long readerBytes, out QueryMemory full)
     {
         full = this;
-        if (!TryChargeLocal(bytes, MaxBytes))
+        if (!TryChargeLocal(bytes, readerBytes <= SpareBytes / 8 ? MaxBytes + SpareBytes : MaxBytes))
         {
             return false;
         }
 
         full = Parent ?? this;
-        if (Parent is null || ((!IsFair || FairShare.Allows(HeldBytes, Parent.HeldBytes + bytes, Parent.MaxBytes)) && Parent.TryCharge(bytes, out full)))
+        if (Parent is null
+            || ((!IsFair || FairShare.Allows(HeldBytes, Parent.HeldBytes + bytes, Parent.MaxBytes)) && Parent.TryCharge(bytes, readerBytes, out full)))
         {
             return true;
         }
@@ -95,7 +102,7 @@ public sealed class QueryMemory
 
     private bool TryChargeReserve(long bytes)
     {
-        if (!TryChargeLocal(bytes, MaxBytes + ReserveBytes))
+        if (!TryChargeLocal(bytes, MaxBytes + SpareBytes + ReserveBytes))
         {
             return false;
         }

@@ -1,6 +1,6 @@
 using Apache.Arrow;
 using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
-using Tsdb.AspNetCore.Queries;
+using Tsdb.AspNetCore.Transport;
 
 namespace Tsdb.Server.Endpoints.Influx3.Tables;
 
@@ -83,7 +83,7 @@ internal sealed class ArrowTableWriter(HttpResponse response, ResultLayout layou
     {
         if (_messages is null)
         {
-            LargeResponses.Admit(response.HttpContext, 2L * _columns.Sum(column => column.Bytes)); // in the columns, and as a message
+            ResponseAdmission.Admit(response.HttpContext, 2L * _columns.Sum(column => column.Bytes)); // in the columns, and as a message
             _messages = new ArrowMessages(response, ArrowSchemas.Of(layout, messages), isFlight);
         }
 
