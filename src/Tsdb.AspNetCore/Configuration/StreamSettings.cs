@@ -20,7 +20,7 @@ internal static class StreamSettings
 
     public static Setting<TimeSpan> SendTimeout { get; } = SettingTypes.Duration(
         "Stream:SendTimeout", TimeSpan.FromMinutes(5), TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(1),
-        "Time a client may take to read one message, or one piece of an export or another response. A slower client is disconnected.");
+        "Time a client may take to read one message. A slower client is disconnected. It also limits each piece of an export or another response.");
 
     /// <summary>All stream settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } = [MinStep, MaxQueries, MaxMessageBytes, Heartbeat, SendTimeout];
