@@ -12,6 +12,8 @@ internal sealed class LargeResponses(QueryMemory memory)
 {
     private const long BufferBytes = 1 << 20; // of the writer, the compressor and the connection, which no query is charged for
 
+    private const long ModestBytes = 2 * BufferBytes; // as of a dashboard's panel
+
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -48,6 +50,9 @@ internal sealed class LargeResponses(QueryMemory memory)
             _buffers[query] = bufferBytes;
             query.HasLargeResponse = true;
         }
+
+        // At least half of a modest response is buffers, so these still leave query memory.
+        long ShareOf(QueryMemory budget) => budget.MaxBytes - (bytes <= ModestBytes ? 0 : budget.MaxBytes / 4);
     }
 
     /// <summary>Forgets a query that has ended.</summary>
@@ -62,8 +67,6 @@ internal sealed class LargeResponses(QueryMemory memory)
             }
         }
     }
-
-    private static long ShareOf(QueryMemory budget) => budget.MaxBytes - (budget.MaxBytes / 4);
 
     private static UnavailableException Full(int count, long bytes, string setting) => new(
         $"Too many large responses: {count} are being sent to their clients and hold {bytes} bytes of memory; with this one, they would exceed their " +

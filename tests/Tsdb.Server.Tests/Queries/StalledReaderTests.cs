@@ -57,6 +57,25 @@ public sealed class StalledReaderTests
     }
 
     [Test]
+    public async Task Panel_WhileStalledExportsFillTheirShare_IsServed()
+    {
+        var responses = new List<HttpResponseMessage>();
+        while (responses is [] || (responses.Count < 30 && RejectionOf(responses[^1]) is null))
+        {
+            responses.Add(await OpenAsync(_server, Export));
+        }
+
+        using HttpResponseMessage first = await OpenAsync(_server, "/api/v1/query?query=m{k=~\"[01].*\"}");
+        using HttpResponseMessage second = await OpenAsync(_server, "/api/v1/query?query=m{k=~\"[23].*\"}");
+        string[] panels = [await first.Content.ReadAsStringAsync(), await second.Content.ReadAsStringAsync()];
+        responses.ForEach(response => response.Dispose());
+        await AllEndedAsync(_server);
+
+        Assert.That(responses[^1].StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
+        Assert.That(panels, Has.All.Length.GreaterThan(64_000));
+    }
+
+    [Test]
     public async Task Export_WhileOthersArePaused_IsServed()
     {
         await using RunningServer server = await StartFilledAsync();
