@@ -32,6 +32,7 @@ internal sealed class Stage : IAsyncDisposable
         _template["pass"] = Directory.CreateDirectory(_directory[$"{size}"]).FullName;
         _template["now"] = $"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
         _template["soon"] = $"{DateTimeOffset.UtcNow.AddMinutes(1).ToUnixTimeSeconds()}";
+        _template["before"] = $"{DateTimeOffset.UtcNow.AddSeconds(-10).ToUnixTimeSeconds()}";
         Dictionary<Step, Cost> costs = [];
         foreach (Step step in steps)
         {
