@@ -140,13 +140,21 @@ public sealed partial class AspireTests
     }
 
     [Test]
-    public async Task Sample_BuiltWithTheAspireSdk_PublishesItsManifest()
+    public async Task Sample_BuiltAsAnAppHost_PublishesItsManifest()
     {
         LongForm.Require();
         using var directory = new TemporaryDirectory();
 
+        // The build gets the Aspire CLI with dnx, which some installations of the SDK do not link into the PATH.
+        string sdk = Path.GetFullPath("../../..", System.Runtime.InteropServices.RuntimeEnvironment.GetRuntimeDirectory());
+        Dictionary<string, string> environment = new()
+        {
+            ["PATH"] = $"{Environment.GetEnvironmentVariable("PATH")}{Path.PathSeparator}{sdk}",
+            ["ASPIRE_CLI_TELEMETRY_OPTOUT"] = "true",
+        };
+        await DotnetCommand.RunAsync(RepositoryPaths.Root, environment, "build", "tools/AspireSample/AppHost", "-c", "Release");
         await DotnetCommand.RunAsync(
-            RepositoryPaths.Root, "run", "--project", "tools/AspireSample/AppHost", "-c", "Release", "--",
+            RepositoryPaths.Root, "tools/AspireSample/AppHost/bin/Release/net11.0/AppHost.dll",
             "--operation", "publish", "--publisher", "manifest", "--output-path", directory["app.json"]);
 
         JsonNode variables = JsonNode.Parse(await File.ReadAllTextAsync(directory["app.json"]))!["resources"]!["shop"]!["env"]!;
