@@ -3,4 +3,5 @@ using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Running;
 
 // It compiles the engine again, which can take longer than the default of 2 minutes.
-BenchmarkSwitcher.FromAssembly(Assembly.GetExecutingAssembly()).Run(args, DefaultConfig.Instance.WithBuildTimeout(TimeSpan.FromMinutes(15)));
+BenchmarkSwitcher.FromAssembly(Assembly.GetExecutingAssembly())
+    .Run(args, ManualConfig.Create(DefaultConfig.Instance).WithBuildTimeout(TimeSpan.FromMinutes(15)));
