@@ -74,6 +74,30 @@ public sealed class TableImportTests
     }
 
     [Test]
+    public async Task Import_SourceWithAWriteToken_IsWrittenOnlyWithAStatedRole()
+    {
+        using var directory = new TemporaryDirectory();
+        await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
+        server.AllowFirstToken();
+        server.Client.DefaultRequestHeaders.Authorization = new("Bearer", await CreateTokenAsync("name=root&allow=read,write,admin"));
+        string token = await CreateTokenAsync("name=job&allow=write");
+        await File.WriteAllTextAsync(directory["m.csv"], "time,tank,level\n2024-01-01,north,1\n2024-01-02,north,2\n");
+        string[] command = [Tool, "import", "m.csv", "--db", "d", "--server", $"{server.Client.BaseAddress}", "--token", token];
+
+        (int unstated, _) = await ClientProgram.RunAsync(directory.Path, "dotnet", command);
+        (int stated, string output) = await ClientProgram.RunAsync(directory.Path, "dotnet", [.. command, "--columns", "tank:tag"]);
+
+        Assert.That((unstated, stated), Is.EqualTo((1, 0)), output);
+        Assert.That(await server.Client.GetStringAsync("/api/v1/export?format=lp&db=d"), Does.Contain("m,tank=north level=2").And.Not.Contain("tank=\""));
+
+        async Task<string> CreateTokenAsync(string parameters)
+        {
+            using HttpResponseMessage response = await server.Client.PostAsync($"/api/v1/admin/tokens?{parameters}", content: null);
+            return (string)JsonNode.Parse(await response.Content.ReadAsStringAsync())!["data"]!["secret"]!;
+        }
+    }
+
+    [Test]
     public async Task Replace_KilledAtAnyTimeAndRepeated_HasEachRowOnce()
     {
         const int rows = 20_000;

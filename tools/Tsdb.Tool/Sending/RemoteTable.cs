@@ -52,7 +52,7 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
         catch (UnreadableTableException)
         {
             note($"The stored rows cannot be read, and were not compared. To add further files to {request.Measurement}, use the same --columns.");
-            return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping);
+            return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping) { IsUnreadable = true };
         }
     }
 

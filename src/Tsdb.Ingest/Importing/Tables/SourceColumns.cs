@@ -7,6 +7,7 @@ namespace Tsdb.Ingest.Importing.Tables;
 internal sealed class SourceColumns
 {
     private readonly List<Candidate> _candidates = [];
+    private readonly List<TableColumn> _unstatedNames = [];
 
     public SourceColumns(TableMapping mapping)
     {
@@ -44,6 +45,10 @@ internal sealed class SourceColumns
             bool mayTell = fields.Length > 1 && (isText || (IsWhole(sample) && (isFirst || sample.Repeats)))
                 && kind != Kind.Reading && !_candidates.Exists(other => other.TellsRowsApart);
             Add(new Candidate(columns[sample.Key].StoredName, sample.IsConstant, kind, mayTell && columns.TellsRowsApart(sample)));
+            if (kind == Kind.Name && sample.IsConstant && fields.Length > 1 && !columns.IsStated(sample.Key))
+            {
+                _unstatedNames.Add(columns[sample.Key]);
+            }
         }
     }
 
@@ -68,6 +73,13 @@ internal sealed class SourceColumns
     public string[] Find(StoredOverlap stored) => _candidates.Exists(candidate => ShowsOtherSource(candidate, stored))
         ? [.. _candidates.Where(candidate => candidate.IsConstant || ShowsOtherSource(candidate, stored)).Select(candidate => candidate.Name)]
         : [];
+
+    /// <summary>Returns the question that takes the place of a comparison with the stored rows; null if no field evidently names a source.</summary>
+    public TableQuestion? Ask() => _unstatedNames is [] ? null : new(
+        TableRequest.ColumnsParameter,
+        $"{string.Join(" or ", _unstatedNames.Select(column => column.Key))} may name the source. Only a tag keeps the rows of another from being " +
+        "overwritten, since the stored ones cannot be read.",
+        [string.Join(',', _unstatedNames.Select(column => $"{column.Key}:tag")), string.Join(',', _unstatedNames)]);
 
     private static bool IsText(ColumnSample sample, ColumnRole role) =>
         !sample.Values.All(CellValues.IsQuantity) && (role == ColumnRole.String || !sample.Values.Any(CellValues.IsNumber));

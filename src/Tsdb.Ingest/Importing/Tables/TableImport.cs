@@ -105,7 +105,14 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 return new TablePlan(mapping, [mapping.Columns.AskForTime($"{doubt} {outcome.FirstTimeFault}.")]);
             }
 
-            return await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
+            TablePlan plan = await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
+            if (request.Stored.IsUnreadable && FindPossibleSources(plan)?.Ask() is { } question)
+            {
+                plan.Dispose();
+                return new TablePlan(plan.Mapping, [question]);
+            }
+
+            return plan;
         }
         catch (TableQuestionException asked)
         {

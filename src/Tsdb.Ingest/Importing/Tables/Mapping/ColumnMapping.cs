@@ -89,6 +89,8 @@ internal sealed class ColumnMapping
 
     public TableColumn this[string key] => _columns[key];
 
+    public bool IsStated(string key) => _stated.Contains(key);
+
     /// <summary>Returns the roles of a row's cells. A column that the first rows lack gets its role from its first value.</summary>
     /// <exception cref="MalformedMessageException">There are too many columns, or two have one name.</exception>
     public RowShape ShapeOf(TableRow row)

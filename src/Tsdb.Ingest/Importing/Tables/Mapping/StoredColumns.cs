@@ -11,6 +11,9 @@ internal sealed record StoredColumns(IReadOnlySet<string> Tags, ILookup<string, 
 {
     public static StoredColumns None { get; } = new(new HashSet<string>(), Array.Empty<FieldType>().ToLookup(_ => ""), MappingJson: null);
 
+    /// <summary>True if the table may have tags, fields and rows that cannot be read.</summary>
+    public bool IsUnreadable { get; init; }
+
     public SavedMapping Mapping { get; } = SavedMapping.Parse(MappingJson);
 
     /// <summary>The columns of <see cref="QueryOf"/>. A field with strings and numbers is read as each.</summary>
