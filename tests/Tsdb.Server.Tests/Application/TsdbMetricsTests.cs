@@ -71,7 +71,7 @@ public sealed class TsdbMetricsTests
             () => routes);
         Assert.That(routes, Does.Contain("\"job\":\"shop\"").And.Not.Contain("/tsdb/api/v1/labels"));
         Assert.That(await app.SendAsync("GET /tsdb/api/v1/label/__name__/values"), Does.Contain("shop_visits_total").And.Contain("dotnet_gc_collections_total")
-            .And.Contain("http_client_active_requests").And.Not.Contain("aspnetcore_memory_pool").And.Not.Contain("query_waiting"));
+            .And.Contain("http_client_request_duration_seconds_count").And.Not.Contain("aspnetcore_memory_pool").And.Not.Contain("query_waiting"));
     }
 
     [Test]
