@@ -48,18 +48,29 @@ internal sealed class TenantList
     public List<(string Name, TenantEntry? Entry)> ChangesSince(TenantList former)
     {
         List<(string, TenantEntry?)> changes = [];
-        for ((int old, int own) = (0, 0); old < former.Count || own < Count;)
+        (int old, int own) = (0, 0);
+        while (old < former.Count && own < Count)
         {
-            (Item? before, Item? after) = (old < former.Count ? former._items[old] : null, own < Count ? _items[own] : null);
-            int order = before == after ? 0 : before is null ? 1 : after is null ? -1 : string.CompareOrdinal(before.Entry.Name, after.Entry.Name);
-            if (before != after)
+            (Item before, Item after) = (former._items[old], _items[own]);
+            int order = before == after ? 0 : string.CompareOrdinal(before.Entry.Name, after.Entry.Name);
+            if (order < 0)
             {
-                changes.Add(order < 0 ? (before!.Entry.Name, null) : (after!.Entry.Name, after.Entry));
+                changes.Add((before.Entry.Name, null));
+                old++;
+                continue;
             }
 
-            (old, own) = (order <= 0 ? old + 1 : old, order >= 0 ? own + 1 : own);
+            if (before != after)
+            {
+                changes.Add((after.Entry.Name, after.Entry));
+            }
+
+            old += order == 0 ? 1 : 0;
+            own++;
         }
 
+        changes.AddRange(former._items.Skip(old).Select(item => (item.Entry.Name, (TenantEntry?)null)));
+        changes.AddRange(_items.Skip(own).Select(item => (item.Entry.Name, (TenantEntry?)item.Entry)));
         return changes;
     }
 
