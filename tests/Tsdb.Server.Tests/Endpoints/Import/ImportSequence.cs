@@ -61,7 +61,7 @@ internal sealed class ImportSequence(Random random)
 
     private static string Iso(long second) => DateTimeOffset.FromUnixTimeSeconds(second).ToString("O", CultureInfo.InvariantCulture);
 
-    // Of two whole numbers in a post, either could be the source.
+    // Of two integers in a post, either could be the source.
     private string NextReading() => $"{++_lastReading}{(IsNumbered ? ".5" : "")}";
 
     private string Literal(string source) => IsNumbered ? source : $"\"{source}\"";
