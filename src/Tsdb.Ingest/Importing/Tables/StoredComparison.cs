@@ -28,6 +28,8 @@ internal sealed record StoredOverlap(long Rows, TimeRange Range, long ChangedVal
 /// <summary>How an import differs from the stored rows in one field.</summary>
 internal sealed class FieldChanges
 {
+    private ulong? _firstStored;
+
     /// <summary>The stored rows in which it would change.</summary>
     public long Rows { get; set; }
 
@@ -36,6 +38,11 @@ internal sealed class FieldChanges
 
     /// <summary>Whether it differs between stored rows with successive nanoseconds.</summary>
     public bool SeparatesStoredRows { get; set; }
+
+    /// <summary>Whether it has one value in all the stored rows that were compared.</summary>
+    public bool IsStoredConstant { get; private set; } = true;
+
+    public void AddStored(ulong valueHash) => IsStoredConstant &= (_firstStored ??= valueHash) == valueHash;
 }
 
 /// <summary>Compares the rows of an import with the stored ones, in bounded memory. Single use; not thread-safe.</summary>
@@ -52,6 +59,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
     private readonly ImportedSeries _series = new(rows);
     private readonly Dictionary<ulong, ulong> _values = []; // hashes of the import's values, by a hash of their series, time and field
     private readonly Dictionary<string, FieldChanges> _changes = [];
+    private readonly FieldChanges?[] _changesByIndex = new FieldChanges?[rows.Mapping.Request.Stored.TypedFields.Length];
     private readonly List<FieldChanges> _rowChanges = [];
     private long _comparedRows;
     private TimeRange _comparedRange = TimeRange.None;
@@ -186,6 +194,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
 
             ulong stored = ValueHash.Of(row.Values[i]);
             OnCompared?.Invoke(key, stored, hash != stored);
+            ChangesOf(i).AddStored(stored);
             if (hash != stored)
             {
                 _rowChanges.Add(ChangesOf(i));
@@ -217,7 +226,7 @@ internal sealed class StoredComparison(IStoredTable table, CheckedTable rows)
         }
     }
 
-    private FieldChanges ChangesOf(int field) =>
+    private FieldChanges ChangesOf(int field) => _changesByIndex[field] ??=
         CollectionsMarshal.GetValueRefOrAddDefault(_changes, _request.Stored.TypedFields[field].Name, out _) ??= new FieldChanges();
 
     private IAsyncEnumerable<StoredRow> Select(RowSelection selection, string limit, CancellationToken cancellationToken) =>

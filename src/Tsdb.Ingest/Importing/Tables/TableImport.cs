@@ -145,7 +145,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     }
 
     private SourceColumns? FindPossibleSources(TablePlan plan) =>
-        plan.Rows is { } rows && !mode.Replaces && new SourceColumns(rows.Mapping) is var sources && sources.Names.Any() ? sources : null;
+        plan.Rows is { } rows && !mode.Replaces && new SourceColumns(rows.Mapping, table.MayRead) is var sources && sources.Names.Any() ? sources : null;
 
     // Devices that share a clock post at the same moment. A large file would keep them waiting for too long.
     private async Task<IDisposable?> WaitForTurnAsync(TablePlan plan, SourceColumns? sources, CancellationToken cancellationToken)
@@ -177,7 +177,14 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
 
         SavedImport? import = Describe(rows);
         var replaced = new ReplacedRows(rows, import);
-        plan = await CompareAsync(plan with { Place = replaced.Own }, replaced, sources, cancellationToken).ConfigureAwait(false);
+        TablePlan compared = await CompareAsync(plan with { Place = replaced.Own }, replaced, sources, cancellationToken).ConfigureAwait(false);
+        if (compared.Questions is [_, ..])
+        {
+            plan.Dispose();
+            return compared;
+        }
+
+        plan = compared;
         if (mode.Replaces && plan.Stored?.Rows > rows.Outcome.Extent.Rows && MaxRejectedShare * rows.Outcome.RejectedRows > rows.Outcome.Extent.Rows)
         {
             throw new MalformedMessageException(
@@ -250,12 +257,18 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         {
             StoredOverlap stored = await CountAsync().ConfigureAwait(false);
             string[] remarks = mode.Replaces ? [.. replaced.Remarks] : [];
-            if (sources?.Find(stored) is [_, ..] fields)
+            for (string[] fields = []; sources?.Find(stored, fields) is [_, ..] further;)
             {
+                fields = [.. fields, .. further];
                 StoredSources others = await new StoredComparison(table, rows).ReadSourcesAsync(own, fields, cancellationToken).ConfigureAwait(false);
                 await rows.PlaceBesideAsync(others, createScratch, cancellationToken).ConfigureAwait(false);
                 stored = await CountAsync().ConfigureAwait(false);
                 remarks = rows.Outcome.RowsBesideOthers is > 0 and long moved ? [DescribeMoved(moved, fields)] : [];
+            }
+
+            if (sources?.AskAbout(stored) is { } question)
+            {
+                return new TablePlan(plan.Mapping, [question]);
             }
 
             return table.MayRead ? plan with { Stored = stored, Remarks = remarks, HasNeighbors = rows.Outcome.RowsBesideOthers > 0 } : NotCompared(notAllowed);

@@ -40,8 +40,14 @@ public sealed class TableSourceTests
     [TestCase("ts,k,v/@,1,0/#,1,0 ts,k,v/@,2,0/#,2,0", "1,0 2,0 1,0 2,0")]
     [TestCase("ts,k,v/@,0.5,1/#,0.5,2 ts,k,v/@,1.5,3/#,1.5,4", "0.5,1 1.5,3 0.5,2 1.5,4")]
     [TestCase("ts,k,v/@,1,1/#,1,2 ts,k,v/@,2,1/#,2,2", "1,1 2,1 1,2 2,2")]
-    [TestCase("ts,v,k/@,1,1/#,2,1 ts,v,k/@,1,2/#,2,2", "2,1 2,2")]
-    [TestCase("ts,k,v/@,1,1 ts,k,v/@,2,1", "2,1")]
+    [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,0/#,s,5 ts,k,v/@,s,0/#,s,0", "n,1 s,0 n,2 s,0")]
+    [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,3/#,s,5 ts,k,v/@,n,0/#,n,0", "n,0 s,3 n,0 s,5")]
+    [TestCase("ts,k,v/@,1,1/#,1,2 ts,k,v/@,2,0/#,2,5 ts,k,v/@,2,0/#,2,0", "1,1 2,0 1,2 2,0")]
+    [TestCase("ts,v,k/@,1,1/#,2,1 ts,v,k/@,0,2/#,5,2 ts,v,k/@,0,2/#,0,2", "1,1 2,0 1,2 2,0")]
+    [TestCase("ts,k,v/@,1,1/#,2,2 ts,k,v/@,0,1/#,0,2", "0,1 0,2")]
+    [TestCase("ts,j,v,k/@,a,1,1/#,a,2,1 ts,j,v,k/@,b,3,1/#,b,4,1 ts,j,v,k/@,b,5,2/#,b,6,2", "1,1 1,3 2,5 1,2 1,4 2,6")]
+    [TestCase("'v':'on','k':1 'v':'on','k':2", "1,on 2,on")]
+    [TestCase("'v':1.5,'k':'n','w':1.5 'v':2.5,'k':'s','w':2.5 'v':3.5,'k':'s','w':2.5", "n,1.5 s,3.5")]
     [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,3/#,s,4 ts,k,v/@,s,3/#,s,5", "n,1 s,3 n,2 s,5")]
     [TestCase("ts,v,k/@,1,7/#,2,7 ts,v,k/@,3,8/#,4,8", "7,1 8,3 7,2 8,4")]
     [TestCase("ts,k,v/@,1,1/@,2,2/#,1,3/#,2,4 ts,k,v/@,3,5/@,1,6/#,3,7/#,1,8", "1,6 2,2 3,5 1,8 2,4 3,7")]
@@ -56,6 +62,23 @@ public sealed class TableSourceTests
             await PostAsync(request[0] == '\'' ? $"{{'ts':@,{request}}}" : request);
         }
 
+        Assert.That(await RowsAsync("k, v"), Is.EqualTo(rows));
+    }
+
+    [TestCase("ts,v,k/@,1,1/#,2,1", "ts,v,k/@,1,2/#,2,2", "keep", "1,1 2,1 1,2 2,2")]
+    [TestCase("ts,v,k/@,1,1/#,2,1", "ts,v,k/@,1,2/#,2,2", "overwrite", "2,1 2,2")]
+    [TestCase("ts,k,v/@,0.5,1/#,0.5,2", "ts,k,v/@,1.5,1/#,1.5,2", "keep", "0.5,1 1.5,1 0.5,2 1.5,2")]
+    [TestCase("ts,k,v/@,1,1", "ts,k,v/@,2,1", "keep", "1,1 2,1")]
+    public async Task Import_OnlyAConstantNumberDiffers_ChangesNothingUntilItIsAnswered(string first, string second, string answer, string rows)
+    {
+        await PostAsync(first);
+        string before = await RowsAsync("k, v");
+
+        JsonElement refusal = await PostAsync(second, status: 400);
+
+        Assert.That(refusal.GetProperty("error").GetString(), Does.Contain("only in k").And.Contain("duplicates=keep or duplicates=overwrite"));
+        Assert.That(await RowsAsync("k, v"), Is.EqualTo(before));
+        await PostAsync(second, $"duplicates={answer}");
         Assert.That(await RowsAsync("k, v"), Is.EqualTo(rows));
     }
 
@@ -77,20 +100,21 @@ public sealed class TableSourceTests
         Assert.That(await RowsAsync("count(v), sum(v)"), Is.EqualTo("12,66"));
     }
 
-    [Test]
-    public async Task Import_SourcesWithAWriteToken_AreKeptAndLearnNothing()
+    [TestCase("{'ts':@,'tank':'n','v':1}", "{'ts':@,'tank':'s','v':2}", 3)]
+    [TestCase("ts,tank,v/@,1,2", "ts,tank,v/@,2,2", 4)]
+    public async Task Import_SourcesWithAWriteToken_AreKeptAndLearnNothing(string firstBody, string secondBody, int sum)
     {
         await using RunningServer server = await RunningServer.StartAsync();
         server.AllowFirstToken();
         var root = server.Client.DefaultRequestHeaders.Authorization = await CreateTokenAsync("name=root&allow=read,write,admin");
         server.Client.DefaultRequestHeaders.Authorization = await CreateTokenAsync("name=device&allow=write");
 
-        await server.WriteAsync("/api/v1/import/table?db=d&measurement=m", $$"""{"ts":{{Noon}},"tank":"n","v":1}""");
-        Response second = await server.WriteAsync("/api/v1/import/table?db=d&measurement=m", $$"""{"ts":{{Noon}},"tank":"s","v":2}""");
+        await server.WriteAsync("/api/v1/import/table?db=d&measurement=m", Expand(firstBody));
+        Response second = await server.WriteAsync("/api/v1/import/table?db=d&measurement=m", Expand(secondBody));
 
         Assert.That(second.Text, Does.Contain("\"notes\":[]").And.Not.Contain("changedValues"));
         server.Client.DefaultRequestHeaders.Authorization = root;
-        Assert.That((await server.GetAsync("/query?db=d&q=SELECT sum(v) FROM m")).Text, Does.Contain(",3]"));
+        Assert.That((await server.GetAsync("/query?db=d&q=SELECT sum(v) FROM m")).Text, Does.Contain($",{sum}]"));
 
         async Task<System.Net.Http.Headers.AuthenticationHeaderValue> CreateTokenAsync(string parameters) =>
             new("Bearer", (await server.PostFormAsync($"/api/v1/admin/tokens?{parameters}")).Data.GetProperty("secret").GetString());
@@ -207,6 +231,9 @@ public sealed class TableSourceTests
         }
     }
 
+    private static string Expand(string body) => new System.Text.StringBuilder(body).Replace('\'', '"').Replace('/', '\n')
+        .Replace("@", Noon.ToString(CultureInfo.InvariantCulture)).Replace("#", (Noon + 60).ToString(CultureInfo.InvariantCulture)).Append('\n').ToString();
+
     // Release 0.5.0 made a tag of text and saved no mapping. Release 0.6.0 saved the role field for the source of a first post.
     private async Task BeginAsEarlierReleaseAsync(ImportSequence sequence, int release)
     {
@@ -231,12 +258,10 @@ public sealed class TableSourceTests
         response.EnsureSuccessStatusCode();
     }
 
-    private async Task<JsonElement> PostAsync(string body, string options = "")
+    private async Task<JsonElement> PostAsync(string body, string options = "", int status = 200)
     {
-        string text = new System.Text.StringBuilder(body).Replace('\'', '"').Replace('/', '\n').Replace("@", Noon.ToString(CultureInfo.InvariantCulture))
-            .Replace("#", (Noon + 60).ToString(CultureInfo.InvariantCulture)).Append('\n').ToString();
-        Response response = await _server.WriteAsync($"/api/v1/import/table?db=d&measurement={_table}&{options}", text);
-        Assert.That(response.Status, Is.EqualTo(200), $"{body}: {response.Text}");
+        Response response = await _server.WriteAsync($"/api/v1/import/table?db=d&measurement={_table}&{options}", Expand(body));
+        Assert.That(response.Status, Is.EqualTo(status), $"{body}: {response.Text}");
         return response.Json;
     }
 
