@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Guarding;
 using Tsdb.Testing.Processes;
 
@@ -35,14 +36,28 @@ public sealed class PasswordVerifierTests
         Assert.That((first.IsCompleted, verifier.Computed), Is.EqualTo((false, 2)));
     }
 
+    [Test]
+    public async Task Verify_BehindGuessesForTwoMinutes_IsRejected()
+    {
+        var clock = new SlowHashClock();
+        using var verifier = new PasswordVerifier(clock);
+        Task<bool> guess = VerifyAsync(verifier, "guess");
+        Task<bool> queued = VerifyAsync(verifier, "right");
+
+        clock.Advance(TimeSpan.FromMinutes(2));
+
+        await Assert.ThatAsync(() => queued.WaitAsync(Eventually.MaxWait), Throws.InstanceOf<UnavailableException>().With.Message.Contains("other passwords"));
+        Assert.That(guess.IsCompleted, Is.False);
+    }
+
     private static Task<bool> VerifyAsync(PasswordVerifier verifier, string password, CancellationToken cancellationToken = default) =>
         verifier.VerifyAsync("ann", password, Hash, IPAddress.Loopback, cancellationToken).AsTask();
 
-    // Every hash seems to take a second, and no pause ends.
+    // Every hash seems to take a minute, and no pause ends.
     private sealed class SlowHashClock : FakeTimeProvider
     {
         private long _now;
 
-        public override long GetTimestamp() => Interlocked.Add(ref _now, TimestampFrequency);
+        public override long GetTimestamp() => Interlocked.Add(ref _now, 60 * TimestampFrequency);
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Tsdb.Model.Errors;
 using Tsdb.Server.Access.Registering;
 
 namespace Tsdb.Server.Access.Guarding;
@@ -11,6 +12,9 @@ internal sealed class PasswordVerifier(TimeProvider time) : IDisposable
     private const int ClientQueues = 64;
     private const int PauseFactor = 3; // wrong passwords get a quarter of one CPU
 
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2); // enough for a thousand users who all arrive after a restart
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+
     private readonly string _salt = $"{Guid.NewGuid()}";
     private readonly ConcurrentDictionary<string, bool> _results = []; // by a salted digest, so that no password is kept
     private readonly SemaphoreSlim[] _clients = [.. Enumerable.Range(0, ClientQueues).Select(_ => new SemaphoreSlim(1))];
@@ -20,6 +24,7 @@ internal sealed class PasswordVerifier(TimeProvider time) : IDisposable
     public int Computed { get; private set; }
 
     /// <summary>Returns true if a user's password has this hash.</summary>
+    /// <exception cref="UnavailableException">The checks of other passwords took too long.</exception>
     public async ValueTask<bool> VerifyAsync(string user, string password, string hash, IPAddress? client, CancellationToken cancellationToken)
     {
         string key = TokenSecret.HashOf($"{_salt}{hash}{user}:{password}");
@@ -30,7 +35,16 @@ internal sealed class PasswordVerifier(TimeProvider time) : IDisposable
 
         // An address has one place in the common queue, so its guesses do not keep other clients waiting.
         SemaphoreSlim queue = _clients[(uint)(client?.GetHashCode() ?? 0) % ClientQueues];
-        return await InTurnAsync(queue, () => InTurnAsync(_hasher, () => ComputeAsync(key, password, hash), cancellationToken), cancellationToken);
+        using var timeout = new CancellationTokenSource(MaxWait, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await InTurnAsync(queue, () => InTurnAsync(_hasher, () => ComputeAsync(key, password, hash), stop.Token), stop.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            throw new UnavailableException($"The password waited for {MaxWait.TotalMinutes} minutes while other passwords were checked.", RetryAfter);
+        }
     }
 
     /// <inheritdoc/>
