@@ -20,7 +20,13 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         var request = new ShardRead { Tenant = (only ?? selection.Tenant).Value, IsTyped = IsTyped, Series = ReadMessages.ToMessage(selection) };
-        return new RemoteCursor(reader.Open(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, cancellationToken));
+        List<GroupResponse> responses = reader.Open(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, cancellationToken);
+        if (selection.OnReadAhead is { } report)
+        {
+            responses.ForEach(response => response.ReportReadAhead(report));
+        }
+
+        return new RemoteCursor(responses);
     }
 
     /// <inheritdoc/>

@@ -12,6 +12,9 @@ namespace Tsdb.Cluster.Reading;
 /// <summary>The response of one member of a shard group to a read. Disposing it cancels the call. Not thread-safe.</summary>
 internal sealed class GroupResponse : IDisposable
 {
+    private const int LongPartBytes = ReadMessages.PartBytes / 2; // a smaller first part is usually the only one
+    private const int PartsInMemory = 3; // being read, queued, and being built or received
+
     private readonly GroupContext _context;
     private readonly Member _member;
     private readonly ReadingNotes? _notes;
@@ -20,6 +23,7 @@ internal sealed class GroupResponse : IDisposable
     private readonly AsyncServerStreamingCall<ShardReadPart>? _call; // null if the member is this node
     private readonly IAsyncEnumerator<ShardReadPart> _parts;
     private ShardReadPart? _first; // until it is read
+    private Action? _releaseReadAhead;
 
     /// <summary>Starts the read.</summary>
     /// <param name="context">This member.</param>
@@ -62,6 +66,19 @@ internal sealed class GroupResponse : IDisposable
         return _first.Failure;
     }
 
+    /// <summary>Reports the bytes that a long response buffers while it is not read, and their negative on disposal. Call it before the first read.</summary>
+    public void ReportReadAhead(Action<long> report)
+    {
+        if (_first!.CalculateSize() < LongPartBytes)
+        {
+            return;
+        }
+
+        long bytes = (PartsInMemory * ReadMessages.PartBytes) + (_call is null ? 0 : MessageLimits.WindowBytes);
+        report(bytes);
+        _releaseReadAhead = () => report(-bytes);
+    }
+
     /// <summary>Blocks for the next part; null after the last.</summary>
     /// <exception cref="TsdbException">The read failed after it had begun.</exception>
     public ShardReadPart? Next()
@@ -102,6 +119,7 @@ internal sealed class GroupResponse : IDisposable
             _ended.Cancel();
         }
 
+        Interlocked.Exchange(ref _releaseReadAhead, null)?.Invoke();
         _call?.Dispose();
         _ended.Dispose();
     }

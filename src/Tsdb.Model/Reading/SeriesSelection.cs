@@ -63,6 +63,9 @@ public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher
     /// <summary>The account that the source charges for lookup memory, or null.</summary>
     public IMemoryAccount? Memory { get; init; }
 
+    /// <summary>Receives each change, in bytes, of the buffers that a cursor fills from shard groups while its reader pauses; or null.</summary>
+    internal Action<long>? OnReadAhead { get; init; }
+
     /// <summary>
     /// Receives notes such as samples skipped because of corruption. If null, reading corrupt samples throws <see cref="Errors.CorruptionException"/> instead
     /// of returning partial data.

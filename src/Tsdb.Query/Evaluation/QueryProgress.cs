@@ -6,6 +6,7 @@ public sealed class QueryProgress
     private long _seriesRead;
     private long _samplesRead;
     private long _heldBytes;
+    private long _readAheadBytes;
 
     /// <summary>Series read from storage so far.</summary>
     public long SeriesRead => Volatile.Read(ref _seriesRead);
@@ -14,7 +15,10 @@ public sealed class QueryProgress
     public long SamplesRead => Volatile.Read(ref _samplesRead);
 
     /// <summary>Bytes of memory the query holds.</summary>
-    public long HeldBytes => Volatile.Read(ref _heldBytes);
+    public long HeldBytes => Volatile.Read(ref _heldBytes) + Volatile.Read(ref _readAheadBytes);
+
+    /// <summary>Counts buffers that no budget is charged for, because their size is only an upper bound. Any thread may call it.</summary>
+    internal void AddReadAhead(long bytes) => Interlocked.Add(ref _readAheadBytes, bytes);
 
     internal void Report(long seriesRead, long samplesRead, long heldBytes)
     {

@@ -67,8 +67,14 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     /// <summary>Reports progress.</summary>
     public void CountRead(int series, long samples) => Progress?.Report(Progress.SeriesRead + series, Progress.SamplesRead + samples, Budget.HeldBytes);
 
-    public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
-        new(matchers, range) { AsWritten = true, Memory = Budget, Notes = ToleratesCorruption ? Notes : null, GiveWay = _ => Budget.ThrowIfStopped() };
+    public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) => new(matchers, range)
+    {
+        AsWritten = true,
+        Memory = Budget,
+        OnReadAhead = Progress is null ? null : Progress.AddReadAhead,
+        Notes = ToleratesCorruption ? Notes : null,
+        GiveWay = _ => Budget.ThrowIfStopped(),
+    };
 
     /// <summary>Like <see cref="Selection"/>, for a search of the schema.</summary>
     /// <remarks>

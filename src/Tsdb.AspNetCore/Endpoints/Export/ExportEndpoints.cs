@@ -276,7 +276,7 @@ internal sealed class ExportEndpoints(IDatabaseHost host, ActiveQueries active, 
     }
 
     private static SeriesSelection SelectionOf(LabelMatcher[] matchers, TimeRange range, RunningQuery query) =>
-        new(matchers, range) { Memory = query.Memory, AsWritten = true, GiveWay = query.CreateGiveWay() };
+        new(matchers, range) { Memory = query.Memory, OnReadAhead = query.Progress.AddReadAhead, AsWritten = true, GiveWay = query.CreateGiveWay() };
 
     private static bool IsTypedOnly(RequestParameters parameters) => parameters.Find(TypedName) == "only";
 
