@@ -11,7 +11,8 @@ namespace Tsdb.Rules.Scheduling;
 /// <param name="first">The first version.</param>
 /// <param name="environment">The environment.</param>
 /// <param name="allGroups">Returns the groups of the tenant.</param>
-internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environment, Func<IEnumerable<GroupEvaluator>> allGroups)
+/// <param name="hasRule">Returns true if one of them has a rule of a name.</param>
+internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environment, Func<IEnumerable<GroupEvaluator>> allGroups, Predicate<string> hasRule)
 {
     private const long MaxHoldMs = 2 * 60_000;
     private const long RetryMs = 1000;
@@ -146,7 +147,7 @@ internal sealed class GroupRunner(GroupEvaluator first, RuleEnvironment environm
 
     // A rule of the same name may be the same rule in a new place. It gets the time to take the alerts and the series over. So does any
     // recording rule that a later reload adds, since a marker would resolve the alerts that read its series.
-    private bool IsUnmatched(Rule removed) => removed.IsAlerting && !allGroups().Any(group => group.Rules.Any(other => other.Rule.Name == removed.Name));
+    private bool IsUnmatched(Rule removed) => removed.IsAlerting && !hasRule(removed.Name);
 
     private bool IsRestoring(string name) =>
         allGroups().Any(group => group.Unrestored.Any(other => other.Rule.Name == name) && environment.Host.IsAssigned(group.Group));

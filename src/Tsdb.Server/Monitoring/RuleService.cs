@@ -145,14 +145,44 @@ internal sealed partial class RuleService(
 
     private void Replace(string tenant, TenantRules rules, (LoadedConfig Config, StoredGroup[] Stored, TimeSpan MinInterval) inputs)
     {
+        StoredGroup[] before = rules.Inputs?.Stored ?? [];
+        bool hasSameSettings = rules.Inputs == inputs with { Stored = before };
         rules.Inputs = inputs;
-        rules.Parsed = inputs.Stored.ToDictionary(stored => stored, stored => rules.Parsed.TryGetValue(stored, out RuleGroup? known) ? known : Parse(stored));
-        IEnumerable<RuleGroup> fromApi =
-            from stored in inputs.Stored
-            let parsed = rules.Parsed[stored]?.WithDefaults(inputs.Config.Main.EvaluationInterval, inputs.Config.Main.QueryOffset)
+        Range changed = DifferenceOf(before, inputs.Stored);
+        StoredGroup[] added = inputs.Stored[changed];
+        foreach (StoredGroup removed in before[changed].Except(added))
+        {
+            rules.Parsed.TryRemove(removed, out _);
+        }
+
+        IReadOnlyList<RuleGroup> fromFiles = FileGroupsOf(tenant);
+        RuleGroup[] groups = [.. Evaluated(added)];
+
+        // An invalid group, or one with the key of another, is not in the scheduler, so that the positions differ.
+        bool hasSamePositions = rules.Scheduler.Count == fromFiles.Count + before.Length;
+        if (!hasSameSettings || !hasSamePositions || !rules.Scheduler.TryReplace((fromFiles.Count + changed.Start.Value)..changed.End, groups))
+        {
+            rules.Scheduler.Replace(fromFiles.Concat(Evaluated(inputs.Stored)), inputs.Config.Main.ExternalLabels);
+        }
+
+        IEnumerable<RuleGroup> Evaluated(StoredGroup[] some) =>
+            from stored in some
+            let parsed = rules.Parsed.GetOrAdd(stored, Parse)?.WithDefaults(inputs.Config.Main.EvaluationInterval, inputs.Config.Main.QueryOffset)
             where parsed is not null
             select parsed.Interval < inputs.MinInterval ? parsed with { Interval = inputs.MinInterval } : parsed;
-        rules.Scheduler.Replace(FileGroupsOf(tenant).Concat(fromApi), inputs.Config.Main.ExternalLabels);
+    }
+
+    // Returns what lies between the common start and the common end. The range applies to both arrays.
+    private static Range DifferenceOf(StoredGroup[] before, StoredGroup[] after)
+    {
+        int start = before.AsSpan().CommonPrefixLength(after);
+        int end = 0;
+        while (start + end < Math.Min(before.Length, after.Length) && before[^(end + 1)] == after[^(end + 1)])
+        {
+            end++;
+        }
+
+        return start..^end;
     }
 
     // A group that was valid can become invalid when a feature of PromQL is disabled.
@@ -201,8 +231,8 @@ internal sealed partial class RuleService(
 
         public Task Reviewing => reviewing;
 
-        public (LoadedConfig, StoredGroup[], TimeSpan)? Inputs { get; set; }
+        public (LoadedConfig Config, StoredGroup[] Stored, TimeSpan MinInterval)? Inputs { get; set; }
 
-        public Dictionary<StoredGroup, RuleGroup?> Parsed { get; set; } = [];
+        public ConcurrentDictionary<StoredGroup, RuleGroup?> Parsed { get; } = [];
     }
 }

@@ -11,10 +11,12 @@ namespace Tsdb.Server.Ruler;
 /// <summary>The groups of the ruler API. The home primary changes them, and every data node reads them. Safe for concurrent use.</summary>
 internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDisposable
 {
+    private static readonly Comparer<StoredGroup> Order = Comparer<StoredGroup>.Create(RuleRecords.Compare);
+
     private readonly SemaphoreSlim _gate = new(1); // guards the fields below, except reads of _groups
     private Dictionary<StateRecord, StoredGroup> _decoded = [];
     private volatile ImmutableDictionary<string, StoredGroup[]> _groups = [];
-    private object? _writtenGeneration; // while it lasts, only this store has changed the records, so a change need not read them
+    private object? _writtenGeneration; // while it lasts, only this store has changed the records, so a request need not read them
     private bool _hasAllGroups; // false if some belong to a tenant that this node did not know
 
     /// <summary>The groups by tenant as last read, sorted by namespace and name. An array is replaced when it changes.</summary>
@@ -26,28 +28,32 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
     /// <summary>Reads the changes that other nodes have made.</summary>
     public Task RefreshAsync(CancellationToken cancellationToken) => LockedAsync(() => ReadAsync(cancellationToken), cancellationToken);
 
+    /// <summary>Like <see cref="RefreshAsync"/>, but reads nothing if this node has made the last change.</summary>
+    public Task EnsureCurrentAsync(CancellationToken cancellationToken) =>
+        LockedAsync(() => ReadUnlessWrittenAsync(state.GenerationOf(StateKind.RuleGroup), cancellationToken), cancellationToken);
+
     /// <summary>Changes the groups of a tenant, durably. Only the home primary may call it.</summary>
     /// <param name="tenant">The tenant.</param>
-    /// <param name="change">Gets the present groups. It must remove the one whose name an added group has.</param>
+    /// <param name="change">Gets the present groups. It removes adjacent ones, in order. It may add one whose name is free afterward.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task ChangeAsync(
         Tenant tenant, Func<StoredGroup[], (StoredGroup[] Removed, StoredGroup? Added)> change, CancellationToken cancellationToken) => LockedAsync(
         async () =>
         {
             object generation = state.GenerationOf(StateKind.RuleGroup);
-            if (!generation.Equals(_writtenGeneration) || !_hasAllGroups)
-            {
-                await ReadAsync(cancellationToken);
-            }
-
+            await ReadUnlessWrittenAsync(generation, cancellationToken);
             StoredGroup[] before = _groups.GetValueOrDefault(tenant.Name, []);
             (StoredGroup[] removed, StoredGroup? added) = change(before);
-            List<StoredGroup> after = removed is [] ? [.. before] : [.. before.Except(removed)];
+            List<StoredGroup> after = [.. before];
+            if (removed is [var first, ..])
+            {
+                after.RemoveRange(Array.BinarySearch(before, first, Order), removed.Length);
+            }
+
             List<StateRecord> records = [.. removed.Select(group => RuleRecords.Encode(tenant.Id, group).AsRemoval())];
             if (added is not null)
             {
-                int index = after.FindIndex(other => RuleRecords.Compare(other, added) > 0);
-                after.Insert(index < 0 ? after.Count : index, added);
+                after.Insert(~after.BinarySearch(added, Order), added);
                 records.Add(RuleRecords.Encode(tenant.Id, added)); // the last record of a key wins
             }
 
@@ -61,6 +67,9 @@ internal sealed class RuleStore(IHomeState state, TenantTable tenants) : IDispos
 
     /// <inheritdoc/>
     public void Dispose() => _gate.Dispose();
+
+    private Task ReadUnlessWrittenAsync(object generation, CancellationToken cancellationToken) =>
+        generation.Equals(_writtenGeneration) && _hasAllGroups ? Task.CompletedTask : ReadAsync(cancellationToken);
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {

@@ -202,6 +202,10 @@ public sealed class RulerApiTests
             await (random.Next(4) == 0
                 ? harness.SendAsync(editor, $"DELETE {Rules}/{space}{(step % 2 == 0 ? "" : $"/{name}")}")
                 : PostAsync(harness, editor, space, $"{{name: {name}, rules: [{{record: r, expr: {random.Next(2)}}}]}}"));
+            JsonElement running = (await harness.SendAsync(editor, "GET /api/v1/rules")).Data.GetProperty("groups");
+            Assert.That(
+                running.EnumerateArray().Select(group => (Text(group, "file"), Text(group, "version"))),
+                Is.EqualTo(store.Current.GetValueOrDefault("default", []).Select(group => (group.Namespace, RuleStore.VersionOf(group)))));
         }
 
         StoredGroup[] applied = store.Current["default"];

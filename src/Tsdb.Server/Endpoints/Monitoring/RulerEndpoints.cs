@@ -95,10 +95,10 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
     }
 
     // Grafana shows a group that only /api/v1/rules has as being deleted.
-    private IEnumerable<StoredGroup> FileGroups(HttpContext context) =>
-        from loaded in rules.FileGroupsOf(context.Tenant().Name)
-        let named = new StoredGroup(context.Tenant().Name, loaded.File, loaded.Name, "")
-        where loaded.Rules.Count > 0 && Selection(context)(named)
+    private IEnumerable<StoredGroup> FileGroups(string tenant, Func<StoredGroup, bool> isSelected) =>
+        from loaded in rules.FileGroupsOf(tenant)
+        let named = new StoredGroup(tenant, loaded.File, loaded.Name, "")
+        where loaded.Rules.Count > 0 && isSelected(named)
         select named with { Yaml = RuleGroupWriter.Write(loaded, rule => rule.Query) };
 
     // Grafana matches the rules of both lists by their labels, and drops the labels of a group when it saves one.
@@ -109,10 +109,10 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
 
     private async Task GetAsync(HttpContext context, bool isAsEvaluated)
     {
-        await store.RefreshAsync(context.RequestAborted);
+        await store.EnsureCurrentAsync(context.RequestAborted);
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
         IEnumerable<StoredGroup> stored = store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context));
-        StoredGroup[] groups = [.. isAsEvaluated ? FileGroups(context).Concat(stored.Select(WithGroupLabelsOnRules)) : stored];
+        StoredGroup[] groups = [.. isAsEvaluated ? FileGroups(context.Tenant().Name, Selection(context)).Concat(stored.Select(WithGroupLabelsOnRules)) : stored];
         string yaml = RouteValue(context, "group") is not null
             ? groups.FirstOrDefault()?.Yaml ?? throw new RequestException(StatusCodes.Status404NotFound, NoGroup)
             : string.Concat(groups.GroupBy(group => group.Namespace).Select(space => $"{YamlWriter.Quote(space.Key)}:\n" + string.Concat(
@@ -166,15 +166,14 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         string? version = RequestParameters.Of(context).Find(Version.Name);
         return ChangeAsync(context, present =>
         {
-            if (!present.Any(isSelected))
+            StoredGroup[] selected = [.. present.Where(isSelected)];
+            if (selected is [])
             {
                 string missing = RouteValue(context, "group") is null ? "group namespace does not exist" : NoGroup;
-                throw FileGroups(context).Any() ? Invalid(ReadOnly) : new RequestException(StatusCodes.Status404NotFound, missing);
+                throw FileGroups(context.Tenant().Name, isSelected).Any() ? Invalid(ReadOnly) : new RequestException(StatusCodes.Status404NotFound, missing);
             }
 
-            return version is null || present.Where(isSelected).All(group => RuleStore.VersionOf(group) == version)
-                ? ([.. present.Where(isSelected)], null)
-                : throw Outdated();
+            return version is null || selected.All(group => RuleStore.VersionOf(group) == version) ? (selected, null) : throw Outdated();
         });
     }
 
