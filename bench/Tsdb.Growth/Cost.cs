@@ -8,6 +8,7 @@ internal readonly partial record struct Cost(double Milliseconds, double Mebibyt
 {
     private const int IdleMilliseconds = 3;
     private const int MaxIdleChecks = 100;
+    private const int MaxIdleChecksAfterStart = 2000; // rules restore their alerts after the server is ready
 
     private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromMilliseconds(30);
 
@@ -17,12 +18,21 @@ internal readonly partial record struct Cost(double Milliseconds, double Mebibyt
         Array.ForEach(processes, id => File.WriteAllText($"/proc/{id}/clear_refs", "5")); // resets the peak
         (double cpu, double memory) = (processes.Sum(CpuOf), processes.Sum(PeakOf));
         Cost own = await work();
+        double end = await CpuWhenIdleAsync(processes, MaxIdleChecks);
+        return new Cost(own.Milliseconds + end - cpu, own.Mebibytes + Math.Max(0, processes.Sum(PeakOf) - memory));
+    }
+
+    /// <summary>Returns the cost of a process from its start until it is idle.</summary>
+    public static async Task<Cost> OfStartAsync(int process) => new(await CpuWhenIdleAsync([process], MaxIdleChecksAfterStart), PeakOf(process));
+
+    private static async Task<double> CpuWhenIdleAsync(int[] processes, int maxChecks)
+    {
         double end = processes.Sum(CpuOf);
-        for (int check = 0; check < MaxIdleChecks; check++)
+        for (int check = 0; check < maxChecks; check++)
         {
             await Task.Delay(IdleCheckInterval);
             double now = processes.Sum(CpuOf);
-            if (now - end < IdleMilliseconds * processes.Length)
+            if (now - end <= IdleMilliseconds * processes.Length)
             {
                 break;
             }
@@ -30,7 +40,7 @@ internal readonly partial record struct Cost(double Milliseconds, double Mebibyt
             end = now;
         }
 
-        return new Cost(own.Milliseconds + end - cpu, own.Mebibytes + Math.Max(0, processes.Sum(PeakOf) - memory));
+        return end;
     }
 
     private static double PeakOf(int id)

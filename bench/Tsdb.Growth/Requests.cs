@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
 using Snappier;
@@ -13,6 +15,11 @@ internal static class Requests
     public static async Task<string> SendAsync(HttpClient client, string method, string target, string contentType, string body)
     {
         using var request = new HttpRequestMessage(HttpMethod.Parse(method), target) { Content = ContentOf(contentType, body) };
+        if (contentType == "flight")
+        {
+            (request.Version, request.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+        }
+
         using HttpResponseMessage response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync());
         string text = "";
@@ -34,8 +41,9 @@ internal static class Requests
             text = await reader.ReadToEndAsync();
         }
 
-        // InfluxQL reports the error of a statement with status 200.
+        // InfluxQL reports the error of a statement with status 200, and so does gRPC.
         bool failed = !response.IsSuccessStatusCode
+            || response.Headers.Concat(response.TrailingHeaders).Any(field => field.Key == "grpc-status" && field.Value.Single() != "0")
             || (target.StartsWith("/query", StringComparison.Ordinal) && text.Contains("\"error\":", StringComparison.Ordinal));
         return failed ? throw new HttpRequestException($"{(int)response.StatusCode} {text}") : text;
     }
@@ -44,6 +52,7 @@ internal static class Requests
     {
         "" => null,
         "form" => new FormUrlEncodedContent(body.Split('&').Select(pair => pair.Split('=', 2)).Select(pair => KeyValuePair.Create(pair[0], pair[1]))),
+        "flight" => Framed(new Google.Protobuf.WellKnownTypes.StringValue { Value = body }), // encoded like a Ticket
         "remote-write" => Compressed(body.Split(' ').Aggregate(new V1Message(), (all, series) => all.Series(1, 1, LabelsOf(series))).Request),
         "remote-read" => Compressed(new ReadRequest
         {
@@ -54,6 +63,13 @@ internal static class Requests
 
     private static (string, string)[] LabelsOf(string series) =>
         [("__name__", "sent"), .. series.Split(',').Select(label => label.Split('=')).Select(label => (label[0], label[1]))];
+
+    private static ByteArrayContent Framed(IMessage message)
+    {
+        byte[] frame = [0, 0, 0, 0, 0, .. message.ToByteArray()];
+        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.CalculateSize());
+        return new ByteArrayContent(frame) { Headers = { ContentType = new MediaTypeHeaderValue("application/grpc") } };
+    }
 
     private static ByteArrayContent Compressed(IMessage message) => new(Snappy.CompressToArray(message.ToByteArray()))
     {

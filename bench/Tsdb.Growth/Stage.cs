@@ -14,11 +14,14 @@ internal sealed class Stage : IAsyncDisposable
 {
     private const int MaxErrorLength = 400;
 
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private static readonly string HeapLimit = $"DOTNET_GCHeapHardLimit={GC.GetGCMemoryInfo().TotalAvailableMemoryBytes:X}";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly List<ServerProcess> _servers = [];
     private readonly Template _template = new();
+    private string[] _serverArguments = [];
     private TimeSeriesDatabase? _library;
     private TsdbClient? _client;
     private PeerProcess? _influx;
@@ -37,10 +40,9 @@ internal sealed class Stage : IAsyncDisposable
         foreach (Step step in steps)
         {
             bool isSkipped = step.IsOnce && !isFirst;
-            int[] own = step.Action is "library" or "client" ? [Environment.ProcessId] : [];
             try
             {
-                costs[step] = isSkipped ? default : await Cost.OfAsync([.. _servers.Select(server => server.Id), .. own], () => RunAsync(step));
+                costs[step] = isSkipped ? default : await MeasureAsync(step);
             }
             catch (Exception error) when (!step.IsOnce)
             {
@@ -61,18 +63,43 @@ internal sealed class Stage : IAsyncDisposable
         _directory.Dispose();
     }
 
+    private Task<Cost> MeasureAsync(Step step)
+    {
+        int[] own = step.Action is "library" or "client" ? [Environment.ProcessId] : [];
+        return step.Action == "restart" ? RestartAsync() : Cost.OfAsync([.. _servers.Select(server => server.Id), .. own], () => RunAsync(step));
+    }
+
+    private async Task<Cost> RestartAsync()
+    {
+        await using (ServerProcess old = _servers.Single())
+        {
+            _servers.Clear();
+            await old.TerminateAsync();
+            await old.WaitForExitAsync();
+        }
+
+        (_template["host"], _template["url"]) = (null, null);
+        await StartAsync(_serverArguments);
+        Authorize();
+        return await Cost.OfStartAsync(_servers[0].Id);
+    }
+
+    private void Authorize() =>
+        _servers[0].Client.DefaultRequestHeaders.Authorization ??= Secret is null ? null : new AuthenticationHeaderValue("Bearer", Secret);
+
     private async Task<Cost> RunAsync(Step step)
     {
         Cost cost = default;
         for (int index = 0; index < (step.IsRepeated ? _template.Size : 1); index++)
         {
             string Expand(string text) => _template.Expand(text, index);
+            bool HasExpected(string text) => text.Contains(Expand(step.Expected), StringComparison.Ordinal);
             string[] arguments = [.. step.Target.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => Expand(word).Replace('·', ' '))];
             string output = "";
             switch (step.Action)
             {
                 case "start":
-                    await StartAsync(arguments);
+                    await StartAsync(_serverArguments = arguments);
                     break;
                 case "file":
                     await File.WriteAllTextAsync(Path.Combine(_template["pass"]!, arguments[0]), Expand(step.Body));
@@ -96,6 +123,13 @@ internal sealed class Stage : IAsyncDisposable
                     ITsdb db = step.Action == "library" ? _library! : _client ??= new TsdbClient(_template["url"]!);
                     output = $"{await Calls.RunAsync(db, step.Target, _template.Size)}";
                     break;
+                case "GET" when step.IsAwaited:
+                    for (var waiting = Stopwatch.StartNew(); !HasExpected(output) && waiting.Elapsed < MaxWait; await Task.Delay(PollInterval))
+                    {
+                        output = await Requests.SendAsync(_servers[0].Client, step.Action, Expand(step.Target), "", "");
+                    }
+
+                    break;
                 default:
                     foreach (string method in step.Action.Split(','))
                     {
@@ -103,11 +137,11 @@ internal sealed class Stage : IAsyncDisposable
                     }
 
                     _template.Remember(output, index);
-                    _servers[0].Client.DefaultRequestHeaders.Authorization ??= Secret is null ? null : new AuthenticationHeaderValue("Bearer", Secret);
+                    Authorize();
                     break;
             }
 
-            if (!output.Contains(Expand(step.Expected), StringComparison.Ordinal))
+            if (!HasExpected(output))
             {
                 throw new InvalidDataException($"\"{Expand(step.Expected)}\" is not in: {output}");
             }

@@ -11,11 +11,13 @@ internal sealed partial class Step(string line)
 
     public bool IsOnce => _parts["role"].Value == "once";
 
+    public bool IsAwaited => _parts["role"].Value == "await";
+
     public bool IsRow => !_parts["role"].Success && Action != "file";
 
     public bool IsRepeated => _parts["each"].Success;
 
-    public bool OnlyReads => Action.StartsWith("GET", StringComparison.Ordinal);
+    public bool OnlyReads => !IsAwaited && Action.StartsWith("GET", StringComparison.Ordinal);
 
     public string Action => _parts["action"].Value;
 
@@ -29,6 +31,6 @@ internal sealed partial class Step(string line)
 
     public string Name => string.Concat($"{_parts["each"]}{Action} {Target} {Body}".TrimEnd().Take(MaxNameLength));
 
-    [GeneratedRegex(@"^((?<role>once|setup) )?(?<each>each )?(?<action>\S+) ?(?<target>.*?)( << (?<type>\S+) ?(?<body>.*?))?( => (?<expected>.*))?$")]
+    [GeneratedRegex(@"^((?<role>once|setup|await) )?(?<each>each )?(?<action>\S+) ?(?<target>.*?)( << (?<type>\S+) ?(?<body>.*?))?( => (?<expected>.*))?$")]
     private static partial Regex Syntax();
 }
