@@ -112,7 +112,8 @@ internal sealed class RulerEndpoints(RuleStore store, RuleService rules, ServerO
         await store.EnsureCurrentAsync(context.RequestAborted);
         StaleData.MarkLoss(context, context.Tenant().Database, StateKind.RuleGroup);
         IEnumerable<StoredGroup> stored = store.Current.GetValueOrDefault(context.Tenant().Name, []).Where(Selection(context));
-        StoredGroup[] groups = [.. isAsEvaluated ? FileGroups(context.Tenant().Name, Selection(context)).Concat(stored.Select(WithGroupLabelsOnRules)) : stored];
+        IEnumerable<StoredGroup> fromFiles = FileGroups(context.Tenant().Name, Selection(context));
+        StoredGroup[] groups = [.. isAsEvaluated ? fromFiles.Concat(stored.Select(WithGroupLabelsOnRules)) : stored];
         string yaml = RouteValue(context, "group") is not null
             ? groups.FirstOrDefault()?.Yaml ?? throw new RequestException(StatusCodes.Status404NotFound, NoGroup)
             : string.Concat(groups.GroupBy(group => group.Namespace).Select(space => $"{YamlWriter.Quote(space.Key)}:\n" + string.Concat(
