@@ -11,7 +11,7 @@ using Tsdb.Storage.StateFiles;
 namespace Tsdb.Cluster;
 
 /// <summary>This server as a cluster node. It can call other nodes once it is open, and accepts their calls once it has started.</summary>
-public sealed partial class ClusterNode : IAsyncDisposable
+internal sealed partial class ClusterNode : IAsyncDisposable
 {
     private readonly ClusterOptions _options;
     private readonly IDisposable _lock; // lock on the cluster directory

@@ -43,7 +43,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
 
     /// <summary>Creates an unopened database, for hosts that query during <see cref="StartAsync"/>. Otherwise use <see cref="OpenAsync"/>.</summary>
     /// <param name="options">The settings, including the data directory.</param>
-    public TimeSeriesDatabase(TimeSeriesDatabaseOptions options)
+    internal TimeSeriesDatabase(TimeSeriesDatabaseOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options with { };
@@ -53,10 +53,10 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     internal TimeSeriesDatabase(TimeSeriesDatabase root, OpenDatabase tenant) => (_options, _state, _tenant) = (root._options, root._state, tenant);
 
     /// <summary>The tenant that this handle reads and writes, with its limits and usage.</summary>
-    public TenantStore Tenant => Open.Tenant;
+    internal TenantStore Tenant => Open.Tenant;
 
     /// <summary>True between opening and disposing.</summary>
-    public bool IsOpen => _state.IsOpen;
+    internal bool IsOpen => _state.IsOpen;
 
     /// <summary>
     /// The failure that blocks writes until an operator intervenes: the data directory was deleted, moved or replaced, or its disk failed. Null otherwise,
@@ -65,25 +65,25 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     public UnavailableException? Outage => _state.Outage;
 
     /// <summary>Recovery progress and the samples in blocks, available while <see cref="StartAsync"/> is running.</summary>
-    public RecoveryView Opening => _state.View;
+    internal RecoveryView Opening => _state.View;
 
     /// <summary>Current storage statistics. Cheap enough to poll every second.</summary>
-    public StorageStatistics Statistics => Root.Storage.Statistics;
+    internal StorageStatistics Statistics => Root.Storage.Statistics;
 
     /// <summary>The appender for decoded samples, for custom wire formats. Its series handles are valid only in this database.</summary>
-    public IAppender Appender => Open.Data.Appender;
+    internal IAppender Appender => Open.Data.Appender;
 
     /// <summary>Metric metadata: the type, help text and unit of each metric family.</summary>
-    public IMetadataStore Metadata => Open.Data.Metadata;
+    internal IMetadataStore Metadata => Open.Data.Metadata;
 
     /// <summary>The most recent exemplars: observations with identifying labels, such as a trace ID.</summary>
-    public IExemplarStore Exemplars => Open.Data.Exemplars;
+    internal IExemplarStore Exemplars => Open.Data.Exemplars;
 
     /// <summary>The InfluxDB database names used by clients. Only the host that handles their requests adds names.</summary>
-    public Storage.Databases.DatabaseNames Databases => Open.Data.Databases;
+    internal Storage.Databases.DatabaseNames Databases => Open.Data.Databases;
 
     /// <summary>The series source, for callers that read columns directly. During recovery, this is the source of <see cref="Opening"/>.</summary>
-    public ISeriesSource SeriesSource => _state.Opening?.View.Series ?? (_tenant is null ? Open.Storage.Series : Open.Data.Series);
+    internal ISeriesSource SeriesSource => _state.Opening?.View.Series ?? (_tenant is null ? Open.Storage.Series : Open.Data.Series);
 
     /// <summary>Like <see cref="SeriesSource"/>, for samples that a client asks for: their metrics count as read.</summary>
     internal ISeriesSource RecordedSource => RecordingSource.Of(SeriesSource, _tenant?.Tenant.Id ?? TenantId.Default, _options);
@@ -223,7 +223,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <returns>A report of the written and rejected series.</returns>
     /// <exception cref="MalformedMessageException">It is invalid for that version. Nothing was written unless the exception states otherwise.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public ValueTask<RemoteWriteReport> WriteRemoteWriteAsync(
+    internal ValueTask<RemoteWriteReport> WriteRemoteWriteAsync(
         ReadOnlyMemory<byte> message, RemoteWriteRequest request, CancellationToken cancellationToken = default) =>
         Open.RemoteWrite.WriteAsync(message, request, cancellationToken);
 
@@ -234,7 +234,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <returns>A report of the written and rejected data points.</returns>
     /// <exception cref="MalformedMessageException">The message is malformed. Nothing was written unless the exception states otherwise.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public ValueTask<OtlpReport> WriteOtlpAsync(
+    internal ValueTask<OtlpReport> WriteOtlpAsync(
         ReadOnlyMemory<byte> message, Durability? durability = null, CancellationToken cancellationToken = default) =>
         Open.Otlp.WriteAsync(message, durability ?? _options.Durability, cancellationToken);
 
@@ -258,7 +258,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <param name="range">The time range, such as <see cref="TimeRange.All"/> or a result of <see cref="TimeRange.Between"/>.</param>
     /// <param name="cancellationToken">Cancels the call before anything is deleted.</param>
     /// <exception cref="UnavailableException">The deletion could not be persisted: the samples are hidden, but would reappear after a restart.</exception>
-    public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
+    internal Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken = default) =>
         Open.DeleteAsync(selectors, range, cancellationToken);
 
     /// <inheritdoc/>
@@ -285,7 +285,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <summary>Computes cardinality statistics of the in-memory series on this thread, in time linear in the number of distinct label values.</summary>
     /// <param name="limit">The maximum number of entries per list; at least 1.</param>
     /// <param name="cancellationToken">Cancels the computation.</param>
-    public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken = default) =>
+    internal SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken = default) =>
         Open.Data.ReadCardinality(limit, cancellationToken);
 
     /// <summary>Evaluates a PromQL instant query on the thread pool.</summary>
@@ -320,7 +320,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
         _state.Evaluate(_tenant, "query", query, parameters, (engine, inTenant) => engine.Instant(query, at, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryAsync"/>, on this thread, at a Unix time in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
-    public QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
+    internal QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         _state.Evaluate(_tenant, "query", query, parameters, (engine, inTenant) => engine.Instant(query, timestampMs, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
@@ -330,7 +330,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
         _state.Evaluate(_tenant, "query_range", query, parameters, (engine, inTenant) => engine.Range(query, start, end, step, inTenant, cancellationToken));
 
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread, with Unix times and step in <b>milliseconds</b>; <c>Write</c> takes nanoseconds.</summary>
-    public QueryResult QueryRange(
+    internal QueryResult QueryRange(
         string query, long startMs, long endMs, long stepMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         _state.Evaluate(
             _tenant, "query_range", query, parameters, (engine, inTenant) => engine.Range(query, startMs, endMs, stepMs, inTenant, cancellationToken));
@@ -400,5 +400,5 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <remarks>Until it completes, queries are served from <see cref="Opening"/>, and writes throw <see cref="InvalidOperationException"/>.</remarks>
     /// <param name="cancellationToken">Cancels opening. Cancellation and exceptions are as for <see cref="OpenAsync"/>.</param>
     /// <exception cref="ObjectDisposedException">The database was disposed before or during the call.</exception>
-    public Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
+    internal Task StartAsync(CancellationToken cancellationToken) => _tenant is null ? _state.StartAsync(cancellationToken) : Task.CompletedTask;
 }

@@ -66,10 +66,10 @@ public sealed record TimeSeriesDatabaseOptions
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 
     /// <summary>The file system. Defaults to the physical file system.</summary>
-    public IFileSystem FileSystem { get; set; } = new PhysicalFileSystem();
+    internal IFileSystem FileSystem { get; set; } = new PhysicalFileSystem();
 
     /// <summary>The seed for block names and skip list heights; null (the default) derives one from the clock. Does not affect the data.</summary>
-    public int? RandomSeed { get; set; }
+    internal int? RandomSeed { get; set; }
 
     /// <summary>Overrides whether the data directory keeps databases as labels.</summary>
     internal bool? AddDatabaseLabel { get; set; }

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Tsdb.Encoding;
 
 /// <summary>How a chunk's samples are encoded. One byte in every chunk's frame: values never change meaning.</summary>
 /// <remarks>Codecs 2 to 6 and 9, used in sealed blocks, encode only values; the timestamps are a separate column that chunks may share.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ChunkCodec : byte
+internal enum ChunkCodec : byte
 {
     /// <summary>Timestamp and value of each sample as 8 bytes each, little-endian: out-of-order leaves and the fallback.</summary>
     Raw = 0,

@@ -24,7 +24,7 @@ public sealed record InfluxQueryParameters
     public QueryMemory? Memory { get; init; }
 
     /// <summary>Receives progress updates; may be null.</summary>
-    public QueryProgress? Progress { get; init; }
+    internal QueryProgress? Progress { get; init; }
 
     /// <inheritdoc cref="QueryParameters.AllowsPartial"/>
     internal bool? AllowsPartial { get; init; }

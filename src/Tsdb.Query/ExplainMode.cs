@@ -1,7 +1,7 @@
 namespace Tsdb.Query;
 
 /// <summary>Whether a query returns its plan.</summary>
-public enum ExplainMode : byte
+internal enum ExplainMode : byte
 {
     /// <summary>No plan is returned and nothing is measured.</summary>
     None,

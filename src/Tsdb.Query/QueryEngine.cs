@@ -21,7 +21,7 @@ namespace Tsdb.Query;
 /// The query is parsed into a syntax tree and planned into an operator tree. Operators pull one series at a time, with all its steps, so only aggregation and
 /// join state is held in memory.
 /// </remarks>
-public sealed class QueryEngine
+internal sealed class QueryEngine
 {
     private readonly ISeriesSource _source;
     private readonly QueryEngineOptions _options;

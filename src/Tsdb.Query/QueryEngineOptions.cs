@@ -74,7 +74,7 @@ public sealed record QueryEngineOptions
 
     /// <summary>Checks every setting.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
-    public void Validate()
+    internal void Validate()
     {
         ArgumentNullException.ThrowIfNull(Features);
         ArgumentNullException.ThrowIfNull(Syntax);

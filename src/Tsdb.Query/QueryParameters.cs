@@ -10,7 +10,7 @@ public sealed record QueryParameters
     public static QueryParameters Default { get; } = new();
 
     /// <summary>The tenant to query.</summary>
-    public TenantId Tenant { get; init; }
+    internal TenantId Tenant { get; init; }
 
     /// <summary>The memory budget to charge, such as the tenant's share; null for <see cref="QueryEngineOptions.Memory"/>.</summary>
     public QueryMemory? Memory { get; init; }
@@ -22,13 +22,13 @@ public sealed record QueryParameters
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>Receives progress updates while the query runs; may be null.</summary>
-    public QueryProgress? Progress { get; init; }
+    internal QueryProgress? Progress { get; init; }
 
     /// <summary>
     /// Schedules a work item of a large query on another thread without waiting for it. Work items always terminate and never throw. Defaults to the thread
     /// pool.
     /// </summary>
-    public Action<IThreadPoolWorkItem> CallHelper { get; init; } = OnThreadPool;
+    internal Action<IThreadPoolWorkItem> CallHelper { get; init; } = OnThreadPool;
 
     /// <summary>The default of <see cref="CallHelper"/>.</summary>
     internal static void OnThreadPool(IThreadPoolWorkItem work) => ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
@@ -37,13 +37,13 @@ public sealed record QueryParameters
     /// An optional throttling callback, called on each evaluating thread between series and periodically within long ones. It may block to let other work run,
     /// until the token is canceled. It must not throw.
     /// </summary>
-    public Action<CancellationToken>? GiveWay { get; init; }
+    internal Action<CancellationToken>? GiveWay { get; init; }
 
     /// <summary>True to evaluate every step of a range query or subquery, without reading or filling the result cache.</summary>
     public bool BypassCache { get; init; }
 
     /// <summary>Whether the result includes the plan, and whether the query is executed.</summary>
-    public ExplainMode Explain { get; init; }
+    internal ExplainMode Explain { get; init; }
 
     /// <summary>
     /// The maximum number of series to return; 0 for no limit. Excess series are omitted and <see cref="Results.QueryResult.IsTruncated"/> is set.

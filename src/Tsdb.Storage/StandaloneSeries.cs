@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Head.Memtable;
@@ -9,8 +8,7 @@ namespace Tsdb.Storage;
 
 /// <summary>An in-memory series source that reads like an engine's head, but has no data directory, threads or metrics.</summary>
 /// <remarks>One thread adds all samples before the first read; then any number of threads may read. Dispose it after the last read.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StandaloneSeries : ISeriesSource, IDisposable
+internal sealed class StandaloneSeries : ISeriesSource, IDisposable
 {
     private readonly SeriesTable _series = new();
     private readonly ShardMemtable _samples = new();

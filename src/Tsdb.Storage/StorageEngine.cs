@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Matching;
@@ -30,8 +29,7 @@ namespace Tsdb.Storage;
 /// Background loops flush full memtables to blocks and compact them. Thread-safe until disposed.
 /// </summary>
 /// <remarks>Writes, statistics and deletions apply to the default tenant; use <see cref="Tenant"/> for the others.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StorageEngine : IAsyncDisposable
+internal sealed class StorageEngine : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TenantId, TenantStore> _tenants = [];
     private readonly TenantStore _default;

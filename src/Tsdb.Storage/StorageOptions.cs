@@ -149,7 +149,7 @@ public sealed record StorageOptions
     internal bool IsHeapLimitSet { get; private init; }
 
     /// <summary>The longest retention of any series; null means forever.</summary>
-    public TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
+    internal TimeSpan? LongestRetention => RetentionPolicy.LongestOf(Retention, RetentionRules);
 
     /// <summary>The size limit of a memtable. Only the default grows with the series.</summary>
     internal SizeLimit MemtableLimit => _memtableBytes is { } bytes ? new SizeLimit(bytes) : Budget.MemtableLimit(ShardCount);
@@ -207,7 +207,7 @@ public sealed record StorageOptions
 
     /// <summary>Checks every setting.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A setting is out of its range; the message names it, its value and the range.</exception>
-    public void Validate()
+    internal void Validate()
     {
         Check(ShardCount is >= 1 and <= 64, nameof(ShardCount), ShardCount, "1 to 64");
         Check(MemtableBytes is >= 1 << 20 and <= 1 << 30, nameof(MemtableBytes), MemtableBytes, "1 MiB to 1 GiB");

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Files;
 
@@ -9,5 +8,4 @@ namespace Tsdb.Storage;
 /// <param name="Time">The clock, for timers, block names and retention. Correctness does not depend on it being monotonic.</param>
 /// <param name="Random">The random source, for block names. The engine serializes access to it.</param>
 /// <param name="Logging">Creates the engine's loggers.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StorageServices(IFileSystem Files, TimeProvider Time, Random Random, ILoggerFactory Logging);
+internal sealed record StorageServices(IFileSystem Files, TimeProvider Time, Random Random, ILoggerFactory Logging);

@@ -17,7 +17,7 @@ namespace Tsdb.Storage;
 
 /// <summary>One tenant's view of a <see cref="StorageEngine"/>, isolated from all other tenants. Thread-safe.</summary>
 /// <remarks>Limits are not persisted; they apply until the engine is closed.</remarks>
-public sealed class TenantStore : ITenantData
+internal sealed class TenantStore : ITenantData
 {
     private readonly StorageEngine _engine;
     private readonly StatisticsReader _statistics;

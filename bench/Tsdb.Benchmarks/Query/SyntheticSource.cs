@@ -5,7 +5,7 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Benchmarks.Query;
 
 /// <summary>Identical counters served from memory, so that benchmarks measure evaluation without storage.</summary>
-public sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnReader
+internal sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnReader
 {
     private readonly byte[][] _labels;
     private readonly long[] _timestampsNs;

@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>
 /// Asynchronous replication with manual failover: the role of a standby, or of its primary. Safe for concurrent use.
 /// </summary>
-public sealed partial class Standby : IClusterRole
+internal sealed partial class Standby : IClusterRole
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);

@@ -9,7 +9,7 @@ namespace Tsdb.Cluster.Joining;
 
 /// <summary>Keeps a member that has lost its disk from founding a second cluster, without data or access tokens, at its old address.</summary>
 /// <remarks>An existing cluster keeps dialing the Raft port of an unreachable member, so listening on that port reveals it.</remarks>
-public static class FoundingGuard
+internal static class FoundingGuard
 {
     /// <summary>The TLS server name that Raft peers of every release send.</summary>
     internal const string RaftServerName = "member";

@@ -16,7 +16,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Membership;
 
 /// <summary>A member of a cluster with automatic failover. Creates and runs the membership components. Safe for concurrent use.</summary>
-public sealed partial class ClusterMember : IClusterRole
+internal sealed partial class ClusterMember : IClusterRole
 {
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetrySoon = TimeSpan.FromSeconds(1);

@@ -6,7 +6,7 @@ using Tsdb.Storage.StateFiles;
 namespace Tsdb.Cluster.Membership;
 
 /// <summary>Marks the data directory of a node that left its cluster. Such a node runs as a single server regardless of its flags.</summary>
-public static class FormerMember
+internal static class FormerMember
 {
     private const string FileName = "left";
 

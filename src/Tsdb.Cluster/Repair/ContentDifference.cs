@@ -8,4 +8,4 @@ namespace Tsdb.Cluster.Repair;
 /// <param name="Minority">
 /// The members that differ from the majority, as host:port. With two nodes it is the replica; with three that all differ, all of them.
 /// </param>
-public sealed record ContentDifference(DateOnly Day, ShardSet Shards, IReadOnlyList<string> Minority);
+internal sealed record ContentDifference(DateOnly Day, ShardSet Shards, IReadOnlyList<string> Minority);

@@ -7,7 +7,7 @@ namespace Tsdb.Cluster.Repair;
 /// <param name="RetentionDays">The days with samples that were skipped because retention ends within them.</param>
 /// <param name="ChangingDays">The days in which some virtual shards could not be compared because they were being changed.</param>
 /// <param name="Differences">The confirmed differences.</param>
-public sealed record VerifyReport(
+internal sealed record VerifyReport(
     DateTimeOffset Through,
     IReadOnlyList<VerifiedMember> Members,
     IReadOnlyList<DateOnly> ComparedDays,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
@@ -9,8 +8,7 @@ namespace Tsdb.Encoding.Bits;
 /// Reads accept padded forms (<c>80 00</c> is 0) and reject values that overflow the requested type. A failed read leaves the position unchanged and yields 0.
 /// Thread-safe.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Varint
+internal static class Varint
 {
     /// <summary>The maximum encoded length of a 64-bit integer, in bytes.</summary>
     public const int MaxLength = 10;

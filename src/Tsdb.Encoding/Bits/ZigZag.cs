@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.Intrinsics;
 
 namespace Tsdb.Encoding.Bits;
 
 /// <summary>Zig-zag encoding, which maps signed integers of small magnitude to small unsigned ones: 0, -1, 1, -2 become 0, 1, 2, 3.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ZigZag
+internal static class ZigZag
 {
     /// <summary>The unsigned form of <paramref name="value"/>; every 64-bit integer has one.</summary>
     public static ulong Encode(long value) => (ulong)((value << 1) ^ (value >> 63));

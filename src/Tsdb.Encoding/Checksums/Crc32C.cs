@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Encoding.Checksums;
 
 /// <summary>CRC-32C, the checksum used in all files. Delegates to <see cref="Castagnoli"/>. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Crc32C
+internal static class Crc32C
 {
     /// <summary>The checksum of <paramref name="data"/>; 0 for no bytes.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Castagnoli.Compute(data);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Encoding.Gorilla;
 using Tsdb.Encoding.Histograms;
 using Tsdb.Encoding.Opaque;
@@ -8,8 +7,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Encoding.Chunks;
 
 /// <summary>Decodes a chunk of any supported codec.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ChunkDecoder
+internal static class ChunkDecoder
 {
     /// <summary>
     /// Decodes the first <paramref name="count"/> samples of a chunk into columns at least that long. Safe on any bytes; thread-safe.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Encoding.Decimals;
 using Tsdb.Encoding.Entropy;
 using Tsdb.Encoding.Integers;
@@ -10,8 +9,7 @@ namespace Tsdb.Encoding.Columns;
 /// Columns are grouped by the distribution of their residuals, not by metric, so similar columns share a codebook and memory use is independent of block size.
 /// A column not seen in training can still be encoded, with a codebook that covers it or without one.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CodebookTrainer
+internal sealed class CodebookTrainer
 {
     // Entropy is quantized to this many steps per bit.
     private const int StepsPerBit = 4;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -15,8 +14,7 @@ namespace Tsdb.Encoding.Columns;
 /// A lossless in-memory representation of frequently read values. Integers and short decimals in a narrow range take 1, 2 or 4 bytes instead of 8, and are read
 /// several times faster than any codec decodes. Immutable and thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PackedValues
+internal sealed class PackedValues
 {
     private const int MaxDecimals = 4; // beyond this, the division outweighs the space saved
     private const int ProbeCount = 16;

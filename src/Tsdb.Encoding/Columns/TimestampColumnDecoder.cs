@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Encoding.Entropy;
 using Tsdb.Encoding.Gorilla;
 using Tsdb.Encoding.Integers;
@@ -7,8 +6,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Encoding.Columns;
 
 /// <summary>Decodes the timestamps <see cref="TimestampColumnEncoder"/> encoded. Safe on any bytes; thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TimestampColumnDecoder
+internal static class TimestampColumnDecoder
 {
     /// <summary>Decodes as many timestamps as the span holds, which must be as many as were encoded.</summary>
     /// <param name="payload">The entire payload of the column.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Tsdb.Encoding.Entropy;
 using Tsdb.Encoding.Gorilla;
@@ -14,8 +13,7 @@ namespace Tsdb.Encoding.Columns;
 /// </code>
 /// Authoritative: docs/formats.md#sealed-timestamps.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TimestampColumnEncoder
+internal sealed class TimestampColumnEncoder
 {
     private readonly CodebookSet _codebooks;
     private readonly IntegerColumnEncoder _column = new();

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Tsdb.Encoding.Decimals;
 using Tsdb.Encoding.Entropy;
@@ -7,8 +6,7 @@ using Tsdb.Encoding.Integers;
 namespace Tsdb.Encoding.Columns;
 
 /// <summary>Decodes the values <see cref="ValueColumnEncoder"/> encoded. Safe on any bytes; thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ValueColumnDecoder
+internal static class ValueColumnDecoder
 {
     /// <summary>Decodes as many values as the span holds, which must be as many as were encoded.</summary>
     /// <param name="codec">The chunk's codec byte, which may be unknown to this version.</param>

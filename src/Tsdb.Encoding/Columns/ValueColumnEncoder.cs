@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.Encoding.Decimals;
@@ -14,8 +13,7 @@ namespace Tsdb.Encoding.Columns;
 /// </code>
 /// Authoritative: docs/formats.md#sealed-columns.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ValueColumnEncoder
+internal sealed class ValueColumnEncoder
 {
     internal const byte HasExceptions = 0x80;
     internal const byte ExponentMask = 0x0F;

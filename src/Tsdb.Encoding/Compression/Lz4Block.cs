@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using K4os.Compression.LZ4;
 
 namespace Tsdb.Encoding.Compression;
 
 /// <summary>The LZ4 block format (github.com/lz4/lz4, doc/lz4_Block_format.md), fast level. The caller stores the lengths.</summary>
 /// <remarks>Thread-safe. Allocates nothing on the managed heap per call.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Lz4Block
+internal static class Lz4Block
 {
     /// <summary>Returns the maximum compressed size for an input of <paramref name="lengthBytes"/>.</summary>
     public static int MaxCompressedLength(int lengthBytes) => LZ4Codec.MaximumOutputSize(lengthBytes);

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Tsdb.Encoding.Entropy;
 
 /// <summary>The codebooks the columns of one block share, numbered from 0. Immutable and thread-safe.</summary>
 /// <remarks>Stored as their count (u8) and the codebooks (authoritative: docs/formats.md#codebooks).</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CodebookSet
+internal sealed class CodebookSet
 {
     /// <summary>The maximum number of codebooks in a set.</summary>
     public const int MaxCount = 64;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Time;
@@ -10,8 +9,7 @@ namespace Tsdb.Encoding.Gorilla;
 /// Safe on any bytes: it reads none outside the span and writes none outside the columns. It may read a chunk that is still being appended to,
 /// up to the count of samples published. Thread-safe.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GorillaDecoder
+internal static class GorillaDecoder
 {
     // The size of the first sample, and the minimum size of any other, in bits.
     internal const int FirstSampleBits = 128;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.CompilerServices;
@@ -33,8 +32,7 @@ namespace Tsdb.Encoding.Gorilla;
 /// progress, provided the words are 8-byte aligned. One writer at a time.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GorillaEncoder
+internal static class GorillaEncoder
 {
     /// <summary>The minimum number of words in a chunk, which hold its first sample.</summary>
     public const int MinWords = 2;

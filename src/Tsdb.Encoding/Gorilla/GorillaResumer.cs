@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using Tsdb.Encoding.Bits;
@@ -8,8 +7,7 @@ namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>Reconstructs the encoder state from a chunk's bytes, so that appending can resume. Thread-safe.</summary>
 /// <remarks>See <see cref="GorillaEncoder"/> for the bit layout.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GorillaResumer
+internal static class GorillaResumer
 {
     /// <summary>Reads the first <paramref name="count"/> samples of a chunk and returns the encoder state after them.</summary>
     /// <param name="payload">The chunk's bytes; trailing bytes are ignored.</param>

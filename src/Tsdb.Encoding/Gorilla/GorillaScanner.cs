@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using Tsdb.Encoding.Bits;
 using Tsdb.Model.Samples;
@@ -7,8 +6,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>Finds one sample of a chunk without storing the others. Like <see cref="GorillaDecoder"/>, it is safe on any bytes, and thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GorillaScanner
+internal static class GorillaScanner
 {
     /// <summary>Finds the last sample at or before a time, or the first sample if all are later.</summary>
     /// <param name="payload">The chunk's bytes.</param>

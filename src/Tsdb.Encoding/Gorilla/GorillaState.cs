@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>The encoder state between two samples of a chunk: 40 bytes, owned by the owner of the chunk's words.</summary>
 /// <remarks>Initialized by <see cref="GorillaEncoder.Start"/>; the default value means no chunk. Guarded by the lock of the chunk's writer.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct GorillaState
+internal struct GorillaState
 {
     internal long Timestamp;       // of the last sample, in units
     internal long Delta;           // between the last two samples, in units; 0 after the first

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Encoding.Gorilla;
 
 /// <summary>The result of <see cref="GorillaEncoder.TryAppend"/>. The chunk is unchanged unless the sample was appended.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum GorillaStatus : byte
+internal enum GorillaStatus : byte
 {
     /// <summary>The sample is in the chunk; the caller publishes the new count.</summary>
     Appended,

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Columns;
 using Tsdb.Encoding.Entropy;
@@ -18,8 +17,7 @@ namespace Tsdb.Encoding.Histograms;
 /// </code>
 /// Authoritative: docs/formats.md#histogram-columns. Written by <see cref="HistogramChunkEncoder"/>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HistogramChunk
+internal static class HistogramChunk
 {
     /// <summary>The maximum number of distinct buckets in a chunk. Part of the format.</summary>
     internal const int MaxColumns = 4096;

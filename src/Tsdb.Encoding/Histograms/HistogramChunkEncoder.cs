@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Columns;
@@ -9,8 +8,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Encoding.Histograms;
 
 /// <summary>Writes a <see cref="HistogramChunk"/> and verifies it by decoding. Reuses its buffers; not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HistogramChunkEncoder
+internal sealed class HistogramChunkEncoder
 {
     private readonly ValueColumnEncoder _sumEncoder = new(CodebookSet.Empty);
     private readonly HistogramNumbers _numbers = new();

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Tsdb.Encoding.Bits;
 using Tsdb.Encoding.Compression;
 using Tsdb.Model.Time;
@@ -18,8 +17,7 @@ namespace Tsdb.Encoding.Opaque;
 /// </code>
 /// Authoritative: docs/formats.md#opaque. Successive histograms of a series differ in few bytes, so LZ4 compresses them well.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OpaqueChunk
+internal static class OpaqueChunk
 {
     /// <summary>The maximum decompressed chunk size, which readers must support. Part of the format: never changes.</summary>
     public const int MaxBodyBytes = 16 << 20;

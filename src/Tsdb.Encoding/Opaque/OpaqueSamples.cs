@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Encoding.Opaque;
 
 /// <summary>A buffer of samples with opaque byte values, such as native histograms, for writing and reading chunks. Reusable; not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OpaqueSamples
+internal sealed class OpaqueSamples
 {
     private long[] _timestampsNs = [];
     private int[] _bounds = [0];

@@ -1,12 +1,10 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Tsdb.Encoding.Raw;
 
 /// <summary>Uncompressed samples of 16 bytes each: the timestamp (i64 LE, nanoseconds) and the value (f64 LE, bit for bit).</summary>
 /// <remarks>Used for out-of-order leaves, and for chunks that no other codec shrinks. Samples keep their write order. Thread-safe.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RawChunk
+internal static class RawChunk
 {
     /// <summary>Bytes of one sample. Part of the format: never changes.</summary>
     public const int SampleBytes = 16;

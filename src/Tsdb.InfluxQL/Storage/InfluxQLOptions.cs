@@ -14,7 +14,7 @@ public sealed record InfluxQLOptions
 
     /// <summary>Checks the ranges of the options.</summary>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
-    public void Validate()
+    internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxBuckets, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(FillPreviousLookback, TimeSpan.Zero);

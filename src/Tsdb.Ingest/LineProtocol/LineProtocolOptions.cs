@@ -34,7 +34,7 @@ public sealed record LineProtocolOptions
     /// A request that is appended in parts interleaves with other connections, so its series receive out-of-order samples. That doubles memory use and makes
     /// queries sort more.
     /// </remarks>
-    public int SamplesPerAppend { get; init; } = 128 << 10;
+    internal int SamplesPerAppend { get; init; } = 128 << 10;
 
     /// <summary>The maximum number of rejected lines described in a report; the rest are only counted. At least 0. Default 100.</summary>
     public int MaxReportedErrors { get; init; } = 100;
@@ -46,7 +46,7 @@ public sealed record LineProtocolOptions
     public long SeriesCacheBytes { get; init; } = Math.Min(512L << 20, MemoryBudget.Guest.SeriesCacheBytes);
 
     /// <summary>Called on the writing thread the first time each string field is skipped (<see cref="StoreStrings"/>), for at most 1,000 fields.</summary>
-    public Action<StringField>? StringFieldSkipped { get; init; }
+    internal Action<StringField>? StringFieldSkipped { get; init; }
 
     internal void Validate()
     {

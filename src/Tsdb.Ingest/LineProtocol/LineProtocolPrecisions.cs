@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Ingest.LineProtocol;
 
 /// <summary>The spellings and lengths of <see cref="LineProtocolPrecision"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LineProtocolPrecisions
+internal static class LineProtocolPrecisions
 {
     private const long SecondsOf2000 = 946_684_800;
     private const long SecondsPerDay = 86_400;

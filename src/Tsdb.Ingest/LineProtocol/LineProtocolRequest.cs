@@ -26,7 +26,7 @@ public sealed record LineProtocolRequest
     /// Whether a <c># CONTEXT-DATABASE:name</c> comment, as in InfluxDB 1 exports, sets the database of the following lines. Ignored if
     /// <see cref="DatabaseLabel"/> is set. Default false.
     /// </summary>
-    public bool TakesDatabasesFromComments { get; init; }
+    internal bool TakesDatabasesFromComments { get; init; }
 
     /// <summary>
     /// The retention policy; null or empty for the database's default policy. A policy other than the base policy becomes the label <c>__rp__</c>.
@@ -37,7 +37,7 @@ public sealed record LineProtocolRequest
     /// Whether a <c># CONTEXT-RETENTION-POLICY:name</c> comment sets the policy of the following lines. Such comments and the statement
     /// <c>CREATE DATABASE … WITH NAME</c> then declare their policy. Ignored if <see cref="RetentionPolicy"/> is set. Default false.
     /// </summary>
-    public bool TakesPoliciesFromComments { get; init; }
+    internal bool TakesPoliciesFromComments { get; init; }
 
     /// <summary>
     /// Whether rows of one series with equal times get successive nanoseconds instead of overwriting each other. The samples are then held in memory until the
@@ -52,7 +52,7 @@ public sealed record LineProtocolRequest
     public long MaxBodyBytes { get; init; } = 1L << 30;
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
-    public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
+    internal string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
 
     /// <summary>The database of the lines. By default, that of <see cref="DatabaseLabel"/>.</summary>
     internal ResolvedDatabase Database

@@ -13,7 +13,7 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <remarks>
 /// An invalid line is reported and does not affect valid lines. Parsing resumes after the whole line, including its multiline strings.
 /// </remarks>
-public sealed class LineProtocolWriter
+internal sealed class LineProtocolWriter
 {
     private const string Protocol = "line";
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain 2.5 MiB each

@@ -30,7 +30,7 @@ public sealed record WriteReport
     public LineProtocolPrecision? DetectedPrecision { get; init; }
 
     /// <summary>The databases named by comments and <c>CREATE DATABASE</c> statements, in order, if the request enabled that.</summary>
-    public IReadOnlyList<string> Databases { get; init; } = [];
+    internal IReadOnlyList<string> Databases { get; init; } = [];
 
     /// <summary>Integers beyond 2^53, which PromQL reads rounded to the nearest double. InfluxQL reads their exact copies.</summary>
     public long RoundedIntegers { get; init; }
@@ -39,7 +39,7 @@ public sealed record WriteReport
     public IReadOnlyList<WriteError> Errors { get; init; } = [];
 
     /// <summary>If no line was accepted because the body is not line protocol, a message that identifies its format; otherwise null.</summary>
-    public string? Misconception { get; init; }
+    internal string? Misconception { get; init; }
 
     /// <summary>True if nothing was rejected.</summary>
     public bool IsComplete => RefusedLines + RefusedSeries == 0;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Tsdb.Ingest.Protobuf;
@@ -12,8 +11,7 @@ namespace Tsdb.Ingest.Otlp;
 /// The input is protobuf JSON with hex-encoded IDs. Integers may be strings, non-finite doubles are strings, and unknown fields are ignored. Source:
 /// https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OtlpJson
+internal static class OtlpJson
 {
     private const int MaxReasonLength = 200;
 

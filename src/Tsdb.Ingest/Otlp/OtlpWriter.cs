@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
@@ -16,8 +15,7 @@ namespace Tsdb.Ingest.Otlp;
 /// Writes OTLP metrics to a storage engine, naming series as Prometheus does. Thread-safe; one instance serves all requests, which share its series cache.
 /// </summary>
 /// <remarks>An invalid point is reported and skipped; it does not affect valid points.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OtlpWriter
+internal sealed class OtlpWriter
 {
     private const string Protocol = "otlp";
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Ingest.PrometheusData;
@@ -8,8 +7,7 @@ namespace Tsdb.Ingest.PrometheusData;
 /// </summary>
 /// <param name="isStrict">Whether the first corruption aborts reading.</param>
 /// <param name="tell">Called once for each corrupt block or WAL, after the directory has been read.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DamageLog(bool isStrict, Action<string> tell)
+internal sealed class DamageLog(bool isStrict, Action<string> tell)
 {
     private const string ChunksDirectory = "chunks";
 

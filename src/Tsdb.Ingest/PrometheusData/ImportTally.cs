@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.IO.Hashing;
 using Tsdb.Model.Histograms;
 
@@ -10,8 +9,7 @@ namespace Tsdb.Ingest.PrometheusData;
 /// The sum of the XxHash3 of each sample, modulo 2^64: XxHash3 of its series' canonical labels, milliseconds, 0 and the value's bits, or 1 and the encoded
 /// histogram.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ImportTally
+internal sealed class ImportTally
 {
     private byte[] _bytes = new byte[32];
     private ulong _series;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
@@ -9,8 +8,7 @@ namespace Tsdb.Ingest.PrometheusData;
 /// A read-only view of a Prometheus 2 or 3 data directory or snapshot. Merges its blocks and head, yielding series in label order with duplicate timestamps
 /// removed. Not thread-safe; the caller must dispose it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrometheusFolder : IDisposable
+internal sealed class PrometheusFolder : IDisposable
 {
     private const int UlidLength = 26;
 

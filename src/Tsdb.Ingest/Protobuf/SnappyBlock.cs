@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using Snappier;
 using Tsdb.Ingest.Protobuf;
 
@@ -7,8 +6,7 @@ namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>Encodes and decodes the Snappy block format, which starts with the decoded length. Stateless.</summary>
 /// <remarks>Source: https://github.com/google/snappy/blob/main/format_description.txt.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SnappyBlock
+internal static class SnappyBlock
 {
     /// <summary>A 64-byte copy takes 3 bytes, which bounds the expansion ratio.</summary>
     private const int MaxRatio = 22;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Files;
@@ -13,8 +12,7 @@ namespace Tsdb.Ingest.RemoteRead;
 /// ReadResponse: 1 results, each with 1 series. A frame of the stream: uvarint length, u32 BE CRC-32C of the message, the message ChunkedReadResponse: 1
 /// series, 2 index of the query.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemoteReadAnswer
+internal sealed class RemoteReadAnswer
 {
     private const int MaxFrameBytes = 1 << 20; // the frame size of Prometheus; its reader accepts up to 50 MB
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Ingest.RemoteRead;
@@ -8,8 +7,7 @@ namespace Tsdb.Ingest.RemoteRead;
 /// <param name="SamplesSetting">The name of its setting, for error messages.</param>
 /// <param name="MaxBytes">The maximum size of the encoded samples in bytes.</param>
 /// <param name="BytesSetting">The name of its setting, for error messages.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoteReadBudget(long MaxSamples, string SamplesSetting, long MaxBytes, string BytesSetting)
+internal sealed record RemoteReadBudget(long MaxSamples, string SamplesSetting, long MaxBytes, string BytesSetting)
 {
     /// <summary>The memory account shared by all readers, which is also charged; null for none.</summary>
     public IMemoryAccount? Memory { get; init; }

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>The remote-read response types. The values match the protocol's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RemoteReadForm : byte
+internal enum RemoteReadForm : byte
 {
     /// <summary>One message of samples, as a Snappy block.</summary>
     Samples = 0,

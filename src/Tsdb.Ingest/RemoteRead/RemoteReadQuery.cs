@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 
@@ -7,5 +6,4 @@ namespace Tsdb.Ingest.RemoteRead;
 /// <summary>One query of a remote-read request.</summary>
 /// <param name="Range">The time range, inclusive, in whole milliseconds.</param>
 /// <param name="Matchers">All must match; none selects every series.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoteReadQuery(TimeRange Range, IReadOnlyList<LabelMatcher> Matchers);
+internal sealed record RemoteReadQuery(TimeRange Range, IReadOnlyList<LabelMatcher> Matchers);

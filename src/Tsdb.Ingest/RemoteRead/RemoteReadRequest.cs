@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Tsdb.Ingest.Protobuf;
 using Tsdb.Ingest.RemoteWrite;
@@ -13,8 +12,7 @@ namespace Tsdb.Ingest.RemoteRead;
 /// ReadRequest: 1 queries, 2 accepted response types in order of preference. Query: 1, 2 start and end in milliseconds, 3 matchers, 4 hints (ignored).
 /// LabelMatcher: 1 type, 2 name, 3 value.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, RemoteReadForm Form)
+internal sealed record RemoteReadRequest(IReadOnlyList<RemoteReadQuery> Queries, RemoteReadForm Form)
 {
     private const int MaxQueries = 1000; // Prometheus sends one per selector
     private const int MaxMatchers = 1000;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Ingest.RemoteRead;
@@ -8,5 +7,4 @@ namespace Tsdb.Ingest.RemoteRead;
 /// <param name="Parts">
 /// The encoded TimeSeries or ChunkedSeries fields that follow the labels. Each part holds whole fields, so a stream can be split between parts.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RemoteReadSeries(LabelSet Labels, IReadOnlyList<byte[]> Parts);
+internal sealed record RemoteReadSeries(LabelSet Labels, IReadOnlyList<byte[]> Parts);

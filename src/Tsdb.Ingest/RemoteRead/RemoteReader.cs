@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
@@ -6,8 +5,7 @@ using Tsdb.Model.Reading;
 namespace Tsdb.Ingest.RemoteRead;
 
 /// <summary>Runs the queries of one remote-read request on the calling thread, within one budget. Not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemoteReader
+internal sealed class RemoteReader
 {
     private const int BytesPerSeries = 200; // objects around the labels and parts
 

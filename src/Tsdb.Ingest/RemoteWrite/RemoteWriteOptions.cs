@@ -3,7 +3,7 @@ using Tsdb.Ingest.Writing;
 namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>Remote-write limits. No stored data depends on them, so all may change between runs.</summary>
-public sealed record RemoteWriteOptions
+internal sealed record RemoteWriteOptions
 {
     /// <summary>The maximum number of labels per series, including the metric name. 2 to 1024. Default 128.</summary>
     public int MaxLabels { get; init; } = 128;

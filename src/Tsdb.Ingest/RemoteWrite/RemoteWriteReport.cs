@@ -1,7 +1,7 @@
 namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>The result of a remote-write request.</summary>
-public sealed record RemoteWriteReport
+internal sealed record RemoteWriteReport
 {
     /// <summary>The number of float samples appended.</summary>
     public long WrittenSamples { get; init; }

@@ -6,7 +6,7 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// <summary>The parameters of a remote-write request.</summary>
 /// <param name="Version">The message's version.</param>
 /// <param name="Durability">The durability to wait for.</param>
-public sealed record RemoteWriteRequest(RemoteWriteVersion Version, Durability Durability = Durability.Always)
+internal sealed record RemoteWriteRequest(RemoteWriteVersion Version, Durability Durability = Durability.Always)
 {
     /// <summary>The labels to add to each series.</summary>
     internal RequestLabels Labels { get; init; } = RequestLabels.None;

@@ -1,7 +1,7 @@
 namespace Tsdb.Ingest.RemoteWrite;
 
 /// <summary>Which message of Prometheus remote write a body holds.</summary>
-public enum RemoteWriteVersion
+internal enum RemoteWriteVersion
 {
     /// <summary>Remote write 1.0: <c>prometheus.WriteRequest</c>, labels as text.</summary>
     V1,

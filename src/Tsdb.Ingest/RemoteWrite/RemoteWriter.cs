@@ -11,7 +11,7 @@ namespace Tsdb.Ingest.RemoteWrite;
 /// Writes Prometheus remote-write 1.0 and 2.0 messages to a storage engine. Thread-safe; one instance serves all requests, which share its series cache.
 /// </summary>
 /// <remarks>An invalid series is reported and skipped; it does not affect valid series.</remarks>
-public sealed class RemoteWriter
+internal sealed class RemoteWriter
 {
     private const string Protocol = "remote_write";
 

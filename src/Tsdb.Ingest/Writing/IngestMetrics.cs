@@ -4,7 +4,7 @@ using Tsdb.Ingest.Writing;
 namespace Tsdb.Ingest;
 
 /// <summary>Ingestion metrics, each with a <c>protocol</c> tag. Thread-safe.</summary>
-public sealed class IngestMetrics
+internal sealed class IngestMetrics
 {
     private readonly Meter _meter;
     private readonly Counter<long> _samplesWritten;

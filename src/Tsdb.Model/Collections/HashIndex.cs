@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -17,8 +16,7 @@ namespace Tsdb.Model.Collections;
 /// a replaced segment misses only ids added since.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HashIndex
+internal sealed class HashIndex
 {
     private const int FirstLength = 64;      // entries of the first segment; lengths are powers of two
     private const int SegmentLength = 1024;  // entries at which a full segment splits instead of growing

@@ -8,4 +8,4 @@ namespace Tsdb.Model.Exemplars;
 /// <param name="TimestampNs">Nanoseconds since the Unix epoch.</param>
 /// <param name="Value">The observed value.</param>
 [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
-public sealed record Exemplar(LabelSet Labels, long TimestampNs, double Value);
+internal sealed record Exemplar(LabelSet Labels, long TimestampNs, double Value);

@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Model.Exemplars;
 
 /// <summary>Stores a bounded number of the latest exemplars across all series. Safe for concurrent use.</summary>
-public interface IExemplarStore
+internal interface IExemplarStore
 {
     /// <summary>Adds an exemplar, ignoring duplicates. It is visible immediately and durable after <see cref="SaveAsync"/>.</summary>
     /// <param name="series">The labels of its series, canonical; copied.</param>

@@ -5,4 +5,4 @@ namespace Tsdb.Model.Exemplars;
 /// <summary>The exemplars of one series.</summary>
 /// <param name="Series">The series.</param>
 /// <param name="Exemplars">Its exemplars, ascending by time.</param>
-public sealed record SeriesExemplars(LabelSet Series, IReadOnlyList<Exemplar> Exemplars);
+internal sealed record SeriesExemplars(LabelSet Series, IReadOnlyList<Exemplar> Exemplars);

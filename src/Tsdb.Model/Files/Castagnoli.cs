@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Numerics;
 
 namespace Tsdb.Model.Files;
@@ -9,8 +8,7 @@ namespace Tsdb.Model.Files;
 /// Reflected polynomial 0x82F63B78, initial value and final XOR all ones; the check value of "123456789" is 0xE3069283. The runtime uses the CPU instruction if
 /// available, otherwise a table. Thread-safe.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Castagnoli
+internal static class Castagnoli
 {
     /// <summary>The checksum of <paramref name="data"/>; 0 for no bytes.</summary>
     public static uint Compute(ReadOnlySpan<byte> data) => Append(0, data);

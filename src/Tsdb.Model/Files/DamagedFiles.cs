@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Model.Files;
 
 /// <summary>Reads checksummed files, treating I/O errors as corruption of only the unreadable bytes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DamagedFiles
+internal static class DamagedFiles
 {
     /// <summary>
     /// The substitute for each unreadable byte. It is nonzero because zero means unwritten space, and is not a valid length or count in any of our formats.

@@ -12,7 +12,7 @@ namespace Tsdb.Model.Files;
 /// case-insensitive. Close files before renaming them, and expect concurrent readers.
 /// </para>
 /// </remarks>
-public interface IFileSystem
+internal interface IFileSystem
 {
     /// <summary>Creates a directory and its parents; does nothing when it exists.</summary>
     void CreateDirectory(string path);

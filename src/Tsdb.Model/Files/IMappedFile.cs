@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Files;
 
 /// <summary>A memory-mapped file. Safe for concurrent use until disposed.</summary>
-public interface IMappedFile : IDisposable
+internal interface IMappedFile : IDisposable
 {
     /// <summary>The mapped length in bytes.</summary>
     long LengthBytes { get; }

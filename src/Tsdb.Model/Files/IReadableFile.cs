@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Files;
 
 /// <summary>A file open for reading. Safe for concurrent use; the opener disposes it.</summary>
-public interface IReadableFile : IDisposable
+internal interface IReadableFile : IDisposable
 {
     /// <summary>The file's path.</summary>
     string Path { get; }

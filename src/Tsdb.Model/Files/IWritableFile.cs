@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Files;
 
 /// <summary>A file open for writing. Not thread-safe. The opener disposes it; disposal does not fsync.</summary>
-public interface IWritableFile : IDisposable
+internal interface IWritableFile : IDisposable
 {
     /// <summary>The file's path.</summary>
     string Path { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Files;
@@ -8,8 +7,7 @@ namespace Tsdb.Model.Files;
 /// A page can be lost long after it was verified, because the OS evicts it under memory pressure and reloads it. Code that relies on verified mapped bytes must
 /// record the count before verifying, and verify again if the count has changed after reading.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static unsafe class LostPages
+internal static unsafe class LostPages
 {
     /// <summary>
     /// The counter's address, for code that cannot call a method. The native memory is never freed. Incremented before the zeros become readable.

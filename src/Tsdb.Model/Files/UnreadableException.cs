@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Files;
 
 /// <summary>The disk reported a read error for part of a file; other parts may be readable. Identifies the file and offset.</summary>
 /// <remarks>Readers that verify checksums use <see cref="DamagedFiles"/> to treat unreadable bytes as ordinary corruption.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UnreadableException : IOException
+internal sealed class UnreadableException : IOException
 {
     /// <summary>Reports bytes that cannot be read.</summary>
     /// <param name="path">The file.</param>

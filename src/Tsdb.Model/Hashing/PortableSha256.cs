@@ -1,12 +1,10 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Numerics;
 
 namespace Tsdb.Model.Hashing;
 
 /// <summary>Managed SHA-256 (FIPS 180-4) for platforms on which the base library does not provide it. Stateless and safe for concurrent use.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PortableSha256
+internal static class PortableSha256
 {
     private const int BlockBytes = 64;
     private const int LengthBytes = 8; // of the message's length in bits, at the end of the last block

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Tsdb.Model.Samples;
@@ -18,8 +17,7 @@ namespace Tsdb.Model.Histograms;
 /// </code>
 /// Authoritative: docs/formats.md#histogram. The number of counts is the sum of the span lengths and is not stored, so the two cannot disagree.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HistogramCodec
+internal static class HistogramCodec
 {
     /// <summary>The maximum encoded size of a histogram; about 100,000 buckets.</summary>
     public const int MaxLengthBytes = 1 << 20;

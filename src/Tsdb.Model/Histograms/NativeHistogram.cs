@@ -57,10 +57,10 @@ public abstract class NativeHistogram : IEquatable<NativeHistogram>
     public abstract FloatHistogram ToFloat();
 
     /// <summary>Returns true if the schema is valid: -4 to 8, up to 52 as reserved by Prometheus, or <see cref="CustomBucketsSchema"/>.</summary>
-    public static bool IsSchema(int schema) => schema is (>= CoarsestSchema and <= FinestReservedSchema) or CustomBucketsSchema;
+    internal static bool IsSchema(int schema) => schema is (>= CoarsestSchema and <= FinestReservedSchema) or CustomBucketsSchema;
 
     /// <summary>Returns true if the bounds are valid <see cref="CustomBounds"/>: strictly ascending, without NaN or +Inf.</summary>
-    public static bool AreCustomBounds(ReadOnlySpan<double> bounds)
+    internal static bool AreCustomBounds(ReadOnlySpan<double> bounds)
     {
         for (int i = 0; i < bounds.Length; i++)
         {

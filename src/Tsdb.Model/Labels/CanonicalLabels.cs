@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Unicode;
 
 namespace Tsdb.Model.Labels;
@@ -12,8 +11,7 @@ namespace Tsdb.Model.Labels;
 /// limit. The WAL, memtable, blocks and queries all identify series in this form, which is part of the WAL format (docs/formats.md). An empty value means that
 /// the label is absent, so empty values are never encoded.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CanonicalLabels
+internal static class CanonicalLabels
 {
     /// <summary>Terminates each name and value. Part of the WAL format; must not change.</summary>
     public const byte Terminator = 0xFF;

@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Labels;
 
 /// <summary>Reserved label names.</summary>
-public static class LabelNames
+internal static class LabelNames
 {
     /// <summary>The label that holds a series' metric name.</summary>
     public static ReadOnlySpan<byte> MetricNameUtf8 => "__name__"u8;

@@ -17,7 +17,7 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
     public static LabelSet Empty { get; } = new([]);
 
     /// <summary>The set's canonical bytes; see <see cref="CanonicalLabels"/>.</summary>
-    public ReadOnlySpan<byte> Canonical => _canonical;
+    internal ReadOnlySpan<byte> Canonical => _canonical;
 
     /// <summary>True when the set has no labels.</summary>
     public bool IsEmpty => _canonical.Length == 0;
@@ -37,12 +37,12 @@ public sealed class LabelSet : IEquatable<LabelSet>, IComparable<LabelSet>, IEnu
 
     /// <summary>Copies canonical bytes into a label set.</summary>
     /// <exception cref="ArgumentException">The bytes are not <see cref="CanonicalLabels.IsCanonical">canonical</see>.</exception>
-    public static LabelSet FromCanonical(ReadOnlySpan<byte> canonical) => CanonicalLabels.IsCanonical(canonical)
+    internal static LabelSet FromCanonical(ReadOnlySpan<byte> canonical) => CanonicalLabels.IsCanonical(canonical)
         ? FromTrusted(canonical)
         : throw new ArgumentException("The bytes are not a canonical label set: expected complete, non-empty UTF-8 labels sorted by name.", nameof(canonical));
 
     /// <summary>Copies the bytes of a stored or computed series without validation. The caller guarantees that they are canonical.</summary>
-    public static LabelSet FromTrusted(ReadOnlySpan<byte> canonical) => canonical.IsEmpty ? Empty : new LabelSet(canonical.ToArray());
+    internal static LabelSet FromTrusted(ReadOnlySpan<byte> canonical) => canonical.IsEmpty ? Empty : new LabelSet(canonical.ToArray());
 
     /// <summary>Builds a set from names and values in any order. Labels with an empty value are omitted.</summary>
     /// <exception cref="ArgumentException">A name is empty or duplicated.</exception>

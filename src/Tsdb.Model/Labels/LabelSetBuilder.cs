@@ -5,7 +5,7 @@ using System.Text;
 namespace Tsdb.Model.Labels;
 
 /// <summary>Collects labels in any order and sorts them into canonical bytes. Reusable after <see cref="Clear"/>; not thread-safe.</summary>
-public sealed class LabelSetBuilder
+internal sealed class LabelSetBuilder
 {
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly ArrayBufferWriter<byte> _canonical = new(256);

@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Labels;
 
 /// <summary>One label of a canonical label set, as UTF-8 spans over the set's bytes.</summary>
-public readonly ref struct LabelView
+internal readonly ref struct LabelView
 {
     /// <summary>Views a label; the spans are borrowed from the caller.</summary>
     public LabelView(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Matching.Expressions;
 using Kinds = Tsdb.Model.Matching.Expressions.RegexInstruction.Kinds;
 
@@ -12,8 +11,7 @@ namespace Tsdb.Model.Matching;
 /// Implemented as a Pike VM (Cox, "Regular Expression Matching: the Virtual Machine Approach", 2009), so time is O(value length × expression size). Not
 /// thread-safe, because it reuses its thread lists. <see cref="RegexPattern"/> is faster if no captures are needed.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CapturingPattern
+internal sealed class CapturingPattern
 {
     private const int MaxCaptureSlots = 4 << 20; // capture slots across all instructions: 2 × 16 MiB
 

@@ -50,16 +50,16 @@ public sealed class LabelMatcher
     public string Value { get; }
 
     /// <summary>The label's name as UTF-8.</summary>
-    public ReadOnlyMemory<byte> NameUtf8 { get; }
+    internal ReadOnlyMemory<byte> NameUtf8 { get; }
 
     /// <summary>The value as UTF-8.</summary>
-    public ReadOnlyMemory<byte> ValueUtf8 => _valueUtf8;
+    internal ReadOnlyMemory<byte> ValueUtf8 => _valueUtf8;
 
     /// <summary>The compiled regular expression of <see cref="MatchType.Matches"/> and <see cref="MatchType.NotMatches"/>; null otherwise.</summary>
-    public RegexPattern? Pattern { get; }
+    internal RegexPattern? Pattern { get; }
 
     /// <summary>True when a series that lacks the label matches.</summary>
-    public bool MatchesEmpty => Matches([]);
+    internal bool MatchesEmpty => Matches([]);
 
     /// <summary>Returns a matcher of exactly the given values, however many. Without values it matches nothing.</summary>
     internal static LabelMatcher OneOf(string name, IEnumerable<string> values) => values.ToArray() switch
@@ -72,7 +72,7 @@ public sealed class LabelMatcher
     internal static LabelMatcher NoneOf(string name, IEnumerable<string> values) => new(MatchType.NotMatches, name, RegexPattern.OneOf([.. values]));
 
     /// <summary>Returns true if a label value matches. Pass an empty span for a missing label.</summary>
-    public bool Matches(ReadOnlySpan<byte> value) => Type switch
+    internal bool Matches(ReadOnlySpan<byte> value) => Type switch
     {
         MatchType.Equal => value.SequenceEqual(_valueUtf8),
         MatchType.NotEqual => !value.SequenceEqual(_valueUtf8),
@@ -81,7 +81,7 @@ public sealed class LabelMatcher
     };
 
     /// <summary>The same condition on another label; a regular expression is not compiled again.</summary>
-    public LabelMatcher WithName(string name) => new(this, name);
+    internal LabelMatcher WithName(string name) => new(this, name);
 
     /// <summary>Formats the matcher in PromQL syntax.</summary>
     public override string ToString()

@@ -9,7 +9,7 @@ namespace Tsdb.Model.Matching;
 /// As in Prometheus, the dot matches newlines. Lookaround, backreferences, <c>\C</c> and Unicode scripts are rejected. Finite value lists and literals with
 /// wildcards around them are matched without an automaton, so a list may have any length.
 /// </remarks>
-public sealed class RegexPattern
+internal sealed class RegexPattern
 {
     private static readonly SearchValues<char> Special = SearchValues.Create(@"\.+*?()|[]{}^$");
 

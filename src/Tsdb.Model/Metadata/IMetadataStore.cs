@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Metadata;
 
 /// <summary>Stores the latest metadata of each metric family. Safe for concurrent use.</summary>
-public interface IMetadataStore
+internal interface IMetadataStore
 {
     /// <summary>
     /// Sets a family's metadata. It is visible immediately and durable after <see cref="SaveAsync"/>. An unchanged entry costs one lookup, so this may be

@@ -5,4 +5,4 @@ namespace Tsdb.Model.Metadata;
 /// <param name="Type">The metric type.</param>
 /// <param name="Help">The help text; may be empty.</param>
 /// <param name="Unit">The unit of its values, such as <c>seconds</c>; may be empty.</param>
-public sealed record MetricMetadata(string Family, MetricType Type, string Help, string Unit);
+internal sealed record MetricMetadata(string Family, MetricType Type, string Help, string Unit);

@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Metadata;
 
 /// <summary>The type of a metric family. The values are part of the file formats and match the remote write protocol.</summary>
-public enum MetricType : byte
+internal enum MetricType : byte
 {
     /// <summary>Not specified.</summary>
     Unknown = 0,

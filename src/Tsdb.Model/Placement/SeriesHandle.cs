@@ -4,4 +4,4 @@ namespace Tsdb.Model.Placement;
 /// <remarks>Ingest caches keep handles. A handle is valid only for the engine instance that issued it.</remarks>
 /// <param name="Shard">The shard's index, 0-based.</param>
 /// <param name="Series">The series within the shard.</param>
-public readonly record struct SeriesHandle(ushort Shard, SeriesRef Series);
+internal readonly record struct SeriesHandle(ushort Shard, SeriesRef Series);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 using System.Runtime.InteropServices;
@@ -6,8 +5,7 @@ using System.Runtime.InteropServices;
 namespace Tsdb.Model.Placement;
 
 /// <summary>A set of virtual shards. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ShardSet : IEquatable<ShardSet>
+internal sealed class ShardSet : IEquatable<ShardSet>
 {
     /// <summary>The length of <see cref="Bitmap"/>.</summary>
     public const int BitmapBytes = VirtualShard.Count / 8;

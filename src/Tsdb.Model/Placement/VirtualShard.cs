@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Placement;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Tsdb.Model.Placement;
 /// modulo <see cref="Count"/>. Series that differ only in metric name share a virtual shard.
 /// </summary>
 /// <param name="Value">0 to <see cref="Count"/> - 1.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct VirtualShard(ushort Value)
+internal readonly record struct VirtualShard(ushort Value)
 {
     /// <summary>The number of virtual shards. File formats and placement depend on it, so it must not change.</summary>
     public const int Count = 1024;

@@ -3,7 +3,7 @@ using Tsdb.Model.Samples;
 namespace Tsdb.Model.Reading;
 
 /// <summary>Convenience methods for reading a few samples. Bulk processing should read runs directly.</summary>
-public static class ColumnReaderExtensions
+internal static class ColumnReaderExtensions
 {
     /// <summary>Lazily enumerates the remaining samples of a column.</summary>
     /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>

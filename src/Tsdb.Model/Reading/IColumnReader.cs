@@ -7,7 +7,7 @@ namespace Tsdb.Model.Reading;
 /// Timestamps are strictly ascending, deduplicated (the last write wins) and within the selection's range. Runs with the same nonzero
 /// <see cref="ColumnRun.TimestampColumnId"/> have equal timestamps, so window bounds can be shared between series. Not thread-safe.
 /// </remarks>
-public interface IColumnReader
+internal interface IColumnReader
 {
     /// <summary>Advances to the next run; returns false at the end.</summary>
     bool MoveNext();

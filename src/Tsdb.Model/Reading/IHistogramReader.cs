@@ -4,7 +4,7 @@ namespace Tsdb.Model.Reading;
 
 /// <summary>Reads the histogram samples of one series in time order, one by one: <c>while (reader.MoveNext()) reader.Read()</c>.</summary>
 /// <remarks>Timestamps are strictly ascending, deduplicated (the last write wins) and within the selection's range. Not thread-safe.</remarks>
-public interface IHistogramReader
+internal interface IHistogramReader
 {
     /// <summary>Advances to the next sample; returns false at the end.</summary>
     /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>

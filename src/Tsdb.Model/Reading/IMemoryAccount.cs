@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Reading;
 
 /// <summary>Accounts for one reader's memory, so that an oversized read fails only that reader. Not thread-safe.</summary>
-public interface IMemoryAccount
+internal interface IMemoryAccount
 {
     /// <summary>Charges memory before it is allocated.</summary>
     /// <param name="bytes">The number of bytes; must not be negative.</param>

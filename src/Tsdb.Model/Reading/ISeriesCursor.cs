@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Reading;
 
 /// <summary>Iterates over selected series. Not thread-safe. Dispose it to release the blocks and memtables it reads.</summary>
-public interface ISeriesCursor : IDisposable
+internal interface ISeriesCursor : IDisposable
 {
     /// <summary>An upper bound on the number of series, for sizing.</summary>
     int CountEstimate { get; }

@@ -3,7 +3,7 @@ using Tsdb.Model.Rollups;
 namespace Tsdb.Model.Reading;
 
 /// <summary>The query engine's interface to storage. Safe for concurrent use.</summary>
-public interface ISeriesSource
+internal interface ISeriesSource
 {
     /// <summary>Opens a cursor over the matching series and their samples in a time range.</summary>
     /// <remarks>

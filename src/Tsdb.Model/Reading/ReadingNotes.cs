@@ -9,7 +9,7 @@ namespace Tsdb.Model.Reading;
 /// Duplicates are collapsed. After <see cref="MostTexts"/> messages of a kind, one final message indicates that there are more, because corruption can affect
 /// every series of a query.
 /// </remarks>
-public sealed class ReadingNotes
+internal sealed class ReadingNotes
 {
     /// <summary>The maximum number of messages kept per kind.</summary>
     public const int MostTexts = 10;

@@ -8,7 +8,7 @@ namespace Tsdb.Model.Reading;
 /// <param name="Tenant">The tenant to read.</param>
 /// <param name="Matchers">All must match. An empty list selects every series.</param>
 /// <param name="Range">The time range, inclusive.</param>
-public sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
+internal sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatcher> Matchers, TimeRange Range)
 {
     /// <summary>Selects series of the default tenant.</summary>
     public SeriesSelection(IReadOnlyList<LabelMatcher> matchers, TimeRange range)

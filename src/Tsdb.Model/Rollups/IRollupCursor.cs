@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Rollups;
 
 /// <summary>Iterates over the rollups of selected series. Not thread-safe. Dispose it to release the data it reads.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IRollupCursor : IDisposable
+internal interface IRollupCursor : IDisposable
 {
     /// <summary>The resolutions of the rollups that may be read.</summary>
     IReadOnlyList<TimeSpan> Resolutions { get; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Samples;
@@ -13,8 +12,7 @@ namespace Tsdb.Model.Rollups;
 /// </remarks>
 /// <param name="startNs">The exclusive start of the span.</param>
 /// <param name="lengthNs">Its length in nanoseconds: (start, start + length]. At most <see cref="MaxLengthNs"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct Rollup(long startNs, long lengthNs)
+internal struct Rollup(long startNs, long lengthNs)
 {
     /// <summary>The maximum span length: 1 day. Nanosecond offsets within it are exactly representable as doubles.</summary>
     public const long MaxLengthNs = 86_400 * Timestamps.NsPerSecond;

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Rollups;
 
 /// <summary>The aggregates that a <see cref="Rollup"/> stores. Part of the file formats.</summary>
 /// <remarks>Members are numbered in alphabetical order. Times are nanoseconds from the start of the rollup's span.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RollupColumn
+internal enum RollupColumn
 {
     /// <summary>The sum of the counter's values before each reset.</summary>
     BeforeResets = 0,

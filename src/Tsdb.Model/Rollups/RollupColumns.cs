@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Rollups;
 
 /// <summary>A set of <see cref="RollupColumn"/>s. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RollupColumns
+internal readonly record struct RollupColumns
 {
     /// <summary>The number of columns.</summary>
     public const int Count = 13;

@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Samples;
 
 /// <summary>The sample type of a column. The values are part of the file formats and must not change.</summary>
-public enum SampleKind : byte
+internal enum SampleKind : byte
 {
     /// <summary>IEEE-754 doubles.</summary>
     Float = 0,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Samples;
 
 /// <summary>
@@ -7,8 +5,7 @@ namespace Tsdb.Model.Samples;
 /// Independent of the wall clock. 0 precedes every write.
 /// </summary>
 /// <param name="Value">The number.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SequenceNumber(ulong Value) : IComparable<SequenceNumber>
+internal readonly record struct SequenceNumber(ulong Value) : IComparable<SequenceNumber>
 {
     /// <inheritdoc/>
     public int CompareTo(SequenceNumber other) => Value.CompareTo(other.Value);

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
 namespace Tsdb.Model.Text;
 
 /// <summary>Escapes untrusted text for display. In a terminal, control characters could move the cursor, change colors or hide text.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class VisibleText
+internal static class VisibleText
 {
     /// <summary>Escapes control and bidirectional formatting characters as in PromQL and Go strings: <c>\n</c>, <c>\x1b</c>, <c>\u009b</c>.</summary>
     /// <param name="text">Any text.</param>

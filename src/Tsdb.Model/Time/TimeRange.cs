@@ -3,7 +3,7 @@ namespace Tsdb.Model.Time;
 /// <summary>A span of time, both ends included, in nanoseconds since the Unix epoch.</summary>
 /// <param name="MinTimeNs">The inclusive start.</param>
 /// <param name="MaxTimeNs">The inclusive end. The range is empty if it is before the start.</param>
-public readonly record struct TimeRange(long MinTimeNs, long MaxTimeNs)
+internal readonly record struct TimeRange(long MinTimeNs, long MaxTimeNs)
 {
     /// <summary>The range that contains every timestamp.</summary>
     public static TimeRange All => new(long.MinValue, long.MaxValue);

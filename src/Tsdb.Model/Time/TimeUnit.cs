@@ -1,7 +1,7 @@
 namespace Tsdb.Model.Time;
 
 /// <summary>A timestamp unit. The values are part of the chunk format and must not change.</summary>
-public enum TimeUnit : byte
+internal enum TimeUnit : byte
 {
     /// <summary>10⁻⁹ s.</summary>
     Nanoseconds = 0,

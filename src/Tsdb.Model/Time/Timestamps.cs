@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Tsdb.Model.Time;
 
 /// <summary>Conversions between the engine's nanoseconds and the units of clients and chunks.</summary>
-public static class Timestamps
+internal static class Timestamps
 {
     /// <summary>
     /// The earliest timestamp clients may write, as in InfluxDB: 1677-09-21T00:12:43.145224194Z. Earlier values are reserved for an unbounded start, and no

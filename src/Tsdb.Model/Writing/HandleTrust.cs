@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Model.Writing;
 
 /// <summary>The validity of cached series handles, as returned by <see cref="IAppender.ReviewHandles"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum HandleTrust : byte
+internal enum HandleTrust : byte
 {
     /// <summary>All handles are valid.</summary>
     Full = 0,

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
 
@@ -6,8 +5,7 @@ namespace Tsdb.Model.Writing;
 
 /// <summary>The histogram samples of a batch that one shard writes: columns of equal length, and one buffer of encoded histograms. Not thread-safe.</summary>
 /// <remarks>This is the opaque column: the engine does not interpret its values. Typed series use it for strings and exact integers.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HistogramColumns
+internal sealed class HistogramColumns
 {
     private const int FirstCapacity = 64;
     private const int FirstCapacityBytes = 8 << 10;

@@ -7,7 +7,7 @@ namespace Tsdb.Model.Writing;
 /// The interface between wire format decoders and the engine. Resolve each series once, cache its handle, fill a batch, append it, and wait for durability.
 /// Safe for concurrent use; a <see cref="WriteBatch"/> is not.
 /// </summary>
-public interface IAppender
+internal interface IAppender
 {
     /// <summary>The tenant that this appender writes to.</summary>
     TenantId Tenant { get; }

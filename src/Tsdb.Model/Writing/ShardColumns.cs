@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
 
 /// <summary>One shard's part of a batch, as equal-length columns with floats and histograms stored separately. Not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ShardColumns
+internal sealed class ShardColumns
 {
     private const int FirstCapacity = 1024;
     private const int MaxCapacityKept = 8 << 10;

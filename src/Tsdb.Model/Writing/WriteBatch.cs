@@ -5,7 +5,7 @@ using Tsdb.Model.Schema;
 namespace Tsdb.Model.Writing;
 
 /// <summary>The samples of one write request, as one set of columns per shard. Reusable; not thread-safe.</summary>
-public sealed class WriteBatch
+internal sealed class WriteBatch
 {
     private readonly ShardColumns[] _shards;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
 /// <summary>Determines and names the value kinds of expressions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ExpressionKinds
+internal static class ExpressionKinds
 {
     /// <summary>The kind of an expression that the analysis accepted.</summary>
     /// <exception cref="ArgumentException">The expression calls an unknown function.</exception>

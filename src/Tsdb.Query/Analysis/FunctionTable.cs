@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Tsdb.Query.Functions;
 using Tsdb.Query.Functions.Absence;
 using Tsdb.Query.Functions.Calendar;
@@ -17,8 +16,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Analysis;
 
 /// <summary>All functions of PromQL (Prometheus 3.14, experimental ones included) by their names.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FunctionTable
+internal static class FunctionTable
 {
     private static readonly FrozenDictionary<string, Function> Functions = ((Function[])
     [

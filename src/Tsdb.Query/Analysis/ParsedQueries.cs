@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using Tsdb.Model.Placement;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Tree;
@@ -11,8 +10,7 @@ namespace Tsdb.Query.Analysis;
 /// A lock-free, two-generation cache. When the younger generation is full it replaces the older one, whose entries are evicted. A hit in the older generation
 /// is copied to the younger, so frequent queries stay cached.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ParsedQueries
+internal sealed class ParsedQueries
 {
     private const int MaxCachedLength = 4 << 10; // longer queries are rarely repeated, and their trees are large
 

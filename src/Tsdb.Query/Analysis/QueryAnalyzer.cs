@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Tsdb.Query.Syntax;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
@@ -6,8 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Analysis;
 
 /// <summary>Semantic analysis: detects unknown functions, wrong argument kinds and counts, and invalid vector matching.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class QueryAnalyzer
+internal static class QueryAnalyzer
 {
     /// <summary>Checks a query.</summary>
     /// <param name="query">The query text, for the position in the error.</param>

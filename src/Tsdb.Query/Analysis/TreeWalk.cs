@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
 
 /// <summary>Walks syntax trees.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TreeWalk
+internal static class TreeWalk
 {
     /// <summary>The direct children of an expression, in source order.</summary>
     public static IEnumerable<Expression> Children(Expression expression)

@@ -1,7 +1,7 @@
 namespace Tsdb.Query.Caching;
 
 /// <summary>The activity and size of an engine's cache of range query results.</summary>
-public sealed class QueryCacheStatistics
+internal sealed class QueryCacheStatistics
 {
     internal QueryCacheStatistics(long hits, long misses, long heldBytes) => (Hits, Misses, HeldBytes) = (hits, misses, heldBytes);
 

@@ -11,7 +11,7 @@ public sealed class QuerySyntaxException : TsdbException
     /// <param name="query">The whole query text.</param>
     /// <param name="span">The offending span.</param>
     /// <param name="reason">The reason, without the position.</param>
-    public QuerySyntaxException(string query, TextSpan span, string reason)
+    internal QuerySyntaxException(string query, TextSpan span, string reason)
         : base(Describe(query, span.Start, reason, out int line, out int column))
     {
         Span = span;
@@ -21,7 +21,7 @@ public sealed class QuerySyntaxException : TsdbException
     }
 
     /// <summary>The offending span of the query, in UTF-16 code units.</summary>
-    public TextSpan Span { get; }
+    internal TextSpan Span { get; }
 
     /// <summary>The reason, without the position.</summary>
     public string Reason { get; }

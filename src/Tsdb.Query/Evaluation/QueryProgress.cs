@@ -1,7 +1,7 @@
 namespace Tsdb.Query;
 
 /// <summary>The progress of a running query. Updated by the evaluating thread after each series; readable from any thread.</summary>
-public sealed class QueryProgress
+internal sealed class QueryProgress
 {
     private long _seriesRead;
     private long _samplesRead;

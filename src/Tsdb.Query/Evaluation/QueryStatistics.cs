@@ -1,7 +1,7 @@
 namespace Tsdb.Query.Results;
 
 /// <summary>The resource usage of a query.</summary>
-public sealed class QueryStatistics
+internal sealed class QueryStatistics
 {
     /// <summary>Samples read from storage.</summary>
     public long SamplesRead { get; internal set; }

@@ -1,7 +1,7 @@
 namespace Tsdb.Query.Results;
 
 /// <summary>The measured cost of a plan node, including its children.</summary>
-public sealed class PlanMeasurement
+internal sealed class PlanMeasurement
 {
     /// <summary>The time spent on the query's main thread.</summary>
     public TimeSpan Elapsed { get; internal set; }

@@ -1,7 +1,7 @@
 namespace Tsdb.Query.Results;
 
 /// <summary>A node of a query plan, with its expression, inputs and estimates. Complete once the query has finished.</summary>
-public sealed class PlanNode
+internal sealed class PlanNode
 {
     private readonly List<PlanNode> _children = [];
 

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 using Tsdb.Model.Formatting;
@@ -14,8 +13,7 @@ namespace Tsdb.Query.Results;
 /// least 1e21 use an exponent of at least two digits (<c>1e-07</c>, <c>1e+21</c>). Integers and short decimals, the common case, skip the shortest-digit
 /// search.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PrometheusNumber
+internal static class PrometheusNumber
 {
     /// <summary>A span this long holds any number's text.</summary>
     public const int MaxLength = 32;

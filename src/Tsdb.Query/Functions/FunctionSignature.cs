@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Analysis;
@@ -10,8 +9,7 @@ namespace Tsdb.Query.Analysis;
 /// <param name="MinArguments">The minimum argument count.</param>
 /// <param name="MaxArguments">The maximum argument count, or <see cref="Unlimited"/>.</param>
 /// <param name="Returns">The kind of its result.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FunctionSignature(
+internal sealed record FunctionSignature(
     string Name, ImmutableArray<ValueKind> Arguments, int MinArguments, int MaxArguments, ValueKind Returns)
 {
     /// <summary>Stands for "no limit" in <see cref="MaxArguments"/>.</summary>

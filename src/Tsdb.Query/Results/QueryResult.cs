@@ -38,7 +38,7 @@ public sealed class QueryResult : IDisposable
     public DateTimeOffset StepTime(int step) => _grid.Time(step).ToDateTimeOffset();
 
     /// <summary>The time of a step, rounded down to milliseconds since the Unix epoch; an instant query's only step is its time.</summary>
-    public long StepTimeMs(int step) => _grid.TimeMs(step);
+    internal long StepTimeMs(int step) => _grid.TimeMs(step);
 
     /// <summary>The number of a <see cref="QueryResultKind.Scalar"/>.</summary>
     /// <exception cref="InvalidOperationException">The result is of another kind.</exception>
@@ -73,7 +73,7 @@ public sealed class QueryResult : IDisposable
     public IReadOnlyList<string> Infos { get; }
 
     /// <summary>The query's resource usage.</summary>
-    public QueryStatistics Statistics { get; }
+    internal QueryStatistics Statistics { get; }
 
     /// <summary>The storage of the series' values, except for raw samples.</summary>
     internal KeptColumns? Columns { get; init; }
@@ -82,7 +82,7 @@ public sealed class QueryResult : IDisposable
     internal QueryBudget Budget { get; }
 
     /// <summary>The plan, if requested.</summary>
-    public PlanNode? Plan { get; internal init; }
+    internal PlanNode? Plan { get; init; }
 
     /// <summary>Copies the result to the type that <see cref="ITsdb"/> returns, which stays valid after this one is disposed.</summary>
     public TsdbResult Copy() =>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Sprache;
 using Tsdb.Query.Syntax.Grammar;
 using Tsdb.Query.Syntax.Lexing;
@@ -7,8 +6,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax;
 
 /// <summary>Parses PromQL. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PromQlParser
+internal static class PromQlParser
 {
     /// <summary>Parses a query into a syntax tree, without semantic checks.</summary>
     /// <param name="query">The query text.</param>

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Databases;
 
 /// <summary>The InfluxDB databases that a tenant has written to or created, and whether samples carry the database name in the db label. Thread-safe.</summary>
 /// <remarks>The engine has no databases; this list serves protocols whose clients expect them.</remarks>
-public sealed class DatabaseNames : IDatabaseNames
+internal sealed class DatabaseNames : IDatabaseNames
 {
     internal static readonly string LimitMessage =
         $"a tenant can list at most {DatabaseList.MaxNames} databases, with names of up to {DatabaseList.MaxNameBytes} bytes";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Files;
@@ -7,8 +6,7 @@ namespace Tsdb.Storage.Files;
 /// Detects OpenSSL, which .NET uses for hashing and TLS on Linux. If it is missing, as in slim containers, the first use of either terminates the process. Safe
 /// for concurrent use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class OpenSsl
+internal static class OpenSsl
 {
     private static readonly string[] Names = ["libssl.so.3", "libssl.so.1.1", "libssl.so.1.0.2", "libssl.so.1.0.0", "libssl.so.10"];
 

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Files;
 /// Files are opened in shared mode, so that an open file can be renamed and deleted on every system. The engine coordinates writers, and <see cref="TryLock"/>
 /// guards a data directory. On Windows, renaming a directory with open files, replacing an open file, and deleting a mapped file still fail.
 /// </remarks>
-public sealed class PhysicalFileSystem : IFileSystem
+internal sealed class PhysicalFileSystem : IFileSystem
 {
     private const FileShare Sharing = FileShare.ReadWrite | FileShare.Delete;
 

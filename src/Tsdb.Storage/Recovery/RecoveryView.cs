@@ -6,7 +6,7 @@ namespace Tsdb.Storage;
 /// <summary>
 /// A view of a data directory while its engine is opening: WAL replay progress, and the samples in blocks. Create one for each open. Thread-safe.
 /// </summary>
-public sealed class RecoveryView
+internal sealed class RecoveryView
 {
     private static readonly TimeSpan RetryWhileOpening = TimeSpan.FromSeconds(1);
 

@@ -11,7 +11,7 @@ namespace Tsdb.Storage;
 public sealed record RollupRule(IReadOnlyList<LabelMatcher> Matchers, TimeSpan Resolution, TimeSpan? Retention)
 {
     /// <summary>The minimum resolution.</summary>
-    public static readonly TimeSpan ShortestResolution = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan ShortestResolution = TimeSpan.FromSeconds(10);
 
     /// <summary>The tenant that the rule applies to; null, the default, for all tenants.</summary>
     public TenantId? Tenant { get; init; }
@@ -29,6 +29,6 @@ public sealed record RollupRule(IReadOnlyList<LabelMatcher> Matchers, TimeSpan R
     internal long ResolutionNs => Resolution.Ticks * 100;
 
     /// <summary>True if the resolution is a whole number of seconds, at least 10 s, and divides a day evenly.</summary>
-    public bool HasValidResolution =>
+    internal bool HasValidResolution =>
         Resolution >= ShortestResolution && Resolution.Ticks % TimeSpan.TicksPerSecond == 0 && Rollup.MaxLengthNs % ResolutionNs == 0;
 }

@@ -9,7 +9,7 @@ namespace Tsdb.Storage;
 /// <param name="ValuesByLabelName">The labels with the most values.</param>
 /// <param name="BytesByLabelName">The labels with the largest total value length, summed over all series.</param>
 /// <param name="SeriesByLabelPair">The pairs, <c>name=value</c>, with the most series.</param>
-public sealed record SeriesCardinality(
+internal sealed record SeriesCardinality(
     long SeriesCount,
     long LabelPairCount,
     long MinTimeNs,

@@ -16,7 +16,7 @@ namespace Tsdb.Storage;
 /// <param name="MaxTimeNs">The latest timestamp held; before <paramref name="MinTimeNs"/> when there are no samples.</param>
 /// <param name="RollupBlocks">Blocks of rollups on disk.</param>
 /// <param name="RollupBytes">Bytes of those blocks' files.</param>
-public sealed record StorageStatistics(
+internal sealed record StorageStatistics(
     long HeadSeries,
     long HeadSamples,
     long HeadBytes,

@@ -3,7 +3,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Tests.Chunks;
 
-public sealed class ChunkDecoderTests
+internal sealed class ChunkDecoderTests
 {
     [TestCase(ChunkCodec.Raw, 1_000_000_000)]
     [TestCase(ChunkCodec.Gorilla, 1_000_000)]

@@ -8,7 +8,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Encoding.Tests.Chunks;
 
 /// <summary>The worked examples in the Chunks section of docs/formats.md. These bytes must remain readable permanently.</summary>
-public sealed class ChunkFormatTests
+internal sealed class ChunkFormatTests
 {
     private const string GorillaHex =
         "00 00 01 8b cf e5 68 00 3f f8 00 00 00 00 00 00\n" +

@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Encoding.Tests.Columns;
 
 /// <summary>The worked examples in the Sealed columns section of docs/formats.md. These bytes must remain readable permanently.</summary>
-public sealed class SealedFormatTests
+internal sealed class SealedFormatTests
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;
 

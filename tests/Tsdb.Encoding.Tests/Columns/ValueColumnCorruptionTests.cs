@@ -3,7 +3,7 @@ using Tsdb.Encoding.Entropy;
 
 namespace Tsdb.Encoding.Tests.Columns;
 
-public sealed class ValueColumnCorruptionTests
+internal sealed class ValueColumnCorruptionTests
 {
     private static readonly CodebookSet Codebooks = Encoded.Train([.. Enumerable.Range(0, 400).Select(i => (double)(i * 7919 % 31))]);
 

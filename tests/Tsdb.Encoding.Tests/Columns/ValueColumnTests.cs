@@ -4,7 +4,7 @@ using Tsdb.Model.Samples;
 
 namespace Tsdb.Encoding.Tests.Columns;
 
-public sealed class ValueColumnTests
+internal sealed class ValueColumnTests
 {
     [FsCheck.NUnit.Property(MaxTest = 1000, Arbitrary = [typeof(AnyColumns)])]
     public bool Decode_AnyColumn_ReturnsTheSameBits(ValueColumn column) =>

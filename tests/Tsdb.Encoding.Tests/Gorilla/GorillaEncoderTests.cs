@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Tests.Gorilla;
 
-public sealed class GorillaEncoderTests
+internal sealed class GorillaEncoderTests
 {
     [TestCase(0, ExpectedResult = TimeUnit.Seconds)]
     [TestCase(1_700_000_000_000_000_000, ExpectedResult = TimeUnit.Seconds)]

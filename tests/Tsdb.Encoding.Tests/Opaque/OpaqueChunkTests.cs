@@ -4,7 +4,7 @@ using Tsdb.Model.Time;
 
 namespace Tsdb.Encoding.Tests.Opaque;
 
-public sealed class OpaqueChunkTests
+internal sealed class OpaqueChunkTests
 {
     // The example of docs/formats.md#opaque: changes only with the format's version.
     private const string Golden = "0D 58 14 02 02 03 02 AA BB 01 02 03 0C 0D";

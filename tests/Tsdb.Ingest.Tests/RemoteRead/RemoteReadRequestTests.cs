@@ -6,7 +6,7 @@ using Tsdb.Testing.RemoteRead;
 
 namespace Tsdb.Ingest.Tests.RemoteRead;
 
-public sealed class RemoteReadRequestTests
+internal sealed class RemoteReadRequestTests
 {
     private const ReadRequest.Types.ResponseType Chunks = ReadRequest.Types.ResponseType.StreamedXorChunks;
     private const ReadRequest.Types.ResponseType Samples = ReadRequest.Types.ResponseType.Samples;

@@ -7,7 +7,7 @@ using MetricTypeV2 = Tsdb.Testing.RemoteWrite.V2.Metadata.Types.MetricType;
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
 /// <summary>Any input is read or rejected, without crashes, hangs or excessive allocation.</summary>
-public sealed class CorruptMessageTests
+internal sealed class CorruptMessageTests
 {
     private static byte[] Whole(RemoteWriteVersion version) => version == RemoteWriteVersion.V1
         ? new V1Message()

@@ -8,7 +8,7 @@ using V2 = Tsdb.Testing.RemoteWrite.V2;
 
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
-public sealed class HistogramMessageTests
+internal sealed class HistogramMessageTests
 {
     private static readonly HistogramSpan[] Spans = [new(-2, 3), new(2, 2)];
 

@@ -6,7 +6,7 @@ using MetricTypeV2 = Tsdb.Testing.RemoteWrite.V2.Metadata.Types.MetricType;
 namespace Tsdb.Ingest.Tests.RemoteWrite;
 
 /// <summary>Cached series must not allocate. Unlike timing, allocation can be measured exactly.</summary>
-public sealed class RemoteWriteAllocationTests
+internal sealed class RemoteWriteAllocationTests
 {
     [Test]
     public void Write_KnownSeries_AllocatesNothingPerSample([Values] RemoteWriteVersion version)

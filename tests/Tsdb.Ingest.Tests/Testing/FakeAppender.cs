@@ -9,7 +9,7 @@ using Tsdb.Model.Writing;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>A dictionary-backed fake engine. Thread-safe.</summary>
-public sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) : IAppender
+internal sealed class FakeAppender(int shardCount = 2, bool keepsSamples = true) : IAppender
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(LabelSet Labels, bool IsTyped), SeriesHandle> _handles = [];

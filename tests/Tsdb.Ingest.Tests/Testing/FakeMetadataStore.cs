@@ -4,7 +4,7 @@ using Tsdb.Model.Metadata;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>A dictionary-backed metadata store that counts set and save calls.</summary>
-public sealed class FakeMetadataStore : IMetadataStore
+internal sealed class FakeMetadataStore : IMetadataStore
 {
     private readonly SortedDictionary<string, MetricMetadata> _entries = new(StringComparer.Ordinal);
 

@@ -8,7 +8,7 @@ using Tsdb.Ingest.LineProtocol;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>An importer over a <see cref="FakeAppender"/>.</summary>
-public sealed class ImportFixture : IDisposable
+internal sealed class ImportFixture : IDisposable
 {
     private readonly Meter _meter = new("test");
 

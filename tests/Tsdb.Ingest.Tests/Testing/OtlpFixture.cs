@@ -8,7 +8,7 @@ using Tsdb.Testing.Reading;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>An OTLP writer over a <see cref="FakeAppender"/>. Tests write requests as JSON for readability.</summary>
-public sealed class OtlpFixture : IDisposable
+internal sealed class OtlpFixture : IDisposable
 {
     private readonly Meter _meter = new("test");
 

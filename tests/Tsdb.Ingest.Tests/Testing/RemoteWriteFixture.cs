@@ -4,7 +4,7 @@ using Tsdb.Ingest.RemoteWrite;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>A remote writer over a <see cref="FakeAppender"/>.</summary>
-public sealed class RemoteWriteFixture : IDisposable
+internal sealed class RemoteWriteFixture : IDisposable
 {
     private readonly Meter _meter = new("test");
 

@@ -7,7 +7,7 @@ using Tsdb.Ingest.LineProtocol;
 namespace Tsdb.Ingest.Tests.Testing;
 
 /// <summary>A writer over a <see cref="FakeAppender"/> and a <see cref="FakeCatalog"/>.</summary>
-public sealed class WriterFixture : IDisposable
+internal sealed class WriterFixture : IDisposable
 {
     private readonly Meter _meter = new("test");
 

@@ -5,7 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Tests.Aggregations;
 
-public sealed class AggregationTableTests
+internal sealed class AggregationTableTests
 {
     [Test]
     public void Of_EachOperator_MatchesParser([Values] AggregateOperator op)

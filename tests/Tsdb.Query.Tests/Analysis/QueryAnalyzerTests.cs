@@ -4,7 +4,7 @@ using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Tests.Analysis;
 
-public sealed class QueryAnalyzerTests
+internal sealed class QueryAnalyzerTests
 {
     [TestCase("1 + 2", ExpectedResult = ValueKind.Scalar)]
     [TestCase("1 > bool 2", ExpectedResult = ValueKind.Scalar)]

@@ -16,7 +16,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 namespace Tsdb.Storage.Tests.Deletion;
 
 /// <summary>A deletion with a shard set removes the series of these virtual shards, and no others.</summary>
-public sealed class ShardDeletionTests
+internal sealed class ShardDeletionTests
 {
     private static readonly ShardSet Lower = Shards(0, 512);
     private static readonly LabelSet[] All = [.. Enumerable.Range(0, 60).Select(i => LabelSet.OfMetric("up", ("host", $"h{i}"), ("odd", $"{i % 2}")))];

@@ -7,7 +7,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Engine;
 
-public sealed class EngineLabelTests
+internal sealed class EngineLabelTests
 {
     private const long Hour = 3600 * Timestamps.NsPerSecond;
 

@@ -6,7 +6,7 @@ namespace Tsdb.Testing.Files;
 /// A file system with unreadable pages. As on Linux, reading one fails, and a mapped one reads as zeros and is counted. Overwriting a whole page repairs it.
 /// Thread-safe.
 /// </summary>
-public sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
+internal sealed class BadSectorFileSystem(IFileSystem inner) : IFileSystem
 {
     /// <summary>The size of a page, which becomes unreadable as a unit.</summary>
     public const int PageBytes = 4096;

@@ -3,7 +3,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Testing.Files;
 
 /// <summary>A file system that counts calls and injects faults: a failure of the n-th call of a kind, a partial write, or a full disk. Thread-safe.</summary>
-public sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
+internal sealed class FaultyFileSystem(IFileSystem inner) : IFileSystem
 {
     private readonly Lock _gate = new();
     private readonly int[] _counts = new int[Enum.GetValues<FileCall>().Length];

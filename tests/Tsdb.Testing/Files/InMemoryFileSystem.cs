@@ -9,7 +9,7 @@ namespace Tsdb.Testing.Files;
 /// A crash test runs its scenario once and takes a <see cref="Crash"/> image in <see cref="BeforeCall"/>, before every call that modifies the disk; it then
 /// opens and checks each image. Entries directly under the root are treated as synced, because the data directory's own entry is the user's responsibility.
 /// </remarks>
-public sealed class InMemoryFileSystem : IFileSystem
+internal sealed class InMemoryFileSystem : IFileSystem
 {
     private static readonly char[] Separators = ['/', '\\'];
 

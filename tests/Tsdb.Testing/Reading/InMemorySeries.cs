@@ -4,7 +4,7 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Testing.Reading;
 
 /// <summary>One series of an <see cref="InMemorySeriesSource"/>.</summary>
-public sealed class InMemorySeries(LabelSet labels)
+internal sealed class InMemorySeries(LabelSet labels)
 {
     private readonly SortedList<long, InMemorySample> _samples = [];
 

@@ -5,7 +5,7 @@ using Tsdb.Model.Time;
 namespace Tsdb.Testing.Reading;
 
 /// <summary>An in-memory series source that returns series in label order. Once all samples are added, cursors may be read concurrently.</summary>
-public sealed class InMemorySeriesSource : ISeriesSource
+internal sealed class InMemorySeriesSource : ISeriesSource
 {
     private readonly SortedDictionary<LabelSet, InMemorySeries> _series = [];
     private int _openCursors;

@@ -50,7 +50,7 @@ public sealed record ImportRequest
     public long MaxBodyBytes { get; init; } = 1L << 30;
 
     /// <summary>The setting that changes <see cref="MaxBodyBytes"/>, for the error that names it.</summary>
-    public string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
+    internal string MaxBodySetting { get; init; } = nameof(MaxBodyBytes);
 
     /// <summary>The fallback unit if detection fails on the first timestamp. Carries the unit of a file over to its later parts.</summary>
     internal LineProtocolPrecision? DefaultPrecision { get; init; }

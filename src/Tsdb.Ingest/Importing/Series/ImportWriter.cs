@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.IO.Pipelines;
 using Tsdb.Ingest.Importing.Csv;
 using Tsdb.Ingest.Importing.Exposition;
@@ -20,8 +19,7 @@ namespace Tsdb.Ingest.Importing;
 
 /// <summary>Imports samples from the text formats of other databases. Thread-safe; one instance serves all requests, which share its series cache.</summary>
 /// <remarks>An invalid line is reported and skipped; it does not affect valid lines.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ImportWriter
+internal sealed class ImportWriter
 {
     private const int MaxLargeIdleSessions = 8; // a burst of large requests would otherwise retain several MB each
     private const int PointSliceBytes = 4 << 10; // default values can make points much longer than their rows

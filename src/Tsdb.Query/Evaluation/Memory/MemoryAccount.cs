@@ -5,7 +5,7 @@ using Tsdb.Query.Errors;
 namespace Tsdb.Query;
 
 /// <summary>One reader's share of the <see cref="QueryMemory"/>. Only one thread at a time may charge or release; any thread may read it.</summary>
-public sealed class MemoryAccount : IMemoryAccount, IDisposable
+internal sealed class MemoryAccount : IMemoryAccount, IDisposable
 {
     // Readers make many small charges, so reserve from the shared account in units of this size.
     private const long GrantBytes = 256 << 10;

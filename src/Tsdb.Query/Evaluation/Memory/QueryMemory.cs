@@ -49,12 +49,12 @@ public sealed class QueryMemory
     /// <summary>Creates a child budget for a subset of queries. Their memory is charged to both budgets.</summary>
     /// <param name="maxBytes">The child's limit in bytes. At least 1 MiB.</param>
     /// <param name="setting">The setting name used in error messages.</param>
-    public QueryMemory Share(long maxBytes, string setting) => new(maxBytes) { Parent = this, Setting = setting };
+    internal QueryMemory Share(long maxBytes, string setting) => new(maxBytes) { Parent = this, Setting = setting };
 
     /// <summary>Opens the account of one reader.</summary>
     /// <param name="maxBytes">The reader's limit in bytes.</param>
     /// <returns>The account. Dispose it to release its memory.</returns>
-    public MemoryAccount Open(long maxBytes) => new(this, maxBytes);
+    internal MemoryAccount Open(long maxBytes) => new(this, maxBytes);
 
     /// <summary>Like <see cref="Share"/>, and also limited to a <see cref="FairShare"/> unless its own limit grants more than that can ever be.</summary>
     internal QueryMemory ShareFairly(long maxBytes, string setting) =>

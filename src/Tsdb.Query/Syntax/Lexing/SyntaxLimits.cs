@@ -4,12 +4,12 @@ namespace Tsdb.Query.Syntax;
 public sealed record SyntaxLimits
 {
     /// <summary>The upper limit of <see cref="MaxNesting"/>. Each level uses about 4 KB of the parsing thread's stack.</summary>
-    public const int DeepestNesting = 250;
+    internal const int DeepestNesting = 250;
 
     /// <summary>
     /// The upper limit of <see cref="MaxOperators"/>. An operator chain forms a tree as deep as it is long, and the tree is walked recursively.
     /// </summary>
-    public const int MostOperators = 1000;
+    internal const int MostOperators = 1000;
 
     /// <summary>The default limits.</summary>
     public static SyntaxLimits Default { get; } = new();
@@ -28,7 +28,7 @@ public sealed record SyntaxLimits
 
     /// <summary>Checks every limit.</summary>
     /// <exception cref="ArgumentException">A limit is out of range; the message names it.</exception>
-    public void Validate()
+    internal void Validate()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxLength, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxNesting, 1);

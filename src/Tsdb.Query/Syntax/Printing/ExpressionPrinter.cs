@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Tsdb.Query.Syntax.Text;
 using Tsdb.Query.Syntax.Tree;
@@ -6,8 +5,7 @@ using Tsdb.Query.Syntax.Tree;
 namespace Tsdb.Query.Syntax.Printing;
 
 /// <summary>Prints a query in canonical PromQL on one line. Reparsing the output gives the same tree, except for positions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ExpressionPrinter
+internal static class ExpressionPrinter
 {
     /// <summary>The query as text.</summary>
     public static string Print(Expression expression)

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Text;
 using Tsdb.Query.Syntax.Tree;
 
 namespace Tsdb.Query.Syntax.Printing;
 
 /// <summary>Pretty-prints a query. A node that does not fit on a line is split at its outermost operator or call and indented.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrettyPrinter
+internal sealed class PrettyPrinter
 {
     /// <summary>The line width that Prometheus uses.</summary>
     public const int DefaultWidth = 100;

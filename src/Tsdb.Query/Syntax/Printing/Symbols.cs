@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Tsdb.Query.Syntax.Tree;
 using MatchType = Tsdb.Model.Matching.MatchType; // avoids a conflict with System.IO.MatchType
 
 namespace Tsdb.Query.Syntax.Printing;
 
 /// <summary>The PromQL spelling of operators.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Symbols
+internal static class Symbols
 {
     /// <summary>A binary operator.</summary>
     public static string Of(BinaryOperator op) => op switch

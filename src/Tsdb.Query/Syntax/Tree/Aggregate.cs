@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Tsdb.Query.Syntax.Tree;
 
@@ -10,8 +9,7 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="Parameter">The first argument of the operators that take one (<c>topk(5, ...)</c>); null otherwise.</param>
 /// <param name="Grouping">The labels of <c>by</c> or <c>without</c>, in the order written.</param>
 /// <param name="Without">True when <paramref name="Grouping"/> names the labels to drop instead of those to keep.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Aggregate(
+internal sealed record Aggregate(
     TextSpan Span,
     AggregateOperator Operator,
     Expression Inner,

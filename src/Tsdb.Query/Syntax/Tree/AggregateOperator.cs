@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The aggregations over series.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AggregateOperator : byte
+internal enum AggregateOperator : byte
 {
     /// <summary><c>sum</c></summary>
     Sum,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The time that an <c>@</c> modifier pins a selector to.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AtPoint : byte
+internal enum AtPoint : byte
 {
     /// <summary>A literal timestamp.</summary>
     Timestamp,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>An operator between two expressions, <c>a / on (job) b</c>.</summary>
@@ -10,8 +8,7 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="Right">The right operand.</param>
 /// <param name="ReturnBool">True with <c>bool</c>: a comparison gives 0 or 1 instead of filtering.</param>
 /// <param name="Matching">The vector matching modifiers; <see cref="VectorMatching.Default"/> if there are none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Binary(
+internal sealed record Binary(
     TextSpan Span,
     BinaryOperator Operator,
     TextSpan OperatorSpan,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The operators between two expressions.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BinaryOperator : byte
+internal enum BinaryOperator : byte
 {
     /// <summary><c>or</c></summary>
     Or,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Tsdb.Query.Syntax.Tree;
 
@@ -7,5 +6,4 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="Span">The source span.</param>
 /// <param name="Function">The function's name as written; the parser accepts any.</param>
 /// <param name="Arguments">The arguments in order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Call(TextSpan Span, string Function, ImmutableArray<Expression> Arguments) : Expression(Span);
+internal sealed record Call(TextSpan Span, string Function, ImmutableArray<Expression> Arguments) : Expression(Span);

@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A length of time in a range, a subquery or an offset: a constant or an expression over constants and the query's own step and range.</summary>
 /// <param name="Span">The source span.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Duration(TextSpan Span);
+internal abstract record Duration(TextSpan Span);

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>Arithmetic between two durations, evaluated in seconds.</summary>
@@ -8,6 +6,5 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="OperatorSpan">The source span of the operator.</param>
 /// <param name="Left">The left operand.</param>
 /// <param name="Right">The right operand.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DurationBinary(TextSpan Span, BinaryOperator Operator, TextSpan OperatorSpan, Duration Left, Duration Right)
+internal sealed record DurationBinary(TextSpan Span, BinaryOperator Operator, TextSpan OperatorSpan, Duration Left, Duration Right)
     : Duration(Span);

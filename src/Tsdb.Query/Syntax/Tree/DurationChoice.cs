@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The smaller or the larger of two durations: <c>min_of(a, b)</c>, <c>max_of(a, b)</c>.</summary>
@@ -7,5 +5,4 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="IsMax">True for the larger.</param>
 /// <param name="Left">The first argument.</param>
 /// <param name="Right">The second argument.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DurationChoice(TextSpan Span, bool IsMax, Duration Left, Duration Right) : Duration(Span);
+internal sealed record DurationChoice(TextSpan Span, bool IsMax, Duration Left, Duration Right) : Duration(Span);

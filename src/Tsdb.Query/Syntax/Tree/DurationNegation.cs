@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A negated duration.</summary>
 /// <param name="Span">The source span, including the sign.</param>
 /// <param name="Operand">The operand.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DurationNegation(TextSpan Span, Duration Operand) : Duration(Span);
+internal sealed record DurationNegation(TextSpan Span, Duration Operand) : Duration(Span);

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A duration in parentheses.</summary>
 /// <param name="Span">The source span, including the parentheses.</param>
 /// <param name="Inner">The duration between them.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DurationParen(TextSpan Span, Duration Inner) : Duration(Span);
+internal sealed record DurationParen(TextSpan Span, Duration Inner) : Duration(Span);

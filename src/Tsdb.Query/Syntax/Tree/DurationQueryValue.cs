@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A value of the running query: <c>step()</c> or <c>range()</c>.</summary>
@@ -8,5 +6,4 @@ namespace Tsdb.Query.Syntax.Tree;
 /// True for <c>step()</c>, the interval between steps. False for <c>range()</c>, the time from the start to the requested end, which may be after the last
 /// step. Both are 0 in an instant query.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DurationQueryValue(TextSpan Span, bool IsStep) : Duration(Span);
+internal sealed record DurationQueryValue(TextSpan Span, bool IsStep) : Duration(Span);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>How many series of each side of a binary operator may match one another.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum MatchCardinality : byte
+internal enum MatchCardinality : byte
 {
     /// <summary>One-to-one matching.</summary>
     OneToOne,

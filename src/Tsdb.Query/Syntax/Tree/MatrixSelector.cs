@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A selector with a range, <c>name[5m]</c>: all samples of the range.</summary>
 /// <param name="Span">The source span, including modifiers.</param>
 /// <param name="Selector">The series selector, which also holds the offset, <c>@</c> and edge modifiers.</param>
 /// <param name="Range">The length of the range.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MatrixSelector(TextSpan Span, VectorSelector Selector, Duration Range) : Expression(Span);
+internal sealed record MatrixSelector(TextSpan Span, VectorSelector Selector, Duration Range) : Expression(Span);

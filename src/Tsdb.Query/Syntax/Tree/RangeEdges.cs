@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>How a selector treats the edges of its time range.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RangeEdges : byte
+internal enum RangeEdges : byte
 {
     /// <summary>Only samples inside the range are used.</summary>
     Plain,

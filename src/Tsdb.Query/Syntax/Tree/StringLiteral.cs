@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>A string in double quotes, single quotes or backticks.</summary>
 /// <param name="Span">The source span, including the quotes.</param>
 /// <param name="Value">The text without quotes, escapes resolved.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record StringLiteral(TextSpan Span, string Value) : Expression(Span);
+internal sealed record StringLiteral(TextSpan Span, string Value) : Expression(Span);

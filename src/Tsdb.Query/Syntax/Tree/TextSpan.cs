@@ -3,7 +3,7 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <summary>A piece of the query text, in UTF-16 code units.</summary>
 /// <param name="Start">Index of the first code unit.</param>
 /// <param name="End">The index after the last code unit; equal to <paramref name="Start"/> for an empty span.</param>
-public readonly record struct TextSpan(int Start, int End)
+internal readonly record struct TextSpan(int Start, int End)
 {
     /// <summary>The number of code units.</summary>
     public int Length => End - Start;

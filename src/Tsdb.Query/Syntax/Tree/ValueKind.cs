@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The type of an expression's value.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ValueKind : byte
+internal enum ValueKind : byte
 {
     /// <summary>One number at each step.</summary>
     Scalar,

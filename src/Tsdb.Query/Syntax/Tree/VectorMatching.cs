@@ -1,11 +1,9 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 
 namespace Tsdb.Query.Syntax.Tree;
 
 /// <summary>The vector matching modifiers of a binary operator.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VectorMatching
+internal sealed record VectorMatching
 {
     /// <summary>No modifier at all: all labels must be equal, one to one.</summary>
     public static VectorMatching Default { get; } = new();

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.ComponentModel;
 using Tsdb.Model.Matching;
 
 namespace Tsdb.Query.Syntax.Tree;
@@ -8,8 +7,7 @@ namespace Tsdb.Query.Syntax.Tree;
 /// <param name="Span">The source span, including modifiers.</param>
 /// <param name="Name">The metric name before the braces, or null. A name inside the braces is an ordinary matcher.</param>
 /// <param name="Matchers">All matchers in source order, followed by the implicit matcher for <paramref name="Name"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record VectorSelector(TextSpan Span, string? Name, ImmutableArray<LabelMatcher> Matchers) : Expression(Span)
+internal sealed record VectorSelector(TextSpan Span, string? Name, ImmutableArray<LabelMatcher> Matchers) : Expression(Span)
 {
     /// <summary>How far back in time to look (<c>offset 5m</c>); null without the modifier.</summary>
     public Duration? Offset { get; init; }
