@@ -1,8 +1,8 @@
 using System.Collections;
 using System.Diagnostics;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Samples;
 
 namespace Tsdb.Embedded;

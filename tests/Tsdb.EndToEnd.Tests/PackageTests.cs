@@ -14,7 +14,7 @@ public sealed class PackageTests
 
     private static readonly string[] Libraries =
     [
-        "Tsdb.Model", "Tsdb.Encoding", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Tables", "Tsdb.InfluxQL", "Tsdb.Sql", "Tsdb.Ingest", "Tsdb.Embedded",
+        "Tsdb.Model", "Tsdb.Codecs", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Tables", "Tsdb.InfluxQL", "Tsdb.Sql", "Tsdb.Ingest", "Tsdb.Embedded",
         .. TopLibraries,
     ];
 

@@ -18,7 +18,7 @@ public sealed class DirectoryLayeringTests
             "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
             "Matching", "Exemplars", "Schema", "Reading", "Writing", "Elections", "Api", "Records", "Operations",
         ],
-        ["Tsdb.Encoding"] =
+        ["Tsdb.Codecs"] =
         [
             TypeUse.Root, "Bits", "Checksums", "Compression", "Decimals", "Entropy", "Gorilla", "Raw", "Integers", "Columns", "Opaque", "Histograms", "Chunks",
         ],
@@ -109,7 +109,7 @@ public sealed class DirectoryLayeringTests
         bool IsBelow(string directory, string other) => Array.IndexOf(layers, directory) is >= 0 and int layer && layer < Array.IndexOf(layers, other);
     }
 
-    [TestCase("Tsdb.Encoding", "Gorilla", "Bits")]
+    [TestCase("Tsdb.Codecs", "Gorilla", "Bits")]
     public void FindUses_KnownDependency_IsFound(string project, string user, string used) =>
         Assert.That(ProjectSources.Of(project).FindUses((from, to) => (from, to) == (user, used)), Is.Not.Empty);
 

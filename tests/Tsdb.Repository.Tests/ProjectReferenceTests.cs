@@ -8,8 +8,8 @@ public sealed class ProjectReferenceTests
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["Tsdb.Model"] = [],
-        ["Tsdb.Encoding"] = ["Tsdb.Model"],
-        ["Tsdb.Storage"] = ["Tsdb.Encoding", "Tsdb.Model"],
+        ["Tsdb.Codecs"] = ["Tsdb.Model"],
+        ["Tsdb.Storage"] = ["Tsdb.Codecs", "Tsdb.Model"],
         ["Tsdb.ObjectStorage"] = ["Tsdb.Model"],
         ["Tsdb.Query"] = ["Tsdb.Model"],
         ["Tsdb.Client"] = ["Tsdb.Model"],

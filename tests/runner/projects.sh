@@ -40,7 +40,7 @@ other_runs() {
 # Every SIMD path has a scalar fallback with the same results. In Storage and Ingest, these are chunk merging and prefetching.
 scalar_runs() {
     run_of Tsdb.Query.Tests '^Tsdb[.]Query[.]Tests[.](?!Syntax|Analysis)' scalar
-    run_of Tsdb.Encoding.Tests '' scalar
+    run_of Tsdb.Codecs.Tests '' scalar
     run_of Tsdb.Storage.Tests 'Tests[.]Chunks|ShardMemtableTests|OpaqueLeavesTests|SeriesTableTests|SeriesCursorTests' scalar
     run_of Tsdb.Ingest.Tests 'Tests[.]SeriesKeys' scalar
 }

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 using System.Text.RegularExpressions;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Model.Schema;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.AspNetCore.Dashboards;
 

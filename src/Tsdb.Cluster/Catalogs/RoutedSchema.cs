@@ -9,7 +9,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Schema;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Cluster.Catalogs;
 

@@ -2,7 +2,7 @@ using System.Net;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Cluster.Consensus;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Cluster.Groups;

@@ -3,7 +3,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Cluster.Routing;
 

@@ -1,7 +1,7 @@
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.StateFiles;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Cluster.Security;
 

@@ -18,7 +18,7 @@ using Tsdb.Storage;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Exemplars;
 using Exemplar = Tsdb.Model.Exemplars.Exemplar;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Cluster.Sharding;
 

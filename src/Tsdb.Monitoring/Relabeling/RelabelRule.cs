@@ -6,7 +6,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Query.Functions.Relabeling;
 using Tsdb.Rules.Yaml;
 using static Tsdb.Monitoring.Relabeling.RelabelAction;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Monitoring.Relabeling;
 

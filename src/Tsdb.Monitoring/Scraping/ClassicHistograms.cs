@@ -4,7 +4,7 @@ using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
 using Tsdb.Monitoring.Configuration;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Monitoring.Scraping;
 

@@ -7,7 +7,7 @@ using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Discovery;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Relabeling;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Monitoring.Scraping;
 

@@ -6,7 +6,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
 using Tsdb.Monitoring.Configuration;
 using Tsdb.Monitoring.Relabeling;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Monitoring.Scraping;
 

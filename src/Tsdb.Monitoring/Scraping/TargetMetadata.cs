@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Tsdb.Model.Metadata;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Monitoring.Scraping;
 

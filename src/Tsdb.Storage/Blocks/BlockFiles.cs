@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;

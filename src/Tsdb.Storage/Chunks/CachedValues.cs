@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Columns;
+using Tsdb.Codecs.Columns;
 
 namespace Tsdb.Storage.Chunks;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Gorilla;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Gorilla;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Checksums;
 
 namespace Tsdb.Storage.Chunks;
 

@@ -1,5 +1,5 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Chunks;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Chunks;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs.Opaque;
 
 namespace Tsdb.Storage.Chunks;
 

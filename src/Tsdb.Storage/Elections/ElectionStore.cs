@@ -3,7 +3,7 @@ using Tsdb.Model.Elections;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.State;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Elections;
 

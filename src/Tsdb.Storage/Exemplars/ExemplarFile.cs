@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;

@@ -1,7 +1,7 @@
 using Tsdb.Model.Placement;
 using Tsdb.Storage.State;
 using Tsdb.Storage.StateFiles.Formats;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Groups;
 

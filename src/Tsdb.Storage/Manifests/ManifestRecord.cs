@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Records;

@@ -2,7 +2,7 @@ using Tsdb.Model.Metadata;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.State;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Metadata;
 

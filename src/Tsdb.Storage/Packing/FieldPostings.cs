@@ -4,7 +4,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Packing;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Packs;

@@ -6,7 +6,7 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Postings;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Records;

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 
 namespace Tsdb.Storage.Records;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Records;

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Records;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Schema;
 

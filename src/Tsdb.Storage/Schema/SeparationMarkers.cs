@@ -4,7 +4,7 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.State;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Schema;
 

@@ -9,7 +9,7 @@ using Tsdb.Storage.Masking;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Rollups;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 

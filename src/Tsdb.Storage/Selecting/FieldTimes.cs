@@ -11,7 +11,7 @@ using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Packing;
 using Tsdb.Storage.Postings;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 

@@ -2,7 +2,7 @@ using Tsdb.Model.Reading;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Storage.Postings;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 

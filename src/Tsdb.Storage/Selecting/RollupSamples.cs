@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Raw;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Raw;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Rollups;
 using Tsdb.Model.Samples;

@@ -1,6 +1,6 @@
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Records;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Selecting;
 

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Storage.Records;

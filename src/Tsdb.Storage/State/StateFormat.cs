@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Postings;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Statistics;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
@@ -7,7 +7,7 @@ using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Records;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Tombstones;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Globalization;
-using Tsdb.Encoding.Columns;
+using Tsdb.Codecs.Columns;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;

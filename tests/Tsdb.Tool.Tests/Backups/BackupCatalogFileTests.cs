@@ -116,7 +116,7 @@ public sealed class BackupCatalogFileTests
     {
         string text = System.Text.Encoding.UTF8.GetString(example);
         string members = change(text[..text.LastIndexOf(',')]);
-        uint crc = Tsdb.Encoding.Checksums.Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(members));
+        uint crc = Tsdb.Codecs.Checksums.Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(members));
         return System.Text.Encoding.UTF8.GetBytes($"{members},\n  \"checksum\": \"{crc:x8}\"\n}}\n");
     }
 }

@@ -3,7 +3,7 @@ using Tsdb.AspNetCore.Queries;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.AspNetCore.Endpoints.Status;
 

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;

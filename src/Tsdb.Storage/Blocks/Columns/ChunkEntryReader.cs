@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Blocks.Columns;

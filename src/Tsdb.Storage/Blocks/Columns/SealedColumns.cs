@@ -1,6 +1,6 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;

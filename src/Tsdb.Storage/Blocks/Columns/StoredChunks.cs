@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Samples;

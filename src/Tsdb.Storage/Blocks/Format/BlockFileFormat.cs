@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 
 namespace Tsdb.Storage.Blocks.Format;
 

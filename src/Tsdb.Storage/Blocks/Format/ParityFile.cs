@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Format;

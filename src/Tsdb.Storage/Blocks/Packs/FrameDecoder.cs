@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Storage.Blocks.Packs;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 
 namespace Tsdb.Storage.Blocks.Packs;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;

@@ -6,7 +6,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Postings;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Blocks.Packs;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Reading;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Chunks;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Writing;
 using Tsdb.Storage.Chunks;

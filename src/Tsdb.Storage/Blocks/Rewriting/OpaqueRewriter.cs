@@ -1,7 +1,7 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Gorilla;
-using Tsdb.Encoding.Histograms;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Gorilla;
+using Tsdb.Codecs.Histograms;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;

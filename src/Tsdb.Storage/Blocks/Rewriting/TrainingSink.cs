@@ -1,5 +1,5 @@
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Storage.Blocks.Columns;
 
 namespace Tsdb.Storage.Blocks.Rewriting;

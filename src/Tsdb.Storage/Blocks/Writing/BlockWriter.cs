@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Entropy;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Gorilla;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Gorilla;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;

@@ -1,8 +1,8 @@
 using System.Numerics;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Chunks;
-using Tsdb.Encoding.Opaque;
-using Tsdb.Encoding.Raw;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Chunks;
+using Tsdb.Codecs.Opaque;
+using Tsdb.Codecs.Raw;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Reading;
 
 namespace Tsdb.Storage.Chunks.Reading;

@@ -1,5 +1,5 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;

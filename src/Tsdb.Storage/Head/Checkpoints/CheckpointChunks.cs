@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Chunks.Reading;

@@ -1,5 +1,5 @@
-using Tsdb.Encoding.Bits;
-using Tsdb.Encoding.Compression;
+using Tsdb.Codecs.Bits;
+using Tsdb.Codecs.Compression;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Writing;

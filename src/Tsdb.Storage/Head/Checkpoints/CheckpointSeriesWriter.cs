@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Records;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
-using Tsdb.Encoding.Compression;
+using Tsdb.Codecs.Compression;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;

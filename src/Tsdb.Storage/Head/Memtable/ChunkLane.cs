@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding.Gorilla;
+using Tsdb.Codecs.Gorilla;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;

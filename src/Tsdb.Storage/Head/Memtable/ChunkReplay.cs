@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Chunks;
+using Tsdb.Codecs.Chunks;
 using Tsdb.Storage.Chunks;
 
 namespace Tsdb.Storage.Head.Memtable;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>A leaf sample in the layout of <see cref="Encoding.ChunkCodec.Raw"/>, so that readers and flushes use leaves without copying.</summary>
+/// <summary>A leaf sample in the layout of <see cref="Codecs.ChunkCodec.Raw"/>, so that readers and flushes use leaves without copying.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct LeafSample
 {

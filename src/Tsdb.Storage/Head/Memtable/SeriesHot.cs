@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding.Gorilla;
+using Tsdb.Codecs.Gorilla;
 
 namespace Tsdb.Storage.Head.Memtable;
 

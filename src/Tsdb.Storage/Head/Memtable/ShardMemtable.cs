@@ -1,4 +1,4 @@
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Chunks;

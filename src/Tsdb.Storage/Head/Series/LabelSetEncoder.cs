@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Storage.Head.Series;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Labels;
 using Tsdb.Storage.Postings;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Collections;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;

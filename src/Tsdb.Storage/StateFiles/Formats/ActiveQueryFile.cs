@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Records;
 

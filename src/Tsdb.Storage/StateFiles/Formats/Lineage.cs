@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 

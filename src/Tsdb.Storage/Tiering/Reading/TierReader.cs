@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Samples;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Compression;
+using Tsdb.Codecs.Compression;
 
 namespace Tsdb.Storage.Wal.Format;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
 

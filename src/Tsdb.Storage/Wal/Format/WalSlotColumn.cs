@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 
 namespace Tsdb.Storage.Wal.Format;
 

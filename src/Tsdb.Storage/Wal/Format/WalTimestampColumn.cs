@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Wal.Format;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Encoding.Bits;
-using Tsdb.Encoding.Decimals;
+using Tsdb.Codecs.Bits;
+using Tsdb.Codecs.Decimals;
 
 namespace Tsdb.Storage.Wal.Format;
 

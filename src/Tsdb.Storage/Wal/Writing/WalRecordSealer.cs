@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Tsdb.Encoding.Compression;
+using Tsdb.Codecs.Compression;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;

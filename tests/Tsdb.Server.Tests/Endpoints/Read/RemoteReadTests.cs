@@ -179,7 +179,7 @@ public sealed class RemoteReadTests
 
             uint crc = BinaryPrimitives.ReadUInt32BigEndian(stream.AsSpan(position));
             ReadOnlySpan<byte> message = stream.AsSpan(position + sizeof(uint), length);
-            Assert.That(Tsdb.Encoding.Checksums.Crc32C.Compute(message), Is.EqualTo(crc));
+            Assert.That(Tsdb.Codecs.Checksums.Crc32C.Compute(message), Is.EqualTo(crc));
             frames.Add(ChunkedReadResponse.Parser.ParseFrom(message));
             position += sizeof(uint) + length;
         }

@@ -1,7 +1,7 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Histograms;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Entropy;
+using Tsdb.Codecs.Histograms;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;

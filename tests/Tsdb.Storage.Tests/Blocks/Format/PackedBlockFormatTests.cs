@@ -1,5 +1,5 @@
 using System.Buffers;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;

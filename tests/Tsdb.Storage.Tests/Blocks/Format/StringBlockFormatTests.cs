@@ -1,5 +1,5 @@
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs.Entropy;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Samples;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Gorilla;
-using Tsdb.Encoding.Raw;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Gorilla;
+using Tsdb.Codecs.Raw;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;

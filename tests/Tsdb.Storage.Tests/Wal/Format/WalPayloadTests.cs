@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Tests.Wal.Format;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Storage.Blocks.Writing.Files;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Records;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Storage.Blocks.Columns;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Writing.Files;

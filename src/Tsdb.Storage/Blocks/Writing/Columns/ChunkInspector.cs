@@ -1,6 +1,6 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Chunks;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Chunks;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Samples;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Columns;

@@ -1,7 +1,7 @@
-using Tsdb.Encoding;
-using Tsdb.Encoding.Columns;
-using Tsdb.Encoding.Entropy;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Columns;
+using Tsdb.Codecs.Entropy;
+using Tsdb.Codecs.Opaque;
 
 namespace Tsdb.Storage.Blocks.Writing.Columns;
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Encoding.Bits;
-using Tsdb.Encoding.Checksums;
+using Tsdb.Codecs.Bits;
+using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 

@@ -1,4 +1,4 @@
-using Tsdb.Encoding.Bits;
+using Tsdb.Codecs.Bits;
 using Tsdb.Storage.Blocks.Writing.Files;
 
 namespace Tsdb.Storage.Blocks.Writing.Lookup;

@@ -1,4 +1,4 @@
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Writing.Columns;

@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding;
-using Tsdb.Encoding.Opaque;
+using Tsdb.Codecs;
+using Tsdb.Codecs.Opaque;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Blocks.Packs;
 using Tsdb.Storage.Blocks.Writing.Columns;
 using Tsdb.Storage.Records;
-using Text = System.Text.Encoding; // Tsdb.Encoding is a namespace here
+using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Blocks.Writing.Packs;
 

@@ -1,4 +1,4 @@
-using Tsdb.Encoding;
+using Tsdb.Codecs;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Blocks.Writing.Packs;

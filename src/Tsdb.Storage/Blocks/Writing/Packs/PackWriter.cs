@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tsdb.Encoding.Entropy;
+using Tsdb.Codecs.Entropy;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
