@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Embedded.Forwarding;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Matching;

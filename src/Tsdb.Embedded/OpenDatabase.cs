@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Tsdb.Embedded.Forwarding;
+using Tsdb.Import;
 using Tsdb.InfluxQL;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;

@@ -43,11 +43,12 @@ public sealed class DirectoryLayeringTests
             "Functions/Calendar", "Functions/Histograms", "Functions/Relabeling", "Functions/Info", "Functions/Sorting", "Functions/Absence",
             "Aggregations", "Analysis", "Explaining", "Results", "Distributed", "Planning", "Caching", TypeUse.Root,
         ],
-        ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData",
-            "Importing/Lines", "Importing/JsonLines", "Importing/Exposition", "Importing/Csv", "Importing",
-            "Importing/Columnar/Decoding", "Importing/Columnar",
-            "Importing/Tables/Sources", "Importing/Tables/Mapping", "Importing/Tables/Inputs", "Importing/Tables/Converting", "Importing/Tables",
-            "Importing/Series", "Messages"],
+        ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData"],
+        ["Tsdb.Import"] =
+        [
+            "Lines", "JsonLines", "Exposition", "Csv", TypeUse.Root, "Columnar/Decoding", "Columnar",
+            "Tables/Sources", "Tables/Mapping", "Tables/Inputs", "Tables/Converting", "Tables", "Series", "Messages",
+        ],
         ["Tsdb.Tables"] = ["Values", "Time", "Storage", "Schema", "Batches", "Kernels", "Scanning", "Fields", "Rows", "Measurements", "Ordering"],
         ["Tsdb.InfluxQL"] =
         [

@@ -1,5 +1,5 @@
 using System.Buffers.Text;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.JsonLines;
 using Tsdb.Model.Histograms;
 
 namespace Tsdb.Embedded.JsonWriting;

@@ -1,5 +1,5 @@
 using System.Text;
-using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Import.Exposition;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;

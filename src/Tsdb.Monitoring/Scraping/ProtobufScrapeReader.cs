@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Import.Exposition;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Metadata;

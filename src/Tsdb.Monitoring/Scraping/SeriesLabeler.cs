@@ -1,6 +1,6 @@
 using System.Text;
-using Tsdb.Ingest.Importing.Exposition;
-using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Import.Exposition;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;

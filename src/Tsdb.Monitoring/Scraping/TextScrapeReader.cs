@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Import.Exposition;
 using Tsdb.Model.Metadata;
 using Tsdb.Model.Text;
 using Tsdb.Model.Time;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Import.Exposition;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Query.Syntax.Printing;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using Tsdb.Embedded.Configuration;
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 using Tsdb.Monitoring.Http;
 
 namespace Tsdb.Server.Configuration;

@@ -1,5 +1,5 @@
 using Tsdb.Embedded.Configuration;
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 
 namespace Tsdb.Server.Configuration;
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.Text;
 using MQTTnet;
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Transport;
 using Tsdb.Storage.Telemetry;

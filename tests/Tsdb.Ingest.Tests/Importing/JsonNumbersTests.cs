@@ -1,5 +1,5 @@
 using System.Globalization;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.JsonLines;
 
 namespace Tsdb.Ingest.Tests.Importing;
 

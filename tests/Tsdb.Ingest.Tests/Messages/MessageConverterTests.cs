@@ -1,7 +1,7 @@
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Messages;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Ingest.Messages;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.Ingest.Tests.Messages;

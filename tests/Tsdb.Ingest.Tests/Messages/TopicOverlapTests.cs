@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 
 namespace Tsdb.Ingest.Tests.Messages;
 

@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 using Tsdb.Testing.Samples;
 
 namespace Tsdb.Ingest.Tests.Messages;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.Metrics;
 using System.IO.Pipelines;
 using System.Text;
+using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 

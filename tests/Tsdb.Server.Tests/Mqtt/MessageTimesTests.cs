@@ -1,7 +1,7 @@
 using Tsdb.Embedded;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Mqtt;

@@ -2,7 +2,7 @@ using System.Net;
 using MQTTnet;
 using MQTTnet.Packets;
 using MQTTnet.Protocol;
-using Tsdb.Ingest.Messages;
+using Tsdb.Import.Messages;
 using Tsdb.Server.Configuration;
 
 namespace Tsdb.Server.Tests.Mqtt;

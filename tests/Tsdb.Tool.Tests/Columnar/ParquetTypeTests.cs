@@ -1,7 +1,7 @@
 using Parquet;
 using Parquet.Serialization;
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.Lines;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 using Tsdb.Tool.Sending;

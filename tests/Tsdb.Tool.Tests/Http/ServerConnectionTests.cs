@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Tool.Http;
 using Tsdb.Tool.Sending;
 

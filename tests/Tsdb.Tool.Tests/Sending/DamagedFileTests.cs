@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.IO.Pipelines;
 using Tsdb.Embedded;
-using Tsdb.Ingest.Importing;
+using Tsdb.Import;
 using Tsdb.Model.Matching;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Sending;

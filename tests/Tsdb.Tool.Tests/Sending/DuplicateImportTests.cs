@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Parquet.Serialization;
 using Tsdb.Embedded;
+using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Matching;

@@ -1,5 +1,6 @@
+using Tsdb.Import;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Tool.Sending;
 

@@ -1,5 +1,5 @@
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.JsonLines;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using Tsdb.Ingest.Importing.Columnar;
+using Tsdb.Import.Columnar;
 
 namespace Tsdb.Tool.Columnar;
 

@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using Parquet;
 using Parquet.Schema;
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.JsonLines;
 using Tsdb.Model.Labels;
 
 namespace Tsdb.Tool.Columnar;

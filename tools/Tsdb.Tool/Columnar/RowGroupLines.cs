@@ -4,7 +4,7 @@ using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Tsdb.Ingest.Importing.Columnar;
+using Tsdb.Import.Columnar;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Entries = System.ArraySegment<string?>;

@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Tsdb.Ingest.Importing;
+using Tsdb.Import;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Display;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.JsonLines;
 using Tsdb.Model.Time;
 using Tsdb.Tool.Columnar;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.JsonLines;
 using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Exporting;

@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 

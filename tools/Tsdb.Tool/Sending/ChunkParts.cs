@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;

@@ -1,7 +1,7 @@
-using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Converting;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Converting;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;

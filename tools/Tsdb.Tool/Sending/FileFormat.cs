@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.Csv;
+using Tsdb.Import.Exposition;
+using Tsdb.Import.Lines;
+using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.Csv;
-using Tsdb.Ingest.Importing.Exposition;
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;

@@ -1,9 +1,10 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Tsdb.Import;
+using Tsdb.Import.Csv;
+using Tsdb.Import.Lines;
+using Tsdb.Import.Series;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Csv;
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Series;
 using Tsdb.Ingest.LineProtocol;
 
 namespace Tsdb.Tool.Sending;

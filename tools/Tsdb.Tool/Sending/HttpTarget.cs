@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Threading.Channels;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Tool.Http;
 
 namespace Tsdb.Tool.Sending;

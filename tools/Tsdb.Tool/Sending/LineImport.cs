@@ -1,11 +1,12 @@
 using System.Collections.ObjectModel;
 using System.Runtime.CompilerServices;
+using Tsdb.Import;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.Lines;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
+using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Time;

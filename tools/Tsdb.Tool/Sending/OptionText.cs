@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing;
+using Tsdb.Import;
 
 namespace Tsdb.Tool.Sending;
 

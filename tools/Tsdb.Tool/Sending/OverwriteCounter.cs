@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Importing;
+using Tsdb.Import;
 using Tsdb.Model.Collections;
 
 namespace Tsdb.Tool.Sending;

@@ -1,10 +1,11 @@
 using System.Buffers;
 using System.Text.Json;
+using Tsdb.Import;
+using Tsdb.Import.Columnar;
+using Tsdb.Import.Lines;
+using Tsdb.Import.Tables.Inputs;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Columnar;
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables.Inputs;
-using Tsdb.Ingest.Importing.Tables.Mapping;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Tool.Columnar;
 

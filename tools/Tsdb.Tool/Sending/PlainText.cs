@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
-using Tsdb.Ingest.Importing.Lines;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.Writing;
 using ZstdSharp;
 

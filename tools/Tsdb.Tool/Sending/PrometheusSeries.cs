@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Tsdb.Ingest.Importing.Exposition;
+using Tsdb.Import.Exposition;
 using Tsdb.Ingest.PrometheusData;
 using Tsdb.Model.Labels;
 using Entry = Tsdb.Ingest.PrometheusData.SampleSeries.Entry;

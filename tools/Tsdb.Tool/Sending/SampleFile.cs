@@ -1,4 +1,4 @@
-using Tsdb.Ingest.Importing;
+using Tsdb.Import;
 using Tsdb.Ingest.Writing;
 
 namespace Tsdb.Tool.Sending;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 
 namespace Tsdb.Tool.Sending;
 

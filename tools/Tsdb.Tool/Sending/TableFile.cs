@@ -1,12 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Lines;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Converting;
-using Tsdb.Ingest.Importing.Tables.Inputs;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Import;
+using Tsdb.Import.Lines;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Converting;
+using Tsdb.Import.Tables.Inputs;
+using Tsdb.Import.Tables.Mapping;
+using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Time;
 

@@ -1,5 +1,5 @@
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Mapping;
 
 namespace Tsdb.Tool.Sending;
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Web;
+using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Labels;

@@ -1,9 +1,10 @@
 using System.Collections.Specialized;
 using System.CommandLine;
 using System.Web;
+using Tsdb.Import;
+using Tsdb.Import.Tables.Mapping;
+using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 

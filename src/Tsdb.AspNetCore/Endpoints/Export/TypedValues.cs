@@ -2,7 +2,7 @@ using System.Buffers;
 using Tsdb.AspNetCore.Json;
 using Tsdb.Embedded;
 using Tsdb.Embedded.JsonWriting;
-using Tsdb.Ingest.Importing.JsonLines;
+using Tsdb.Import.JsonLines;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;

@@ -5,8 +5,9 @@ using Tsdb.AspNetCore.Errors;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
+using Tsdb.Import;
+using Tsdb.Import.Lines;
 using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Time;
 

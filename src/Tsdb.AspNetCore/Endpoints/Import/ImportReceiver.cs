@@ -4,6 +4,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Json;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded.Configuration;
+using Tsdb.Import;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 

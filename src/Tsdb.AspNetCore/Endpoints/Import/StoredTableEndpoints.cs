@@ -7,7 +7,7 @@ using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables.Mapping;
 
 namespace Tsdb.AspNetCore.Endpoints.Import;
 

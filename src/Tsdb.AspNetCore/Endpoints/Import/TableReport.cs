@@ -1,12 +1,12 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Serialization;
+using Tsdb.Import;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Converting;
+using Tsdb.Import.Tables.Mapping;
+using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest;
-using Tsdb.Ingest.Importing;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Converting;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
 using Tsdb.Model.Time;
 
 namespace Tsdb.AspNetCore.Endpoints.Import;

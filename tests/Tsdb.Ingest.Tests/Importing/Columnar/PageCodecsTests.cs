@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using K4os.Compression.LZ4;
-using Tsdb.Ingest.Importing.Columnar.Decoding;
+using Tsdb.Import.Columnar.Decoding;
 
 namespace Tsdb.Ingest.Tests.Importing.Columnar;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using Tsdb.Ingest.Importing.Tables.Converting;
-using Tsdb.Ingest.Importing.Tables.Inputs;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables.Converting;
+using Tsdb.Import.Tables.Inputs;
+using Tsdb.Import.Tables.Mapping;
 
 namespace Tsdb.Ingest.Tests.Importing.Tables;
 

@@ -1,9 +1,9 @@
 using System.Text;
-using Tsdb.Ingest.Importing.Tables;
-using Tsdb.Ingest.Importing.Tables.Converting;
-using Tsdb.Ingest.Importing.Tables.Inputs;
-using Tsdb.Ingest.Importing.Tables.Mapping;
-using Tsdb.Ingest.Importing.Tables.Sources;
+using Tsdb.Import.Tables;
+using Tsdb.Import.Tables.Converting;
+using Tsdb.Import.Tables.Inputs;
+using Tsdb.Import.Tables.Mapping;
+using Tsdb.Import.Tables.Sources;
 
 namespace Tsdb.Ingest.Tests.Importing.Tables;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Testing.Files;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Tsdb.Ingest.Importing.Tables.Mapping;
+using Tsdb.Import.Tables.Mapping;
 
 namespace Tsdb.Ingest.Tests.Importing.Tables;
 
