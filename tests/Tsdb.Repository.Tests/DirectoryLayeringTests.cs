@@ -43,7 +43,7 @@ public sealed class DirectoryLayeringTests
             "Functions/Calendar", "Functions/Histograms", "Functions/Relabeling", "Functions/Info", "Functions/Sorting", "Functions/Absence",
             "Aggregations", "Analysis", "Explaining", "Results", "Distributed", "Planning", "Caching", TypeUse.Root,
         ],
-        ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead", "PrometheusData"],
+        ["Tsdb.Ingest"] = ["SeriesKeys", "Writing", "Protobuf", "LineProtocol", "RemoteWrite", "Otlp", "RemoteRead"],
         ["Tsdb.Import"] =
         [
             "Lines", "JsonLines", "Exposition", "Csv", TypeUse.Root, "Columnar/Decoding", "Columnar",

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Tsdb.Embedded;
-using Tsdb.Ingest.PrometheusData;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Files;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
+using Tsdb.Tool.PrometheusData;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Tsdb.Embedded;
-using Tsdb.Ingest.PrometheusData;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Samples;
+using Tsdb.Tool.PrometheusData;
 using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Tool.Tests.Sending;

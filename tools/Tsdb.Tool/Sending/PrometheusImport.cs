@@ -1,6 +1,6 @@
 using System.Threading.Channels;
-using Tsdb.Ingest.PrometheusData;
 using Tsdb.Model.Labels;
+using Tsdb.Tool.PrometheusData;
 
 namespace Tsdb.Tool.Sending;
 

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Import.Exposition;
-using Tsdb.Ingest.PrometheusData;
 using Tsdb.Model.Labels;
-using Entry = Tsdb.Ingest.PrometheusData.SampleSeries.Entry;
+using Tsdb.Tool.PrometheusData;
+using Entry = Tsdb.Tool.PrometheusData.SampleSeries.Entry;
 
 namespace Tsdb.Tool.Sending;
 

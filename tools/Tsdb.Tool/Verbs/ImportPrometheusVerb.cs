@@ -2,11 +2,11 @@ using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
 using Tsdb.Embedded;
-using Tsdb.Ingest.PrometheusData;
 using Tsdb.ObjectStorage;
 using Tsdb.Storage.Files;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Http;
+using Tsdb.Tool.PrometheusData;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Verbs;
