@@ -245,8 +245,12 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     /// <exception cref="RejectedLinesException">Lines were rejected; see <see cref="TimeSeriesDatabaseOptions.ThrowOnRejectedLines"/>.</exception>
     /// <exception cref="RequestTooLargeException">The body is larger than the request allows. Lines before the limit may have been written.</exception>
     /// <exception cref="UnavailableException">Writes are unavailable. The write may be partial; retrying is safe.</exception>
-    public ValueTask<WriteReport> ImportAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken = default) =>
-        Open.Rejections.DeliverAsync(Open.Import.WriteAsync(body, request, cancellationToken));
+    public ValueTask<WriteReport> ImportAsync(PipeReader body, ImportRequest request, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        request = request.TimestampMs == 0 ? request with { TimestampMs = _options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds() } : request;
+        return Open.Rejections.DeliverAsync(Open.Import.WriteAsync(body, request, cancellationToken));
+    }
 
     /// <summary>Completes when every earlier write is on disk.</summary>
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>

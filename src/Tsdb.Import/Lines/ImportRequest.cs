@@ -31,7 +31,7 @@ public sealed record ImportRequest
     /// <summary>How comma-separated values are written. Default: determined from the body.</summary>
     public CsvOptions Csv { get; init; } = new();
 
-    /// <summary>The timestamp for samples without one, in Unix milliseconds; usually the request time.</summary>
+    /// <summary>The timestamp for samples without one, in Unix milliseconds. Default 0: the time of the call.</summary>
     public long TimestampMs { get; init; }
 
     /// <summary>Labels added to every series, overriding labels of the same name. Default none.</summary>
