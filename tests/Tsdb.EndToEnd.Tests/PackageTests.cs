@@ -12,11 +12,7 @@ public sealed class PackageTests
     // No other library depends on these.
     private static readonly string[] TopLibraries = ["Tsdb.AspNetCore", "Tsdb.Aspire.Hosting", "Tsdb.Client", "Tsdb.Rules"];
 
-    private static readonly string[] Libraries =
-    [
-        "Tsdb.Model", "Tsdb.Codecs", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Tables", "Tsdb.InfluxQL", "Tsdb.Sql", "Tsdb.Ingest", "Tsdb.Embedded",
-        .. TopLibraries,
-    ];
+    private static readonly string[] Libraries = ["Tsdb.Model", "Tsdb.Embedded", .. TopLibraries];
 
     private TemporaryDirectory _directory = null!;
 
@@ -48,9 +44,8 @@ public sealed class PackageTests
     [Test]
     public void BuildScript_PacksEveryLibrary()
     {
-        IEnumerable<string> packable = Directory.GetDirectories(Path.Combine(RepositoryPaths.Root, "src"))
-            .Where(project => File.Exists(Path.Combine(project, "README.md")))
-            .Select(project => Path.GetFileName(project));
+        IEnumerable<string> packable = Directory.GetDirectories(Path.Combine(RepositoryPaths.Root, "src")).Select(project => Path.GetFileName(project))
+            .Where(name => XElement.Load(Path.Combine(RepositoryPaths.Root, "src", name, $"{name}.csproj")).Descendants("IsPackable").Any(flag => (bool)flag));
         Assert.That(packable, Is.EquivalentTo(Libraries));
         Assert.That(
             File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tools", "packaging", "build.sh")),
@@ -65,6 +60,26 @@ public sealed class PackageTests
         string[] names = [.. content.Entries.Select(entry => entry.FullName)];
         Assert.That(names, Is.SupersetOf(new[] { "README.md", $"lib/net11.0/{library}.dll", $"lib/net11.0/{library}.xml" }));
         Assert.That(File.Exists(Path.ChangeExtension(package, ".snupkg")), Is.True);
+    }
+
+    [Test]
+    public void Pack_Embedded_HasEachAssemblyOfTheEngine_AndDependsOnTheirPackages()
+    {
+        string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+        string built = Path.Combine(RepositoryPaths.Root, "src", "Tsdb.Embedded", "bin", configuration, "net11.0");
+        string[] engine = [.. Directory.GetFiles(built, "Tsdb.*.dll").Select(file => Path.GetFileNameWithoutExtension(file)).Except(["Tsdb.Model"])];
+        IEnumerable<string> needed =
+            from name in engine
+            from reference in XElement.Load(Path.Combine(RepositoryPaths.Root, "src", name, $"{name}.csproj")).Descendants("PackageReference")
+            select reference.Attribute("Include")!.Value;
+        using ZipArchive content = ZipFile.OpenRead(PackageOf("Tsdb.Embedded"));
+        using Stream nuspec = content.GetEntry("Tsdb.Embedded.nuspec")!.Open();
+
+        Assert.That(engine, Has.Member("Tsdb.Storage"));
+        Assert.That(content.Entries.Select(entry => entry.FullName), Is.SupersetOf(engine.Select(name => $"lib/net11.0/{name}.dll")));
+        Assert.That(
+            XElement.Load(nuspec).Descendants().Where(element => element.Name.LocalName == "dependency").Select(element => element.Attribute("id")!.Value),
+            Is.EquivalentTo(needed.Union(["Tsdb.Model"])));
     }
 
     [TestCase("Tsdb.Embedded")]

@@ -18,7 +18,8 @@ public sealed class ProjectReferenceTests
         ["Tsdb.Tables"] = ["Tsdb.Query"],
         ["Tsdb.InfluxQL"] = ["Tsdb.Tables"],
         ["Tsdb.Sql"] = ["Tsdb.Tables"],
-        ["Tsdb.Embedded"] = ["Tsdb.Sql", "Tsdb.Storage", "Tsdb.Query", "Tsdb.InfluxQL", "Tsdb.Import", "Tsdb.Ingest", "Tsdb.Model"],
+        ["Tsdb.Embedded"] =
+            ["Tsdb.Sql", "Tsdb.InfluxQL", "Tsdb.Tables", "Tsdb.Query", "Tsdb.Storage", "Tsdb.Codecs", "Tsdb.Import", "Tsdb.Ingest", "Tsdb.Model"],
         ["Tsdb.Cluster"] = ["Tsdb.Embedded", "Tsdb.Storage", "Tsdb.Query", "Tsdb.Ingest", "Tsdb.Model"],
         ["Tsdb.Rules"] = ["Tsdb.Embedded"],
         ["Tsdb.Monitoring"] = ["Tsdb.Rules"],
