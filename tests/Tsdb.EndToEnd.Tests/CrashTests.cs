@@ -128,7 +128,7 @@ public sealed class CrashTests
         .Select(Path.GetFileName)
         .Any(name => name!.StartsWith("tmp-", StringComparison.Ordinal) || name.EndsWith(".tmp", StringComparison.Ordinal));
 
-    // Bytes 48 to 55 of a recycled segment hold the file's previous segment number (docs/formats.md#wal).
+    // Bytes 48 to 55 of a recycled segment hold the file's previous segment number (docs/formats/wal.md#wal).
     private bool IsNewestSegmentRecycled()
     {
         try

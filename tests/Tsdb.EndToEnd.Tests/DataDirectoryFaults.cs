@@ -6,7 +6,7 @@ namespace Tsdb.EndToEnd.Tests;
 /// <summary>Simulates disk faults and operator mistakes in the data directory of a stopped server.</summary>
 internal static class DataDirectoryFaults
 {
-    // docs/formats.md, "WAL"
+    // docs/formats/wal.md#wal
     private const int SegmentHeaderBytes = 64;
     private const int RecordHeaderBytes = 36;
     private const byte SamplesType = 2;

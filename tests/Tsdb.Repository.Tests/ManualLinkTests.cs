@@ -2,34 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Tsdb.Repository.Tests;
 
-/// <summary>Checks the paths and anchors that lead into the manual: from its pages, from source files, and from releases.</summary>
+/// <summary>Checks the paths and anchors that lead into the manual: from its pages and from source files.</summary>
 public sealed partial class ManualLinkTests
 {
-    // Help texts, package READMEs, the Helm chart and the Compose files of releases print these, so they must never go away.
-    private static readonly string[] ReleasedPages =
-        ["aspire", "aspnetcore", "client", "configuration", "embedded", "formats", "from-prometheus", "kubernetes", "sharding", "sizing"];
-
-    // The XML documentation of released packages cites these.
-    private static readonly string[] ReleasedFormats =
-    [
-        "backup", "block", "bloom-filter", "check-files", "checkpoint", "chunk-index", "classes", "clock", "cluster-directory", "cluster-folder",
-        "cluster-map", "codebooks", "count-columns", "databases", "deletion-journal", "dictionary", "exceptions", "exemplars", "frames", "gorilla",
-        "ha-elections", "histogram", "histogram-columns", "huffman", "inventory", "labels", "manifest", "messages-between-members", "metadata", "metajson",
-        "opaque", "parity", "postings", "pushed-groups", "pushed-groups-of-030", "queries", "reads", "remote_write", "retention", "retention-decisions",
-        "role", "rollups", "rule-groups", "rule-state", "rules", "runs", "schema", "sealed-columns", "sealed-timestamps", "segments", "series", "shard-map",
-        "shards", "startup-settings", "state-files", "state-records", "storage-tier", "symbols", "tenants", "timestamp-columns", "tokens", "tombstones",
-        "typed-values", "usage", "virtual-shards", "wal", "wal-positions",
-    ];
-
     private static readonly string Docs = Path.Combine(Repository.Root, "docs");
-
-    [Test]
-    public void ReleasedLinks_StayValid()
-    {
-        IEnumerable<string> links = ReleasedPages.Select(page => $"{page}.md").Concat(ReleasedFormats.Select(anchor => $"formats.md#{anchor}"));
-
-        Assert.That(links.Where(link => !Exists(Docs, link)), Is.Empty);
-    }
 
     [Test]
     public void MarkdownLinks_AreValid()

@@ -6,7 +6,7 @@ using Tsdb.Storage.StateFiles.Formats;
 
 namespace Tsdb.Cluster.Consensus;
 
-/// <summary>Stores the latest <see cref="MapSnapshot"/> on disk. Format: docs/formats.md#cluster-map.</summary>
+/// <summary>Stores the latest <see cref="MapSnapshot"/> on disk. Format: docs/formats/cluster.md#cluster-map.</summary>
 /// <param name="folder">An existing directory.</param>
 /// <param name="files">The file system.</param>
 internal sealed class MapSnapshotFile(string folder, IFileSystem files)

@@ -16,7 +16,7 @@ namespace Tsdb.Cluster.Following;
 /// <summary>The deletions that the primary of a standby pair acknowledged in its recent terms. Safe for concurrent use.</summary>
 /// <remarks>
 /// Tombstones are not sufficient: a deletion that matches nothing leaves none, and compaction removes them. A term is listed with all its deletions or not at
-/// all. The file is <c>cluster/deletions</c> (authoritative: docs/formats.md#deletion-journal).
+/// all. The file is <c>cluster/deletions</c> (authoritative: docs/formats/cluster.md#deletion-journal).
 /// </remarks>
 /// <param name="directory">The cluster directory.</param>
 /// <param name="files">The file system.</param>

@@ -10,7 +10,7 @@ using Text = System.Text.Encoding;
 namespace Tsdb.Cluster.Following;
 
 /// <summary>A node's durable replication state: its role, term and WAL positions. Immutable.</summary>
-/// <remarks>The file is <c>cluster/role.json</c> (authoritative: docs/formats.md#role).</remarks>
+/// <remarks>The file is <c>cluster/role.json</c> (authoritative: docs/formats/cluster.md#role).</remarks>
 internal sealed record NodeRole
 {
     private const string FileName = "role.json";

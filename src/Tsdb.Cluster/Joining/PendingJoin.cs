@@ -5,7 +5,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Cluster.Joining;
 
 /// <summary>Records a join from before its first request until the node knows its cluster, so that a crash in between can only be followed by a join.</summary>
-/// <remarks>The file is <c>cluster/joining</c> (authoritative: docs/formats.md#cluster-directory).</remarks>
+/// <remarks>The file is <c>cluster/joining</c> (authoritative: docs/formats/cluster.md#cluster-directory).</remarks>
 /// <param name="files">The file system.</param>
 /// <param name="dataDirectory">The data directory.</param>
 internal sealed class PendingJoin(IFileSystem files, string dataDirectory)

@@ -11,7 +11,7 @@ namespace Tsdb.Cluster.Membership;
 /// <summary>Finds out and remembers that this node was removed from its cluster. Safe for concurrent use.</summary>
 /// <remarks>
 /// The members send a removed node no more maps, so its own map still lists it, and their silence looks like a lost quorum. A forced recovery would then
-/// create a second cluster. The file is <c>cluster/removed</c> (authoritative: docs/formats.md#cluster-directory).
+/// create a second cluster. The file is <c>cluster/removed</c> (authoritative: docs/formats/cluster.md#cluster-directory).
 /// </remarks>
 /// <param name="member">This member.</param>
 /// <param name="files">The file system.</param>

@@ -21,7 +21,7 @@ namespace Tsdb.Cluster.Placement;
 ///     version 4: as version 3, in a cluster whose default database is unified
 ///     u32 CRC-32C of all preceding bytes
 /// </code>
-/// Authoritative: docs/formats.md#shard-map.
+/// Authoritative: docs/formats/cluster.md#shard-map.
 /// </remarks>
 internal static class ShardMapFormat
 {

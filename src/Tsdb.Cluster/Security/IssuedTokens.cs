@@ -5,7 +5,7 @@ using Tsdb.Storage.StateFiles;
 namespace Tsdb.Cluster.Security;
 
 /// <summary>The join tokens that this node has issued. Each admits one node and is valid for 1 h. Only hashes are stored. Safe for concurrent use.</summary>
-/// <remarks>The file has one line per token (docs/formats.md#cluster-directory). A corrupt file admits no node.</remarks>
+/// <remarks>The file has one line per token (docs/formats/cluster.md#cluster-directory). A corrupt file admits no node.</remarks>
 internal sealed class IssuedTokens(ClusterDirectory folder, TimeProvider time)
 {
     private const string FileName = "tokens";

@@ -13,7 +13,7 @@ namespace Tsdb.Cluster.Upgrade;
 /// <summary>Reads the pushed groups that release 0.3.0 stored as samples. Reads block.</summary>
 /// <remarks>
 /// Each version of a group is one sample per member and then one of its header, all at one timestamp. They differ only in the metric name, so they share a
-/// shard, and a header that survives a crash commits the whole version. Format: docs/formats.md#pushed-groups-of-030.
+/// shard, and a header that survives a crash commits the whole version. Format: docs/formats/state-records.md#pushed-groups-of-030.
 /// </remarks>
 /// <param name="store">Returns the data of the reserved tenant.</param>
 internal sealed class PushedSeries(Func<ITenantData> store)

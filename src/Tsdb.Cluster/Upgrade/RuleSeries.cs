@@ -14,7 +14,7 @@ namespace Tsdb.Cluster.Upgrade;
 /// <summary>Reads the versions of each tenant's rule groups that release 0.3.0 stored as samples. Reads block.</summary>
 /// <remarks>
 /// A version is a compressed <see cref="RulesFile"/> in samples at consecutive nanoseconds, and then a header sample that commits it. Format:
-/// docs/formats.md#rules.
+/// docs/formats/state-records.md#rules.
 /// </remarks>
 /// <param name="store">The data of the reserved tenant.</param>
 internal sealed class RuleSeries(ITenantData store)

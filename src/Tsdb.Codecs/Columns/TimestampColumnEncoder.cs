@@ -11,7 +11,7 @@ namespace Tsdb.Codecs.Columns;
 /// <code>
 ///  codec u8, 2 to 5 | header (see IntegerHeader; flags: bits 0-3 time unit) | residuals, by codec
 /// </code>
-/// Authoritative: docs/formats.md#sealed-timestamps.
+/// Authoritative: docs/formats/chunks.md#sealed-timestamps.
 /// </remarks>
 internal sealed class TimestampColumnEncoder
 {

@@ -11,7 +11,7 @@ namespace Tsdb.Codecs.Columns;
 /// <code>
 ///  header (see IntegerHeader; flags: bits 0-3 decimal exponent, or 15; bit 7 has exceptions) | residuals, by codec | [exceptions]
 /// </code>
-/// Authoritative: docs/formats.md#sealed-columns.
+/// Authoritative: docs/formats/chunks.md#sealed-columns.
 /// </remarks>
 internal sealed class ValueColumnEncoder
 {

@@ -9,7 +9,7 @@ namespace Tsdb.Codecs.Decimals;
 /// A decimal is an integer m with |m| &lt; 2^53 and an exponent e up to 14; its value is m / 10^e. Both operands are exact doubles and division rounds
 /// correctly, so the result equals the parsed decimal text; multiplying by 10^-e would not. The exponent <see cref="Bits"/> means that the integer is the
 /// double's 64 bits, rotated so that the sign is lowest, with the highest bit flipped, so that similar magnitudes give similar integers. Part of the format
-/// (authoritative: docs/formats.md#sealed-columns). The SIMD and scalar paths give identical results. Thread-safe.
+/// (authoritative: docs/formats/chunks.md#sealed-columns). The SIMD and scalar paths give identical results. Thread-safe.
 /// </remarks>
 internal static class DecimalScale
 {

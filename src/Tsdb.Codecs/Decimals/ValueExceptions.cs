@@ -9,7 +9,7 @@ namespace Tsdb.Codecs.Decimals;
 /// <code>
 ///  count varint | per exception: varint 2 * (indexes skipped since the previous exception) + (1 for the staleness marker) | [f64 LE otherwise]
 /// </code>
-/// Authoritative: docs/formats.md#exceptions. Safe on any bytes; thread-safe.
+/// Authoritative: docs/formats/chunks.md#exceptions. Safe on any bytes; thread-safe.
 /// </remarks>
 internal static class ValueExceptions
 {

@@ -4,7 +4,7 @@ namespace Tsdb.Codecs.Entropy;
 
 /// <summary>A prefix code for classes: canonical, complete, at most <see cref="CodeLengths.Max"/> bits a code. Immutable and thread-safe.</summary>
 /// <remarks>
-/// Stored as its code lengths, two classes a byte, the lower class in the low nibble (authoritative: docs/formats.md#codebooks). Codes ascend with
+/// Stored as its code lengths, two classes a byte, the lower class in the low nibble (authoritative: docs/formats/chunks.md#codebooks). Codes ascend with
 /// length and then class, as in RFC 1951, and are written with their first bit lowest.
 /// </remarks>
 internal sealed class Codebook

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Tsdb.Codecs.Entropy;
 
 /// <summary>The codebooks the columns of one block share, numbered from 0. Immutable and thread-safe.</summary>
-/// <remarks>Stored as their count (u8) and the codebooks (authoritative: docs/formats.md#codebooks).</remarks>
+/// <remarks>Stored as their count (u8) and the codebooks (authoritative: docs/formats/chunks.md#codebooks).</remarks>
 internal sealed class CodebookSet
 {
     /// <summary>The maximum number of codebooks in a set.</summary>

@@ -17,7 +17,7 @@ namespace Tsdb.Codecs.Entropy;
 ///  32 .. 83   u from 4096, class = 20 + b                 the lowest b bits of u
 /// </code>
 /// There are 2 classes per power of two up to 4096, and 1 above, where raw bits dominate. Small classes are biased rather than zig-zag encoded,
-/// so one multiplication sums 8 of them. Part of the format: never changes (authoritative: docs/formats.md#classes).
+/// so one multiplication sums 8 of them. Part of the format: never changes (authoritative: docs/formats/chunks.md#classes).
 /// </remarks>
 internal static class ResidualClasses
 {

@@ -8,7 +8,7 @@ namespace Tsdb.Codecs.Gorilla;
 
 /// <summary>Appends samples of one series to a Gorilla chunk (Pelkonen et al., VLDB 2015, §4.1), timestamps in the chunk's time unit.</summary>
 /// <remarks>
-/// Bits, most significant first (authoritative: docs/formats.md#gorilla):
+/// Bits, most significant first (authoritative: docs/formats/chunks.md#gorilla):
 /// <code>
 ///  first sample   timestamp (64 bits, units), value (64 bits)
 ///  next samples   delta-of-delta code, then XOR code

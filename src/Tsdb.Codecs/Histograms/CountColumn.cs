@@ -12,7 +12,7 @@ namespace Tsdb.Codecs.Histograms;
 ///  form:        2 bits, see <see cref="CountForm"/>; the fifth form is the fourth followed by six ones, an otherwise unused parameter
 ///  numbers in the Rice code of a parameter k, 6 bits: n >> k ones, a zero, the lowest k bits of n; or 32 ones and 64 bits
 /// </code>
-/// Authoritative: docs/formats.md#count-columns. Event counts between two scrapes have a distribution that decays at least geometrically.
+/// Authoritative: docs/formats/chunks.md#count-columns. Event counts between two scrapes have a distribution that decays at least geometrically.
 /// For those, Rice codes are within 10% of optimal and need no tables.
 /// </remarks>
 internal static class CountColumn

@@ -15,7 +15,7 @@ namespace Tsdb.Codecs.Histograms;
 ///  bits      the first timestamp in units, as a number; then count columns (<see cref="CountColumn"/>): timestamp deltas, each count minus the
 ///            sum of its buckets, the zero buckets, and each bucket of any layout; a bucket that a histogram lacks repeats its previous value
 /// </code>
-/// Authoritative: docs/formats.md#histogram-columns. Written by <see cref="HistogramChunkEncoder"/>.
+/// Authoritative: docs/formats/chunks.md#histogram-columns. Written by <see cref="HistogramChunkEncoder"/>.
 /// </remarks>
 internal static class HistogramChunk
 {

@@ -5,7 +5,7 @@ using Tsdb.Model.Histograms;
 namespace Tsdb.Codecs.Histograms;
 
 /// <summary>The shape of an integer histogram: flags, schema, zero threshold, bucket spans and custom bounds. Usually shared within a series.</summary>
-/// <remarks>Its bytes are those of the histogram, without the sum and the counts (docs/formats.md#histogram). Immutable and thread-safe.</remarks>
+/// <remarks>Its bytes are those of the histogram, without the sum and the counts (docs/formats/chunks.md#histogram). Immutable and thread-safe.</remarks>
 internal sealed class HistogramLayout
 {
     private const long FirstNegative = 1L << 40; // offset that sorts negative buckets after all positive ones

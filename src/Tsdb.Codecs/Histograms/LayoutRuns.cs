@@ -9,7 +9,7 @@ namespace Tsdb.Codecs.Histograms;
 ///  body length, stored length   varints; equal when the body is stored as it is, else it is one LZ4 block
 ///  body                         for each run of histograms with one layout: count varint, layout length varint, layout
 /// </code>
-/// Authoritative: docs/formats.md#histogram-columns.
+/// Authoritative: docs/formats/chunks.md#histogram-columns.
 /// </remarks>
 internal sealed class LayoutRuns
 {

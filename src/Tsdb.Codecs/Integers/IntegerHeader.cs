@@ -9,7 +9,7 @@ namespace Tsdb.Codecs.Integers;
 ///  flags: bits 0-3 caller-defined | bits 4-5 transform | bit 6 has a divisor | bit 7 caller-defined
 ///  integer = base + divisor * k;  k of the first is 0, the others follow from their residuals (see Residuals)
 /// </code>
-/// Authoritative: docs/formats.md#sealed-columns.
+/// Authoritative: docs/formats/chunks.md#sealed-columns.
 /// </remarks>
 internal readonly record struct IntegerHeader(long Base, long Divisor, Transform Transform, long Center)
 {

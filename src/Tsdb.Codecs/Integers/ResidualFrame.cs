@@ -10,7 +10,7 @@ namespace Tsdb.Codecs.Integers;
 ///  width u8: bits 0-6 0 to 56, or 64; bit 7 has patches | [patch count u8 | per patch: index u8, the bits above the width as varint]
 ///  | the residuals' low bits, least significant first, padded to a byte
 /// </code>
-/// Authoritative: docs/formats.md#frames. Safe on any bytes; thread-safe.
+/// Authoritative: docs/formats/chunks.md#frames. Safe on any bytes; thread-safe.
 /// </remarks>
 internal static class ResidualFrame
 {

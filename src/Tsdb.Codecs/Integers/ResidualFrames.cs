@@ -6,7 +6,7 @@ namespace Tsdb.Codecs.Integers;
 ///  per segment: its start (see SegmentState) | frames
 ///  see ResidualFrame
 /// </code>
-/// Authoritative: docs/formats.md#frames. Safe on any bytes; thread-safe.
+/// Authoritative: docs/formats/chunks.md#frames. Safe on any bytes; thread-safe.
 /// </remarks>
 internal static class ResidualFrames
 {

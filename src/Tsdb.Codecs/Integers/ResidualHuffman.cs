@@ -8,7 +8,7 @@ namespace Tsdb.Codecs.Integers;
 /// <code>
 ///  codebook u8 | per segment: its start (see SegmentState) | class codes | raw bits
 /// </code>
-/// Authoritative: docs/formats.md#huffman. Safe on any bytes; thread-safe.
+/// Authoritative: docs/formats/chunks.md#huffman. Safe on any bytes; thread-safe.
 /// </remarks>
 internal static class ResidualHuffman
 {

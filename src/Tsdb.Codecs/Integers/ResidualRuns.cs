@@ -10,7 +10,7 @@ namespace Tsdb.Codecs.Integers;
 ///  count varint | codebook of gaps u8, 255 = none | codebook of residuals u8, 255 = none | gaps | residuals
 ///  gaps and residuals: a class stream each; without codebook a varint and a zig-zag varint each
 /// </code>
-/// Authoritative: docs/formats.md#runs. Safe on any bytes; thread-safe.
+/// Authoritative: docs/formats/chunks.md#runs. Safe on any bytes; thread-safe.
 /// </remarks>
 internal static class ResidualRuns
 {

@@ -8,7 +8,7 @@ namespace Tsdb.Codecs.Integers;
 ///  residual length varint | [start minus the previous segment's, zig-zag] | [preceding delta minus the previous segment's, zig-zag]
 ///  the first segment omits both optional fields; the last field is present only for delta of delta
 /// </code>
-/// Authoritative: docs/formats.md#segments.
+/// Authoritative: docs/formats/chunks.md#segments.
 /// </remarks>
 internal struct SegmentState
 {

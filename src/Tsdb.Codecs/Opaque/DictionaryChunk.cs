@@ -9,7 +9,7 @@ namespace Tsdb.Codecs.Opaque;
 ///               the lengths of the entries, a column | form u8 | the entries
 ///  entries: as text, uncompressed if exactly that many bytes remain, else one LZ4 block; or as digits, see DigitEntries
 /// </code>
-/// Authoritative: docs/formats.md#dictionary.
+/// Authoritative: docs/formats/chunks.md#dictionary.
 /// </remarks>
 internal static class DictionaryChunk
 {

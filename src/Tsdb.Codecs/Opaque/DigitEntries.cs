@@ -11,7 +11,7 @@ namespace Tsdb.Codecs.Opaque;
 /// <code>
 ///  template, as long as a value: 0xFF where the values differ | 16 symbols | for each value and each such position, its symbol's number, low nibble first
 /// </code>
-/// Authoritative: docs/formats.md#dictionary.
+/// Authoritative: docs/formats/chunks.md#dictionary.
 /// </remarks>
 internal static class DigitEntries
 {

@@ -15,7 +15,7 @@ namespace Tsdb.Codecs.Opaque;
 ///        lengths      one varint per value
 ///        values       one after the other
 /// </code>
-/// Authoritative: docs/formats.md#opaque. Successive histograms of a series differ in few bytes, so LZ4 compresses them well.
+/// Authoritative: docs/formats/chunks.md#opaque. Successive histograms of a series differ in few bytes, so LZ4 compresses them well.
 /// </remarks>
 internal static class OpaqueChunk
 {

@@ -5,7 +5,7 @@ namespace Tsdb.Embedded.Configuration;
 /// <summary>Converts <see cref="StorageSettings.EnforceRetentionPolicies"/> to and from its form in SETTINGS and in a cluster's shard map.</summary>
 /// <remarks>
 /// Release 0.6.0 stored false for a server without that flag, and cannot read auto. So a stored false means auto, and a stated false also sets
-/// <see cref="OffKey"/>. Specification: docs/formats.md#settings.
+/// <see cref="OffKey"/>. Specification: docs/formats/state-files.md#settings.
 /// </remarks>
 internal static class StoredPolicySetting
 {

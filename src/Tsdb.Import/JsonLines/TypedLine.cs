@@ -11,7 +11,7 @@ namespace Tsdb.Import.JsonLines;
 
 /// <summary>
 /// A JSON line with a value that no float can hold: <c>{"metric":{…},"values":[],"timestamps":[],"typed":{"time":1,"string":"a"}}</c>.
-/// Readers that do not know the member see a series without samples. Specification: docs/formats.md#typed-lines.
+/// Readers that do not know the member see a series without samples. Specification: docs/formats/exports.md#typed-lines.
 /// </summary>
 internal static class TypedLine
 {

@@ -15,7 +15,7 @@ namespace Tsdb.Model.Histograms;
 ///
 ///  counts: f64 if float; otherwise varint, with bucket counts as zig-zag deltas from the previous bucket (initially 0), modulo 2^64
 /// </code>
-/// Authoritative: docs/formats.md#histogram. The number of counts is the sum of the span lengths and is not stored, so the two cannot disagree.
+/// Authoritative: docs/formats/chunks.md#histogram. The number of counts is the sum of the span lengths and is not stored, so the two cannot disagree.
 /// </remarks>
 internal static class HistogramCodec
 {

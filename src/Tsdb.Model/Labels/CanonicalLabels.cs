@@ -8,8 +8,8 @@ namespace Tsdb.Model.Labels;
 /// </summary>
 /// <remarks>
 /// Two label sets are equal if and only if these bytes are equal. The terminator 0xFF never occurs in UTF-8, so the form needs no escaping and has no length
-/// limit. The WAL, memtable, blocks and queries all identify series in this form, which is part of the WAL format (docs/formats.md). An empty value means that
-/// the label is absent, so empty values are never encoded.
+/// limit. The WAL, memtable, blocks and queries all identify series in this form, which is part of the WAL format (docs/formats/wal.md). An empty value means
+/// that the label is absent, so empty values are never encoded.
 /// </remarks>
 internal static class CanonicalLabels
 {

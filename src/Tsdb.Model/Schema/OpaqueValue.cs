@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Model.Schema;
 
-/// <summary>Encodes the field values that a float cannot hold. Part of the file formats (docs/formats.md#typed-values).</summary>
+/// <summary>Encodes the field values that a float cannot hold. Part of the file formats (docs/formats/chunks.md#typed-values).</summary>
 /// <remarks>The first byte is the type. No encoded histogram starts with one of these bytes, so both share the opaque column.</remarks>
 internal static class OpaqueValue
 {

@@ -5,7 +5,7 @@ using Tsdb.Storage.Sending;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
-/// <summary>The file with the position of each endpoint (docs/formats.md#remote_write).</summary>
+/// <summary>The file with the position of each endpoint (docs/formats/state-files.md#remote_write).</summary>
 internal static class PositionFile
 {
     public const string Name = "REMOTE_WRITE";

@@ -24,7 +24,9 @@ internal static class AlertSeries
     public static LabelSet AlertsOf(LabelSet forState, AlertState state, LabelSetBuilder scratch) =>
         new LabelOverrides((LabelNames.MetricName, Alerts), (StateLabel, state == AlertState.Firing ? "firing" : "pending")).Apply(forState, scratch);
 
-    /// <summary>Returns the series that lasts from an alert's firing to the delivery of its resolution. Format: docs/formats.md#rule-state.</summary>
+    /// <summary>
+    /// Returns the series that lasts from an alert's firing to the delivery of its resolution. Format: docs/formats/state-records.md#rule-state.
+    /// </summary>
     /// <remarks>The hash proves that it is this rule's, and not a copy with the external labels of another server.</remarks>
     public static LabelSet OpenOf(LabelSet alert, Rule rule, EvaluationRun run) =>
         new LabelOverrides((LabelNames.MetricName, Open), (OwnerLabel, OwnerOf(alert, rule, run.Group))).Apply(alert, run.Scratch);

@@ -14,7 +14,7 @@ namespace Tsdb.Rules.Scheduling;
 /// <summary>The series <c>tsdb_rule_group_evaluated</c> of a group, which has a sample for each evaluation, at the time of its other samples.</summary>
 /// <remarks>
 /// The value is the group's interval in seconds, so that a changed interval is not mistaken for a gap, or 0 if the evaluation is to be repeated. A staleness
-/// marker 1 ms after the last sample means that the group was removed. Format: docs/formats.md#rule-state.
+/// marker 1 ms after the last sample means that the group was removed. Format: docs/formats/state-records.md#rule-state.
 /// </remarks>
 internal static class EvaluationLog
 {

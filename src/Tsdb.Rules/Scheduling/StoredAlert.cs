@@ -8,7 +8,9 @@ using Tsdb.Rules.Files;
 
 namespace Tsdb.Rules.Scheduling;
 
-/// <summary>An alert whose <c>ALERTS_FOR_STATE</c> has not ended, whichever rule or server wrote it. Format: docs/formats.md#rule-state.</summary>
+/// <summary>
+/// An alert whose <c>ALERTS_FOR_STATE</c> has not ended, whichever rule or server wrote it. Format: docs/formats/state-records.md#rule-state.
+/// </summary>
 /// <param name="SampleMs">The time of its last sample.</param>
 /// <param name="ActiveAtMs">When it became pending, in whole seconds.</param>
 /// <param name="State">Its state in <c>ALERTS</c>; inactive if that series is missing, or has ended because its rule was removed.</param>

@@ -12,7 +12,7 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.Server.Clustering;
 
 /// <summary>The cluster settings of a node's last start, used when it starts without cluster flags. Immutable.</summary>
-/// <remarks>The file is <c>cluster/startup.json</c> (authoritative: docs/formats.md#startup-settings).</remarks>
+/// <remarks>The file is <c>cluster/startup.json</c> (authoritative: docs/formats/cluster.md#startup-settings).</remarks>
 /// <param name="Listen">The cluster listen address.</param>
 /// <param name="Zone">Its zone; empty for none.</param>
 /// <param name="IsWitness">True for a witness.</param>

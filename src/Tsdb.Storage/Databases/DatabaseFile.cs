@@ -6,7 +6,9 @@ using Tsdb.Storage.State;
 namespace Tsdb.Storage.Databases;
 
 /// <summary>Encodes the on-disk list of InfluxDB databases: a header, then one record per UTF-8 name.</summary>
-/// <remarks>The labeling mode is encoded in the file name, so corruption inside the file cannot change it. Specification: docs/formats.md#databases.</remarks>
+/// <remarks>
+/// The labeling mode is encoded in the file name, so corruption inside the file cannot change it. Specification: docs/formats/state-records.md#databases.
+/// </remarks>
 internal static class DatabaseFile
 {
     /// <summary>The file name in a data directory whose samples carry their database in the db label.</summary>

@@ -5,7 +5,9 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.Databases;
 
 /// <summary>The file whose presence says that the default database has no label, also for a write that names it.</summary>
-/// <remarks>Only a new directory gets it: in any other, a write with <c>db=tsdb</c> must continue its series. Specification: docs/formats.md#unified.</remarks>
+/// <remarks>
+/// Only a new directory gets it: in any other, a write with <c>db=tsdb</c> must continue its series. Specification: docs/formats/state-records.md#unified.
+/// </remarks>
 internal static class UnifiedFile
 {
     public const string Name = "UNIFIED";

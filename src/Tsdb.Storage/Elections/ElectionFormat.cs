@@ -5,7 +5,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Elections;
 
-/// <summary>Encodes an election, as the value of a state record and for other nodes: docs/formats.md#ha-elections.</summary>
+/// <summary>Encodes an election, as the value of a state record and for other nodes: docs/formats/state-records.md#ha-elections.</summary>
 internal static class ElectionFormat
 {
     private const byte Version = 1;

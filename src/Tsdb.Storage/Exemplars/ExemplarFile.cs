@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Exemplars;
 /// <code>
 ///  value: series labels, exemplar labels: varint length and bytes each | time zig-zag varint | value f64
 /// </code>
-/// Authoritative: docs/formats.md#exemplars.
+/// Authoritative: docs/formats/state-records.md#exemplars.
 /// </remarks>
 internal static class ExemplarFile
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Tsdb.Storage.Files;
 
-/// <summary>The paths within a data directory; see docs/formats.md for the layout.</summary>
+/// <summary>The paths within a data directory; see docs/operating/data-directory.md for the layout.</summary>
 /// <param name="Path">The data directory.</param>
 internal sealed record DataDirectory(string Path)
 {

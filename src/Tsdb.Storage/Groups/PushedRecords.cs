@@ -8,7 +8,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Groups;
 
-/// <summary>Encodes a pushed group as state records: docs/formats.md#pushed-groups.</summary>
+/// <summary>Encodes a pushed group as state records: docs/formats/state-records.md#pushed-groups.</summary>
 /// <remarks>A large group is written to parts under new keys first. Its own record lists them, and so commits the whole change.</remarks>
 internal static class PushedRecords
 {

@@ -5,7 +5,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Groups;
 
-/// <summary>Encodes a group of the ruler API as a state record: docs/formats.md#rule-groups.</summary>
+/// <summary>Encodes a group of the ruler API as a state record: docs/formats/state-records.md#rule-groups.</summary>
 internal static class RuleRecords
 {
     private const byte Separator = 0xff; // never occurs in UTF-8

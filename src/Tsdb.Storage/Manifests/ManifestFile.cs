@@ -4,7 +4,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;
 
-/// <summary>Encodes the on-disk MANIFEST: a header followed by records (docs/formats.md#manifest).</summary>
+/// <summary>Encodes the on-disk MANIFEST: a header followed by records (docs/formats/blocks.md#manifest).</summary>
 internal static class ManifestFile
 {
     /// <summary>The file name in the data directory.</summary>

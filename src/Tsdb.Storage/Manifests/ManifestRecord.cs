@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Manifests;
 ///           | shards, varint; each: shard, first segment kept, next slot: varint each
 ///           | blocks removed, varint; ids, 16 bytes each | blocks added, varint; ids, 16 bytes each
 /// </code>
-/// Authoritative: docs/formats.md#manifest.
+/// Authoritative: docs/formats/blocks.md#manifest.
 /// </remarks>
 internal static class ManifestRecord
 {

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Metadata;
 /// <code>
 ///  value: type u8 | family, help, unit: varint length and bytes each
 /// </code>
-/// Authoritative: docs/formats.md#metadata.
+/// Authoritative: docs/formats/state-records.md#metadata.
 /// </remarks>
 internal static class MetadataFile
 {

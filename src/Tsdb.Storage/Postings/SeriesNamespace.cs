@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Postings;
 /// </summary>
 /// <remarks>
 /// A tenant has two: the main one, which PromQL reads, and the typed one, for strings and exact integers. The default tenant's main namespace has no prefix or
-/// owner label. Part of the file formats (docs/formats.md#tenants); the reasons are in docs/decisions/0044.
+/// owner label. Part of the file formats (docs/formats/state-files.md#tenants); the reasons are in docs/decisions/0044.
 /// </remarks>
 internal sealed class SeriesNamespace
 {

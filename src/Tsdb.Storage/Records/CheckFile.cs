@@ -6,7 +6,8 @@ using Tsdb.Storage.Files;
 namespace Tsdb.Storage.Records;
 
 /// <summary>
-/// The file <c>NAME.check</c>, which reveals what the format of <c>NAME</c> cannot, such as truncation (docs/formats.md#check-files). Not thread-safe.
+/// The file <c>NAME.check</c>, which reveals what the format of <c>NAME</c> cannot, such as truncation (docs/formats/state-files.md#check-files). Not
+/// thread-safe.
 /// </summary>
 /// <remarks>
 /// It is written after the data is durable, and removed before the data is replaced. So it needs no fsync, and never claims too much: after a power loss or on

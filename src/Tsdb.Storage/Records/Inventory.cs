@@ -4,7 +4,7 @@ using Tsdb.Model.Errors;
 
 namespace Tsdb.Storage.Records;
 
-/// <summary>The state files that a directory has, and those that it has lost (docs/formats.md#inventory). Immutable.</summary>
+/// <summary>The state files that a directory has, and those that it has lost (docs/formats/state-files.md#inventory). Immutable.</summary>
 /// <remarks>Names are relative to the directory, with forward slashes.</remarks>
 internal sealed record Inventory
 {

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Records;
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
 ///  record: payload length u32 | CRC-32C of the payload u32, seeded with the record's offset in the file | payload
 /// </code>
-/// Part of the file formats (docs/formats.md#manifest, #metadata, #tombstones). The seed invalidates a record at any other offset.
+/// Part of the file formats (docs/formats/blocks.md#manifest, #metadata, #tombstones). The seed invalidates a record at any other offset.
 /// </remarks>
 internal static class RecordFormat
 {

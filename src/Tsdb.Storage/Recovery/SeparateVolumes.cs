@@ -11,7 +11,7 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Recovery;
 
 /// <summary>Tells a volume that is not mounted from lost files. Writes beneath its mount point would vanish when it returns.</summary>
-/// <remarks>Empty files such as <c>MOUNTED-blocks</c> record the last start's volumes (docs/formats.md#state-files).</remarks>
+/// <remarks>Empty files such as <c>MOUNTED-blocks</c> record the last start's volumes (docs/formats/state-files.md#state-files).</remarks>
 /// <param name="files">The file system.</param>
 /// <param name="directory">The data directory, which may be in use or not exist.</param>
 internal sealed class SeparateVolumes(IFileSystem files, DataDirectory directory)

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Replication;
 /// </summary>
 /// <remarks>
 /// A marker is appended only to the shards that were written (shard 0 if none was), and lists the last marker of every shard: it is valid if all of those
-/// survived. Only the newest marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats.md#wal).
+/// survived. Only the newest marker can be incomplete after a crash, so recovery needs the last two of each shard (docs/formats/wal.md#wal).
 /// </remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="firstId">An id that no earlier marker has; later ids increment it.</param>

@@ -4,7 +4,7 @@ using Tsdb.Model.Files;
 namespace Tsdb.Storage.Retention;
 
 /// <summary>The persisted state of the retention clock. It is encoded in the name of an empty file, so updates are atomic. Part of the file formats.</summary>
-/// <remarks>Authoritative: docs/formats.md#clock.</remarks>
+/// <remarks>Authoritative: docs/formats/state-files.md#clock.</remarks>
 /// <param name="Trusted">The last trusted time, in whole seconds.</param>
 /// <param name="UntrustedSince">The system time when a forward jump was detected; null while the clock is trusted.</param>
 internal readonly record struct ClockState(DateTimeOffset Trusted, DateTimeOffset? UntrustedSince)

@@ -8,7 +8,7 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>What a primary allowed retention to remove at one instant. Part of the file formats (docs/formats.md#retention-decisions).</summary>
+/// <summary>What a primary allowed retention to remove at one instant. Part of the file formats (docs/formats/state-records.md#retention-decisions).</summary>
 /// <param name="Policy">Its limits, with a clock that stands at that instant.</param>
 /// <param name="Grace">Its grace periods.</param>
 /// <param name="Now">The time that their deadlines are compared with.</param>

@@ -8,7 +8,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Retention;
 
-/// <summary>The content of the RETENTION file. Part of the file formats (docs/formats.md#retention).</summary>
+/// <summary>The content of the RETENTION file. Part of the file formats (docs/formats/state-files.md#retention).</summary>
 /// <param name="Written">The system time when it was written.</param>
 /// <param name="Limits">The limits then in force. A scope that is not listed was unlimited, so a missing file allows no removal.</param>
 /// <param name="Former">The limits in their grace period, oldest first.</param>

@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Rollups;
 
 /// <summary>
 /// The extra label on each row of a rollup block, naming the <see cref="Rollup"/> column that the row stores. Part of the file formats
-/// (docs/formats.md#rollups).
+/// (docs/formats/blocks.md#rollups).
 /// </summary>
 /// <remarks>Its name sorts after all other labels, so the rows of a series are contiguous and in column order.</remarks>
 internal static class RollupLabel

@@ -4,7 +4,9 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Schema;
 
-/// <summary>Stores <see cref="PolicyEntry.IsConfirmed"/>, in a record with the key of the policy's own. Specification: docs/formats.md#schema.</summary>
+/// <summary>
+/// Stores <see cref="PolicyEntry.IsConfirmed"/>, in a record with the key of the policy's own. Specification: docs/formats/state-records.md#schema.
+/// </summary>
 /// <remarks>The record holds the duration that it confirms. So if a node of release 0.6.0 changes 30d to 1d, the record of 30d does not confirm 1d.</remarks>
 internal static class ConfirmedDurations
 {

@@ -25,7 +25,7 @@ namespace Tsdb.Storage.Schema;
 ///  of a field:   1 | count of earlier types | periods: policy label | type | first time | last time
 ///  of a policy:  1 | owner | is qualified | its data
 /// </code>
-/// Authoritative: docs/formats.md#schema.
+/// Authoritative: docs/formats/state-records.md#schema.
 /// </remarks>
 internal static class SchemaCodec
 {

@@ -3,7 +3,9 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Storage.Schema;
 
-/// <summary>Encodes edits (<see cref="SchemaCodec"/>) as state records, and as the on-disk SCHEMA file. Specification: docs/formats.md#schema.</summary>
+/// <summary>
+/// Encodes edits (<see cref="SchemaCodec"/>) as state records, and as the on-disk SCHEMA file. Specification: docs/formats/state-records.md#schema.
+/// </summary>
 /// <remarks>The value of a record is the edit that sets an entry, and its key is the edit that removes it.</remarks>
 internal static class SchemaFile
 {

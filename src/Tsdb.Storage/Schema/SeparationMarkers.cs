@@ -8,7 +8,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.Schema;
 
-/// <summary>Keeps each <see cref="DatabaseSchema.SeparationMarker"/> in two files. Specification: docs/formats.md#named-databases.</summary>
+/// <summary>Keeps each <see cref="DatabaseSchema.SeparationMarker"/> in two files. Specification: docs/formats/state-records.md#named-databases.</summary>
 /// <remarks>Without its marker, the rows of a database would count as the default database's, and be deleted with them.</remarks>
 internal static class SeparationMarkers
 {

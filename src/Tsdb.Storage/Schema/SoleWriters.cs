@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Schema;
 /// <summary>Records which measurements of the shared series only one database has written, so that it may delete them. Thread-safe.</summary>
 /// <remarks>
 /// The database that writes a new measurement claims it, and any other writer revokes the claim. So a missing or lost record never allows a deletion.
-/// Specification: docs/formats.md#sole-writers.
+/// Specification: docs/formats/state-records.md#sole-writers.
 /// </remarks>
 internal sealed class SoleWriters
 {

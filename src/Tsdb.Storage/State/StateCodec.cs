@@ -10,7 +10,7 @@ namespace Tsdb.Storage.State;
 /// <code>
 ///  record: kind | tenant | virtual shard + 1, or 0 | length of the key | length of the value + 1, or 0 | key | value; numbers are varints
 /// </code>
-/// Authoritative: docs/formats.md#state-records.
+/// Authoritative: docs/formats/state-records.md#state-records.
 /// </remarks>
 internal static class StateCodec
 {

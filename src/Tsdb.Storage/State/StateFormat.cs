@@ -4,7 +4,9 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.State;
 
-/// <summary>The format of a checkpoint of state records (docs/formats.md#state-records): a header, then one checksummed payload for each.</summary>
+/// <summary>
+/// The format of a checkpoint of state records (docs/formats/state-records.md#state-records): a header, then one checksummed payload for each.
+/// </summary>
 /// <param name="Name">The file name in the data directory.</param>
 /// <param name="Magic">The magic number.</param>
 /// <param name="Kind">The one kind whose values are the payloads; null for whole records of all kinds that have no file of their own.</param>

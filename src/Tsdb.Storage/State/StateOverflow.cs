@@ -4,7 +4,9 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.State;
 
-/// <summary>Keeps state records in reserved space while a full disk keeps them out of the WAL (docs/formats.md#state-records). Not thread-safe.</summary>
+/// <summary>
+/// Keeps state records in reserved space while a full disk keeps them out of the WAL (docs/formats/state-records.md#state-records). Not thread-safe.
+/// </summary>
 internal sealed class StateOverflow
 {
     public const string Name = "STATE.overflow";

@@ -14,7 +14,7 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.StateFiles;
 
-/// <summary>Every file of a data directory other than blocks and the WAL (docs/formats.md#state-files).</summary>
+/// <summary>Every file of a data directory other than blocks and the WAL (docs/formats/state-files.md#state-files).</summary>
 /// <remarks>
 /// Startup, snapshots, backups, full resyncs, <c>tsdb verify</c> and <c>tsdb repair</c> all follow this table. A new file needs a row, and is written with
 /// <see cref="RecordLog"/> or <see cref="InventoryFiles.ReplaceListed"/>.

@@ -8,7 +8,7 @@ using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Storage.Tiering;
 
-/// <summary>The content of a holder: the blocks in the storage tier that one data directory needs (docs/formats.md#storage-tier). Immutable.</summary>
+/// <summary>The content of a holder: the blocks in the storage tier that one data directory needs (docs/formats/tier.md#storage-tier). Immutable.</summary>
 /// <param name="Writer">The run of the data directory that wrote it.</param>
 /// <param name="Owner">Its host and path.</param>
 /// <param name="Node">The id of the cluster node; null for a single server.</param>

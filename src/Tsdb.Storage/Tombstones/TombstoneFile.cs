@@ -18,7 +18,7 @@ namespace Tsdb.Storage.Tombstones;
 ///           | matchers, varint; each: type u8 (0 =, 1 !=, 2 =~, 3 !~) | name, value: varint length and UTF-8 each
 ///           | version 2, only with a shard set: its bitmap, 128 bytes
 /// </code>
-/// Authoritative: docs/formats.md#tombstones.
+/// Authoritative: docs/formats/blocks.md#tombstones.
 /// </remarks>
 internal static class TombstoneFile
 {

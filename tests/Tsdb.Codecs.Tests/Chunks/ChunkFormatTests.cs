@@ -7,7 +7,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Codecs.Tests.Chunks;
 
-/// <summary>The worked examples in the Chunks section of docs/formats.md. These bytes must remain readable permanently.</summary>
+/// <summary>The worked examples in docs/formats/chunks.md#chunks. These bytes must remain readable permanently.</summary>
 internal sealed class ChunkFormatTests
 {
     private const string GorillaHex =

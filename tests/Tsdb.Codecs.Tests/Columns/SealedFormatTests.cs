@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Codecs.Tests.Columns;
 
-/// <summary>The worked examples in the Sealed columns section of docs/formats.md. These bytes must remain readable permanently.</summary>
+/// <summary>The worked examples in docs/formats/chunks.md#sealed-columns. These bytes must remain readable permanently.</summary>
 internal sealed class SealedFormatTests
 {
     private const long StartNs = 1_700_000_000 * Timestamps.NsPerSecond;

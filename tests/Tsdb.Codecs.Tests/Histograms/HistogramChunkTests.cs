@@ -11,7 +11,7 @@ namespace Tsdb.Codecs.Tests.Histograms;
 
 public sealed class HistogramChunkTests
 {
-    // The example of docs/formats.md#histogram-columns: changes only with the format's version.
+    // The example of docs/formats/chunks.md#histogram-columns: changes only with the format's version.
     private const string Golden =
         "10 10 03 0E 00 06 00 00 00 00 00 00 00 00 01 00 02 00 05 08 71 FA 01 05 0A 02 03 3F 20 " +
         "00 F1 53 65 82 02 20 90 C0 00 1B 30 20";

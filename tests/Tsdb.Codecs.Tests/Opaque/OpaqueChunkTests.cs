@@ -6,7 +6,7 @@ namespace Tsdb.Codecs.Tests.Opaque;
 
 internal sealed class OpaqueChunkTests
 {
-    // The example of docs/formats.md#opaque: changes only with the format's version.
+    // The example of docs/formats/chunks.md#opaque: changes only with the format's version.
     private const string Golden = "0D 58 14 02 02 03 02 AA BB 01 02 03 0C 0D";
 
     [FsCheck.NUnit.Property(MaxTest = 500)]

@@ -5,7 +5,7 @@ namespace Tsdb.Model.Tests.Histograms;
 
 public sealed class HistogramCodecTests
 {
-    // The example of docs/formats.md#histogram: changes only with the format's version.
+    // The example of docs/formats/chunks.md#histogram: changes only with the format's version.
     private const string GoldenInteger = "02 06 0000000000000038 0000000000002940 0c 01 02 00 02 02 01 02 04 01 01 01 01 06";
 
     [Test]

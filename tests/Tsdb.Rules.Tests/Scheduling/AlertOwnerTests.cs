@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Rules.Tests.Scheduling;
 
-/// <summary>The label <c>tsdb_owner</c> is stored, and hashes the formatted expression: docs/formats.md#rule-state.</summary>
+/// <summary>The label <c>tsdb_owner</c> is stored, and hashes the formatted expression: docs/formats/state-records.md#rule-state.</summary>
 public sealed class AlertOwnerTests
 {
     // Each line has an expression, its formatted text and the hash.

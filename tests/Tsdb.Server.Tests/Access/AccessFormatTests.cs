@@ -6,7 +6,7 @@ using Tsdb.Testing.Files;
 namespace Tsdb.Server.Tests.Access;
 
 /// <summary>
-/// Golden tests for the TOKENS, TENANTS and USAGE examples in docs/formats.md: the server must write exactly these bytes, and always read them.
+/// Golden tests for the TOKENS, TENANTS and USAGE examples in docs/formats/state-files.md: the server must write exactly these bytes, and always read them.
 /// </summary>
 public sealed class AccessFormatTests
 {

@@ -20,7 +20,7 @@ public sealed class ActiveQueryJournalTests
         _files.CreateDirectory(DirectoryPath);
     }
 
-    // The example in docs/formats.md.
+    // The example in docs/formats/state-files.md.
     [Test]
     public void Enter_FirstQuery_WritesTheDocumentedBytes()
     {

@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Server.Tests.Upgrade;
 
-/// <summary>Golden test for the storage format in docs/formats.md, which later versions must be able to read.</summary>
+/// <summary>Golden test for the storage format in docs/formats/state-records.md, which later versions must be able to read.</summary>
 public sealed class PushedSeriesTests
 {
     private const string JobA = "am9i/2H/"; // {job="a"}

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Tsdb.Storage.Tests.Blocks;
 
 /// <summary>
-/// The hex dump format of docs/formats.md: an offset and 32 bytes per row. All-zero rows are omitted, except the last, which determines the length.
+/// The hex dump format of docs/formats/blocks.md: an offset and 32 bytes per row. All-zero rows are omitted, except the last, which determines the length.
 /// </summary>
 internal static class HexDump
 {

@@ -7,7 +7,7 @@ using Text = System.Text.Encoding;
 
 namespace Tsdb.Storage.Tests.Retention;
 
-/// <summary>The example in docs/formats.md#retention.</summary>
+/// <summary>The example in docs/formats/state-files.md#retention.</summary>
 public sealed class RetentionFileTests
 {
     [Test]

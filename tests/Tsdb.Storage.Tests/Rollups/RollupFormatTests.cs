@@ -13,7 +13,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Rollups;
 
-/// <summary>Golden test for the Rollups example in docs/formats.md.</summary>
+/// <summary>Golden test for the Rollups example in docs/formats/blocks.md.</summary>
 public sealed class RollupFormatTests
 {
     private const long SecondNs = 1_000_000_000;

@@ -8,7 +8,7 @@ using Utf8 = System.Text.Encoding;
 
 namespace Tsdb.Storage.Tests.Tiering;
 
-/// <summary>The examples in docs/formats.md#storage-tier.</summary>
+/// <summary>The examples in docs/formats/tier.md#storage-tier.</summary>
 public sealed class TierFormatTests
 {
     private static readonly UInt128 Digest = new(0x0123456789abcdef, 0xfedcba9876543210);

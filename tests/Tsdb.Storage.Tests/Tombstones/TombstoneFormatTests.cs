@@ -8,7 +8,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Tombstones;
 
-/// <summary>The worked example in docs/formats.md, section TOMBSTONES: these bytes must be written, and must always stay readable.</summary>
+/// <summary>The worked example in docs/formats/blocks.md#tombstones: these bytes must be written, and must always stay readable.</summary>
 public sealed partial class TombstoneFormatTests
 {
     private const string Folder = "/data";

@@ -5,7 +5,7 @@ using Tsdb.Tool.Backups;
 
 namespace Tsdb.Tool.Tests.Backups;
 
-/// <summary>Golden test for the example in docs/formats.md, section Backup: these bytes must be written, and must always remain readable.</summary>
+/// <summary>Golden test for the example in docs/formats/backups.md#backup: these bytes must be written, and must always remain readable.</summary>
 public sealed class BackupCatalogFileTests
 {
     private const string CodeFence = "```json backup\n";

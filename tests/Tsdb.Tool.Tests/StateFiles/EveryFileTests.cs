@@ -14,8 +14,8 @@ using Tsdb.Tool.Verbs;
 namespace Tsdb.Tool.Tests.StateFiles;
 
 /// <summary>
-/// Damages each file of a node in each way. <c>tsdb verify</c> and the server must report it, unless docs/formats.md calls it harmless. The short form starts a
-/// server for a few of the cases.
+/// Damages each file of a node in each way. <c>tsdb verify</c> and the server must report it, unless docs/formats/state-files.md calls it harmless. The short
+/// form starts a server for a few of the cases.
 /// </summary>
 public sealed partial class EveryFileTests
 {

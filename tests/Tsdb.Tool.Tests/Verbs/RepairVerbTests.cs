@@ -199,7 +199,7 @@ public sealed class RepairVerbTests
         Assert.That(Directory.EnumerateFileSystemEntries(other), Is.Empty);
     }
 
-    // Each footer entry is 24 bytes (docs/formats.md, Data files), with the section type at offset 0 and the payload offset at 8.
+    // Each footer entry is 24 bytes (docs/formats/blocks.md#data-files), with the section type at offset 0 and the payload offset at 8.
     private static void FlipSection(string block, int type)
     {
         string path = Path.Combine(block, "index.dat");

@@ -6,7 +6,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>The bytes of a catalog (docs/formats.md#backup).</summary>
+/// <summary>The bytes of a catalog (docs/formats/backups.md#backup).</summary>
 internal static partial class BackupCatalogFile
 {
     private const int Version = 1;

@@ -13,7 +13,7 @@ namespace Tsdb.Tool.Backups;
 /// <summary>Decides whether the next backup of a data directory continues a source, and so may delete its backups, or starts a new one.</summary>
 /// <remarks>
 /// The evidence is a receipt: an empty file in the data directory whose name holds the directory's fingerprint, the source and its last backup
-/// (docs/formats.md#backup). A reverted disk has an outdated receipt. A copied, restored or read-only directory has none, and is recognized by
+/// (docs/formats/backups.md#backup). A reverted disk has an outdated receipt. A copied, restored or read-only directory has none, and is recognized by
 /// its <see cref="Lineage"/>. Rationale: docs/decisions/0036.
 /// </remarks>
 internal sealed class BackupLineage

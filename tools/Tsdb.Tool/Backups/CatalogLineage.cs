@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Tsdb.Tool.Backups;
 
-/// <summary>The members of a catalog's <c>source</c> that relate the backup to a directory's lineage (docs/formats.md#lineage-in-a-catalog).</summary>
+/// <summary>The members of a catalog's <c>source</c> that relate the backup to a directory's lineage (docs/formats/backups.md#lineage-in-a-catalog).</summary>
 /// <remarks>They have a version of their own, because a restore does not need them, and earlier releases reject a catalog of a newer version.</remarks>
 internal static class CatalogLineage
 {

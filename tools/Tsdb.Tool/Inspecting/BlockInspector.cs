@@ -6,7 +6,7 @@ using Tsdb.Storage.Tiering.Store;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Shows blocks: their metadata, files, sections, checksums, series and chunks (docs/formats.md#block).</summary>
+/// <summary>Shows blocks: their metadata, files, sections, checksums, series and chunks (docs/formats/blocks.md#block).</summary>
 /// <param name="files">The disk; only read.</param>
 /// <param name="report">The output.</param>
 /// <param name="showsSeries">Whether to show each series too.</param>

@@ -6,7 +6,7 @@ using Tsdb.Storage.Wal.Replay;
 
 namespace Tsdb.Tool.Inspecting;
 
-/// <summary>Shows each WAL segment's header and records, then the outcome of a replay (docs/formats.md#wal).</summary>
+/// <summary>Shows each WAL segment's header and records, then the outcome of a replay (docs/formats/wal.md#wal).</summary>
 /// <param name="files">The disk; only read.</param>
 /// <param name="report">The output.</param>
 /// <param name="showsSamples">Whether to show the content of the records too.</param>

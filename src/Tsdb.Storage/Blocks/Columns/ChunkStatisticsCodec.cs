@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Blocks.Columns;
 ///  sum           zig-zag varint, times 10^decimals; or f64
 ///  resets        varint
 /// </code>
-/// The form m / 10^decimals is used only if the division reproduces the value bit for bit. Authoritative: docs/formats.md#chunk-index.
+/// The form m / 10^decimals is used only if the division reproduces the value bit for bit. Authoritative: docs/formats/blocks.md#chunk-index.
 /// </remarks>
 internal static class ChunkStatisticsCodec
 {

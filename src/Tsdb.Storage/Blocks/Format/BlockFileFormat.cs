@@ -4,7 +4,7 @@ namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>
 /// The frame that <c>chunks.dat</c> and <c>index.dat</c> share: header, aligned sections, footer. Part of the file formats
-/// (docs/formats.md#block).
+/// (docs/formats/blocks.md#block).
 /// </summary>
 /// <remarks>
 /// <code>

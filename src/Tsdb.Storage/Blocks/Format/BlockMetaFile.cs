@@ -9,7 +9,7 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.Blocks.Format;
 
 /// <summary>
-/// Reads and writes <c>meta.json</c>: one JSON object whose last member is the CRC-32C of all bytes before it (docs/formats.md#metajson).
+/// Reads and writes <c>meta.json</c>: one JSON object whose last member is the CRC-32C of all bytes before it (docs/formats/blocks.md#metajson).
 /// </summary>
 internal static class BlockMetaFile
 {

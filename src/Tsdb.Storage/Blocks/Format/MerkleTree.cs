@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Blocks.Format;
 /// A hash tree over a file (Merkle, CRYPTO 1987): SHA-256 of each 64 KiB extent, then SHA-256 of up to 16 concatenated hashes, level by level, up to the root.
 /// It lets a transfer or a scrub locate a corrupt extent without comparing whole files.
 /// </summary>
-/// <remarks>Bytes are appended in order, in pieces of any size. Not thread-safe. Part of the file formats (docs/formats.md#block).</remarks>
+/// <remarks>Bytes are appended in order, in pieces of any size. Not thread-safe. Part of the file formats (docs/formats/blocks.md#block).</remarks>
 internal sealed class MerkleTree : IDisposable
 {
     /// <summary>Bytes under one leaf; the last leaf may have fewer.</summary>

@@ -5,7 +5,9 @@ using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>A block's <c>parity.dat</c>, used to restore lost or corrupt pages of its other files. Part of the file formats (docs/formats.md#parity).</summary>
+/// <summary>
+/// A block's <c>parity.dat</c>, used to restore lost or corrupt pages of its other files. Part of the file formats (docs/formats/blocks.md#parity).
+/// </summary>
 /// <remarks>
 /// <code>
 ///  magic u64 | version u32 | parity pages u32 | lengths of chunks.dat, index.dat, meta.json u64 each

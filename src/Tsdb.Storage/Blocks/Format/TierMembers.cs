@@ -5,7 +5,7 @@ using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Blocks.Format;
 
-/// <summary>Reads and writes the members that version 6 adds to <c>meta.json</c> (docs/formats.md#metajson).</summary>
+/// <summary>Reads and writes the members that version 6 adds to <c>meta.json</c> (docs/formats/blocks.md#metajson).</summary>
 internal static class TierMembers
 {
     public static void Write(Utf8JsonWriter json, BlockMeta meta)

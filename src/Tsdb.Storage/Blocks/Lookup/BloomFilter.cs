@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 ///  h: XxHash3 (64 bits, seed 0) of name, FF, value, FF        group: (h >> 32) * groups >> 32
 ///  bits: six times nine bits of h * 0x9E3779B97F4A7C15 modulo 2^64, from bit 10 upwards
 /// </code>
-/// Authoritative: docs/formats.md#bloom-filter.
+/// Authoritative: docs/formats/blocks.md#bloom-filter.
 /// </remarks>
 internal sealed class BloomFilter
 {

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 ///  list:          varint 2 * count + 1, varint first: the rows first, first + 1, …
 ///                 varint 2 * count,     varint first, then count - 1 varints: gap to the previous row, minus 1
 /// </code>
-/// Series are sorted by labels, so the list of a metric name is one run. Authoritative: docs/formats.md#postings.
+/// Series are sorted by labels, so the list of a metric name is one run. Authoritative: docs/formats/blocks.md#postings.
 /// </remarks>
 internal static class PostingList
 {

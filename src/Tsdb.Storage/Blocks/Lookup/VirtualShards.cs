@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Blocks.Lookup;
 /// <code>
 ///  shard count u32 | zero u32 | per virtual shard with series, ascending: shard u32, posting list reference u32
 /// </code>
-/// Authoritative: docs/formats.md#virtual-shards.
+/// Authoritative: docs/formats/blocks.md#virtual-shards.
 /// </remarks>
 internal sealed class VirtualShards
 {

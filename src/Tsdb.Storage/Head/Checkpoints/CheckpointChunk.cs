@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>A chunk or leaf within a CHUNKS section.</summary>
 /// <remarks>
-/// In order (authoritative: docs/formats.md#checkpoint):
+/// In order (authoritative: docs/formats/wal.md#checkpoint):
 /// <code>
 ///  rank      u8               its rank in the memtable: lanes from 0, leaves last
 ///  codec     u8

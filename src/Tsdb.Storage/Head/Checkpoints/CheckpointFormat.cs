@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>The constants of the checkpoint format, version 3 (docs/formats.md#checkpoint). They never change meaning.</summary>
+/// <summary>The constants of the checkpoint format, version 3 (docs/formats/wal.md#checkpoint). They never change meaning.</summary>
 internal static class CheckpointFormat
 {
     /// <summary>The version this release writes, and the newest it reads.</summary>

@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>The first 64 bytes of a checkpoint.</summary>
 /// <remarks>
-/// Little-endian (authoritative: docs/formats.md#checkpoint):
+/// Little-endian (authoritative: docs/formats/wal.md#checkpoint):
 /// <code>
 ///  0  magic           8 bytes    "TSDBCKPT"
 ///  8  version         u32        3

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 
 /// <summary>The 16 bytes before a section's payload.</summary>
 /// <remarks>
-/// Little-endian (authoritative: docs/formats.md#checkpoint):
+/// Little-endian (authoritative: docs/formats/wal.md#checkpoint):
 /// <code>
 ///  0  length       u32   stored payload bytes, at least 1
 ///  4  crc          u32   CRC-32C of the following bytes, seeded with the section's file offset to detect misplaced sections

@@ -6,7 +6,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
-/// <summary>Writes the sections of one checkpoint that define series (docs/formats.md#checkpoint). Single use.</summary>
+/// <summary>Writes the sections of one checkpoint that define series (docs/formats/wal.md#checkpoint). Single use.</summary>
 /// <remarks>The sections mirror the series table, so neither writing nor loading them builds, hashes or looks up the text of a label set.</remarks>
 /// <param name="table">The series; it may grow concurrently.</param>
 /// <param name="writeSection">Writes a section, given its type, its payload and whether that is compressible.</param>

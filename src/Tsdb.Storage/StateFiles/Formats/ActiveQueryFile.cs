@@ -11,7 +11,7 @@ namespace Tsdb.Storage.StateFiles.Formats;
 ///  header: magic u64 | version u32 | CRC-32C of these 12 bytes u32
 ///  slot:   CRC-32C of the rest u32 | client length u16 | text length u16, 0 = free | start i64, ns | client | text
 /// </code>
-/// Authoritative: docs/formats.md#queries.
+/// Authoritative: docs/formats/state-files.md#queries.
 /// </remarks>
 internal static class ActiveQueryFile
 {

@@ -8,7 +8,8 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>
-/// The checksums of the files in <c>cluster/</c> (docs/formats.md#cluster-directory). Each method throws <see cref="CorruptionException"/> on a mismatch.
+/// The checksums of the files in <c>cluster/</c> (docs/formats/cluster.md#cluster-directory). Each method throws <see cref="CorruptionException"/> on a
+/// mismatch.
 /// </summary>
 internal static class ClusterFormats
 {

@@ -8,7 +8,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>The file that lists the latest runs of a data directory, so that a copy knows which backups precede it: docs/formats.md#lineage.</summary>
+/// <summary>The file that lists the latest runs of a data directory, so that a copy knows which backups precede it: docs/formats/backups.md#lineage.</summary>
 /// <param name="Fingerprint">That of the directory where the last run took place.</param>
 /// <param name="Runs">Oldest first, each with the last write at its start. A restore is a run whose id is the name of the backup.</param>
 internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulong Sequence)> Runs)

@@ -4,7 +4,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>The READS file: what a server's queries have read. Part of the file formats: docs/formats.md#reads.</summary>
+/// <summary>The READS file: what a server's queries have read. Part of the file formats: docs/formats/state-files.md#reads.</summary>
 /// <param name="SinceMs">The start of the observation, in Unix milliseconds.</param>
 /// <param name="StoppedMs">Its end.</param>
 /// <param name="Roster">Identifies the other nodes that have served reads meanwhile.</param>

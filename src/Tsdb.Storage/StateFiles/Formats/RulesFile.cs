@@ -4,7 +4,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Decodes the RULES file of release 0.3.0: docs/formats.md#rules.</summary>
+/// <summary>Decodes the RULES file of release 0.3.0: docs/formats/state-records.md#rules.</summary>
 internal static class RulesFile
 {
     public const string Name = "RULES";

@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The file SETTINGS: the server settings that apply to the data of a directory, and travel with it. Immutable.</summary>
-/// <remarks>Authoritative: docs/formats.md#settings.</remarks>
+/// <remarks>Authoritative: docs/formats/state-files.md#settings.</remarks>
 /// <param name="Settings">The settings.</param>
 /// <param name="IsCopy">True in a snapshot or backup, until a server has opened it.</param>
 internal sealed record SettingsFile(IReadOnlyList<StoredSetting> Settings, bool IsCopy = false)

@@ -6,7 +6,7 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.StateFiles.Formats;
 
 /// <summary>The file SHARDS of a sharded node. A node that is restored from it claims these virtual shards, before it opens the database.</summary>
-/// <remarks>Authoritative: docs/formats.md#shards.</remarks>
+/// <remarks>Authoritative: docs/formats/cluster.md#shards.</remarks>
 /// <param name="Group">The name of its shard group.</param>
 /// <param name="Shards">The virtual shards that the directory has completely. It may have parts of others.</param>
 /// <param name="LabelsDatabases">Whether the cluster adds the db label by default.</param>

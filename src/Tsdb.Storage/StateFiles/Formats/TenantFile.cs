@@ -5,7 +5,7 @@ using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Encodes the TENANTS file: a header and one record with a line per tenant. Part of the file formats: docs/formats.md#tenants.</summary>
+/// <summary>Encodes the TENANTS file: a header and one record with a line per tenant. Part of the file formats: docs/formats/state-files.md#tenants.</summary>
 internal static class TenantFile
 {
     public const string Name = "TENANTS";

@@ -5,7 +5,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Encodes the TOKENS file. Part of the file formats: docs/formats.md#tokens.</summary>
+/// <summary>Encodes the TOKENS file. Part of the file formats: docs/formats/state-files.md#tokens.</summary>
 internal static class TokenFile
 {
     public const string Name = InventoryFiles.TokensName;

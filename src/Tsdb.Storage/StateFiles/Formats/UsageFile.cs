@@ -3,7 +3,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
 
-/// <summary>Encodes the USAGE file. Part of the file formats: docs/formats.md#usage.</summary>
+/// <summary>Encodes the USAGE file. Part of the file formats: docs/formats/state-files.md#usage.</summary>
 internal static class UsageFile
 {
     public const string Name = "USAGE";

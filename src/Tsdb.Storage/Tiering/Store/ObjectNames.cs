@@ -3,7 +3,7 @@ using Tsdb.Storage.Blocks.Format;
 
 namespace Tsdb.Storage.Tiering.Store;
 
-/// <summary>The names of the objects in a storage tier. Part of the file formats (docs/formats.md#storage-tier).</summary>
+/// <summary>The names of the objects in a storage tier. Part of the file formats (docs/formats/tier.md#storage-tier).</summary>
 internal static partial class ObjectNames
 {
     /// <summary>Has a directory for each uploaded block.</summary>

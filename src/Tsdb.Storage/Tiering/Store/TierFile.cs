@@ -8,7 +8,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Tiering.Store;
 
-/// <summary>The content of the file <c>TIER</c> (docs/formats.md#storage-tier). Immutable.</summary>
+/// <summary>The content of the file <c>TIER</c> (docs/formats/tier.md#storage-tier). Immutable.</summary>
 /// <param name="Address">The storage tier, for the tools that work on the data directory.</param>
 internal sealed record TierFile(TierAddress Address)
 {

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>The constants of the WAL format, version 2 (docs/formats.md#wal). They never change meaning.</summary>
+/// <summary>The constants of the WAL format, version 2 (docs/formats/wal.md#wal). They never change meaning.</summary>
 internal static class WalFormat
 {
     /// <summary>In the tenant field of a record, which earlier releases ignore: a move has copied its samples from another shard group.</summary>

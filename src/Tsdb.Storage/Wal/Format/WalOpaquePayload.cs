@@ -7,7 +7,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>
 /// The payload of an OPAQUE record: a count, slot and timestamp columns as in a SAMPLES record, the length of each value, and the values
-/// (docs/formats.md#wal).
+/// (docs/formats/wal.md#wal).
 /// </summary>
 internal static class WalOpaquePayload
 {

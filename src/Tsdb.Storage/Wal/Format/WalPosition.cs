@@ -3,7 +3,7 @@ namespace Tsdb.Storage.Wal.Format;
 /// <summary>A record boundary in one shard's WAL. Positions in the same WAL are ordered like its records.</summary>
 /// <remarks>
 /// The boundary between two segments is given as the end of the earlier one. The start of a segment does not say where the previous one ended, so it is used
-/// only where that is unknown (docs/formats.md#wal-positions).
+/// only where that is unknown (docs/formats/wal.md#wal-positions).
 /// </remarks>
 /// <param name="Segment">The segment's number.</param>
 /// <param name="OffsetBytes">The offset in the segment; 0 is equivalent to the end of its header.</param>

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The 36 bytes before a record's payload.</summary>
 /// <remarks>
-/// Little-endian (authoritative: docs/formats.md#wal):
+/// Little-endian (authoritative: docs/formats/wal.md#wal):
 /// <code>
 ///  0  length       u32   stored payload bytes, 1 to 16 MiB; 0 = nothing written from here on
 ///  4  crc          u32   CRC-32C, seeded with the segment number, of bytes 8 to 35 and the payload

@@ -5,7 +5,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The first 64 bytes of a segment.</summary>
 /// <remarks>
-/// Little-endian (authoritative: docs/formats.md#wal):
+/// Little-endian (authoritative: docs/formats/wal.md#wal):
 /// <code>
 ///  0  magic        8 bytes    "TSDBWAL\n"
 ///  8  version      u32        2

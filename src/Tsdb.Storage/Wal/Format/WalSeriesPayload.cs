@@ -4,7 +4,7 @@ using Tsdb.Model.Labels;
 namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The payload of a SERIES record: a count, then for each series its slot, the length of its canonical labels, and the labels.</summary>
-/// <remarks>Slots are written as zig-zag varint differences from the one before, 0 before the first (docs/formats.md#wal).</remarks>
+/// <remarks>Slots are written as zig-zag varint differences from the one before, 0 before the first (docs/formats/wal.md#wal).</remarks>
 internal static class WalSeriesPayload
 {
     /// <summary>The maximum size of one series' labels.</summary>

@@ -4,7 +4,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The slots of a SAMPLES record, as runs of consecutive slots or of one slot repeated.</summary>
 /// <remarks>
-/// Each run (authoritative: docs/formats.md#wal):
+/// Each run (authoritative: docs/formats/wal.md#wal):
 /// <code>
 ///  jump     zig-zag varint   first slot minus the expected slot: the previous run's last slot plus 1 (0 for the first run)
 ///  shape    varint           samples in the run times 2, plus 1 if all have the same slot

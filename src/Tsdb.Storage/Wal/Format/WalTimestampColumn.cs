@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The timestamps of a SAMPLES record, as runs of equal timestamps in the coarsest unit that divides them all.</summary>
 /// <remarks>
-/// In order (authoritative: docs/formats.md#wal):
+/// In order (authoritative: docs/formats/wal.md#wal):
 /// <code>
 ///  unit     u8               a <see cref="TimeUnit"/>
 ///  first    zig-zag varint   the first run's timestamp, in units

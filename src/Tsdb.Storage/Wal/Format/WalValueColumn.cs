@@ -6,7 +6,7 @@ namespace Tsdb.Storage.Wal.Format;
 
 /// <summary>The values of a SAMPLES record: decimals with a common exponent if all values allow it, otherwise the doubles' bytes in 8 planes.</summary>
 /// <remarks>
-/// One tag byte, then (authoritative: docs/formats.md#wal):
+/// One tag byte, then (authoritative: docs/formats/wal.md#wal):
 /// <code>
 ///  tag 0 to 6   each value as zig-zag varint m of at most 53 bits: the value is exactly m / 10^tag
 ///  tag 255      the lowest byte of all values, then the second, up to the highest: grouping similar bytes helps LZ4

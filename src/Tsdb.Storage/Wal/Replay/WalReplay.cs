@@ -7,7 +7,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Replay;
 
-/// <summary>Replays a shard's WAL at startup, finding its end and any missing segments (docs/formats.md#wal).</summary>
+/// <summary>Replays a shard's WAL at startup, finding its end and any missing segments (docs/formats/wal.md#wal).</summary>
 internal static class WalReplay
 {
     /// <summary>Reads all segments from <paramref name="firstSegment"/> on.</summary>

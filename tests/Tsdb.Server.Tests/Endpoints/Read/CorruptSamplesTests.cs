@@ -108,7 +108,7 @@ public sealed class CorruptSamplesTests
             .And.EndWith("is corrupt\""));
 
     // Modifies the file in place, because the server has it memory-mapped. The footer locates the end of the chunks, which is the last chunk's checksum
-    // (docs/formats.md).
+    // (docs/formats/blocks.md).
     private static void CorruptLastChunk(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);

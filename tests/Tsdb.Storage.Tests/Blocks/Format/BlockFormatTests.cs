@@ -9,7 +9,9 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.Storage.Tests.Blocks.Format;
 
-/// <summary>Golden tests for the Block and MANIFEST examples in docs/formats.md: the writer must produce these bytes, and they must remain readable.</summary>
+/// <summary>
+/// Golden tests for the Block and MANIFEST examples in docs/formats/blocks.md: the writer must produce these bytes, and they must remain readable.
+/// </summary>
 public sealed class BlockFormatTests
 {
     private static readonly string[] FileNames = [BlockNames.Chunks, BlockNames.Index];

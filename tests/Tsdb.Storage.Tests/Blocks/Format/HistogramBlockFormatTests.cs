@@ -16,7 +16,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Blocks.Format;
 
-/// <summary>Golden tests for the histogram block in docs/formats.md: the writer must produce these bytes, and they must remain readable.</summary>
+/// <summary>Golden tests for the histogram block in docs/formats/blocks.md: the writer must produce these bytes, and they must remain readable.</summary>
 public sealed class HistogramBlockFormatTests
 {
     private static readonly string[] FileNames = [BlockNames.Chunks, BlockNames.Index, BlockNames.Meta];

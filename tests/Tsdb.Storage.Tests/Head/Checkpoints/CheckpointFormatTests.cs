@@ -14,7 +14,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Head.Checkpoints;
 
-/// <summary>The worked example in docs/formats.md, section Checkpoint: these bytes must be written, and must always stay readable.</summary>
+/// <summary>The worked example in docs/formats/wal.md#checkpoint: these bytes must be written, and must always stay readable.</summary>
 public sealed class CheckpointFormatTests
 {
     private const string Directory = "/wal/0000";

@@ -9,7 +9,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Storage.Tests.Wal.Format;
 
-/// <summary>The worked example in docs/formats.md, section WAL: these bytes must be written, and must always stay readable.</summary>
+/// <summary>The worked example in docs/formats/wal.md#wal: these bytes must be written, and must always stay readable.</summary>
 [TestFixture]
 internal sealed class WalFormatTests
 {

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Tests.Wal.Format;
 
 public sealed class WalHistogramsTests
 {
-    // The example of docs/formats.md#wal: changes only with the format's version.
+    // The example of docs/formats/wal.md#wal: changes only with the format's version.
     private const string GoldenPayload = "02 0E 05 03 80 C4 9F D5 0C 01 14 01 02 03 AA BB 01 02 03";
 
     [Test]

@@ -14,7 +14,7 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 ///  entry:  flags u8 (ChunkFlags) | codec u8 | zig-zag varint: timestamp column, minus that of the previous entry (0 for the first)
 ///          | payload length, varint | length of the start timestamps, varint, if flagged | statistics, if flagged
 /// </code>
-/// A row's frames are contiguous. Authoritative: docs/formats.md#chunk-index.
+/// A row's frames are contiguous. Authoritative: docs/formats/blocks.md#chunk-index.
 /// </remarks>
 /// <param name="scratch">Buffers the rows until the section is written.</param>
 internal sealed class ChunkIndexBuilder(ScratchSpace scratch)

@@ -13,7 +13,7 @@ namespace Tsdb.Storage.Blocks.Writing.Columns;
 ///                                            from version 2 on: offset in chunks.dat u64 | length u32
 ///  id: XxHash3 (64 bits, seed 0) of the timestamps in nanoseconds as i64, 0 replaced by 1
 /// </code>
-/// Authoritative: docs/formats.md#timestamp-columns. To bound memory, columns are deduplicated only against the latest 131,072 at most.
+/// Authoritative: docs/formats/blocks.md#timestamp-columns. To bound memory, columns are deduplicated only against the latest 131,072 at most.
 /// A column that recurs later is listed and stored again.
 /// </remarks>
 internal sealed class TimestampColumnsBuilder

@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// <code>
 ///  name count u32 | pair count u32 | per name: symbol u32, its first pair u32 | per pair: symbol of the value u32, posting list reference u32
 /// </code>
-/// All entries are of fixed width, so that names and values are found by binary search. Authoritative: docs/formats.md#labels.
+/// All entries are of fixed width, so that names and values are found by binary search. Authoritative: docs/formats/blocks.md#labels.
 /// </remarks>
 internal sealed class LabelsBuilder
 {

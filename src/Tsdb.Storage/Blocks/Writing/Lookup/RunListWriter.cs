@@ -10,7 +10,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 /// <code>
 ///  length of the prefix shared with the previous key, varint | suffix length, varint | suffix
 ///  | rows, varint | first row, varint | with two rows or more: last row, varint, minus the first
-///  | unless the rows are consecutive: length of the gaps, varint | the gaps as in a posting list (docs/formats.md#postings)
+///  | unless the rows are consecutive: length of the gaps, varint | the gaps as in a posting list (docs/formats/blocks.md#postings)
 /// </code>
 /// </remarks>
 /// <param name="file">The output file.</param>

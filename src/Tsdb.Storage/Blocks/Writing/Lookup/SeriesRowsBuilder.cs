@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 ///  row: length of the prefix shared with the previous row, varint (0 at a checkpoint) | count of remaining labels, varint
 ///       per remaining label: zig-zag varint, pair number minus that at the same index in the previous row (0 at a checkpoint or beyond its end)
 /// </code>
-/// Adjacent rows differ in few labels, usually by adjacent values. Authoritative: docs/formats.md#series.
+/// Adjacent rows differ in few labels, usually by adjacent values. Authoritative: docs/formats/blocks.md#series.
 /// </remarks>
 internal sealed class SeriesRowsBuilder
 {

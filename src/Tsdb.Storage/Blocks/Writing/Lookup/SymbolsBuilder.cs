@@ -12,7 +12,7 @@ namespace Tsdb.Storage.Blocks.Writing.Lookup;
 ///  symbol count u32 | restart interval u32 | per restart: offset in the payload u32 | symbols
 ///  symbol: length of the prefix shared with the previous symbol, varint (0 at a restart) | suffix length, varint | suffix
 /// </code>
-/// Authoritative: docs/formats.md#symbols.
+/// Authoritative: docs/formats/blocks.md#symbols.
 /// </remarks>
 internal sealed class SymbolsBuilder
 {
