@@ -22,7 +22,7 @@ public sealed partial class ProjectMapTests
                select directory.Key,
         ];
 
-        Assert.That(large, Does.Contain(("Tsdb.Ingest", "Importing")));
+        Assert.That(large, Does.Contain(("Tsdb.Import", "Tables")));
         Assert.That(large.Where(each => !Regex.IsMatch(DescriptionOf(each.Project), $"`{each.Directory}[`/]")), Is.Empty);
     }
 

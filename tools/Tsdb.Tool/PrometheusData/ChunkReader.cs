@@ -1,7 +1,8 @@
 namespace Tsdb.Tool.PrometheusData;
 
 /// <summary>
-/// Decodes chunk data (prometheus/prometheus, <c>tsdb/docs/format/chunks.md</c>); see <see cref="Ingest.RemoteRead.XorChunk"/> for the float encoding. Stateless.
+/// Decodes chunk data (prometheus/prometheus, <c>tsdb/docs/format/chunks.md</c>); see <see cref="Ingest.RemoteRead.XorChunk"/> for the float encoding.
+/// Stateless.
 /// </summary>
 internal static class ChunkReader
 {

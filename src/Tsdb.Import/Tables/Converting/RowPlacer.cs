@@ -2,7 +2,9 @@ using Tsdb.Model.Collections;
 
 namespace Tsdb.Import.Tables.Converting;
 
-/// <summary>Finds rows that would overwrite an earlier one, in one pass. <see cref="Ingest.Writing.RowTimes"/> takes two, and so never moves a row twice.</summary>
+/// <summary>
+/// Finds rows that would overwrite an earlier one, in one pass. <see cref="Ingest.Writing.RowTimes"/> takes two, and so never moves a row twice.
+/// </summary>
 /// <param name="points">Remembers the rows.</param>
 /// <param name="overwrites">True to leave such rows at their time.</param>
 internal sealed class RowPlacer(RecentPoints points, bool overwrites)
