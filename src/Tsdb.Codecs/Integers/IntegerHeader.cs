@@ -13,9 +13,6 @@ namespace Tsdb.Codecs.Integers;
 /// </remarks>
 internal readonly record struct IntegerHeader(long Base, long Divisor, Transform Transform, long Center)
 {
-    /// <summary>The maximum header size.</summary>
-    public const int MaxLengthBytes = 1 + (3 * Varint.MaxLength);
-
     /// <summary>The flag bits reserved for the caller.</summary>
     public const byte CallerFlags = 0x8F;
 

@@ -34,9 +34,6 @@ internal sealed class HeldRows(IAppender engine, Action<long>? reserveMemory = n
     private readonly ArrayBufferWriter<byte> _group = new();
     private int _appendedRows;
 
-    /// <summary>The number of rows.</summary>
-    public int Count => _rows.Count;
-
     /// <summary>True if no row remains to be appended.</summary>
     public bool IsReleased => _appendedRows == _rows.Count;
 

@@ -17,8 +17,6 @@ internal sealed class RowColumn
 
     public Span<bool> IsPresent => _isPresent.AsSpan(0, Count);
 
-    public bool HasGaps => IsPresent.Contains(false);
-
     /// <summary>The opaque values. The number of an absent one is meaningless.</summary>
     public OpaqueEntries Entries => new(Bits, _bytes.AsSpan(0, _bounds[EntryCount]), _bounds.AsSpan(0, EntryCount + 1));
 

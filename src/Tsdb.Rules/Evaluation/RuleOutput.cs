@@ -24,8 +24,6 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
     private long _round;
     private bool _isRegistered;
 
-    public string Name => name;
-
     /// <summary>The number of series that have a value in this evaluation.</summary>
     public int Count => _current.Count;
 

@@ -73,8 +73,6 @@ internal sealed class CheckFile(IFileSystem files, string checkedPath) : IDispos
         }
     }
 
-    public void Sync() => _file?.Sync();
-
     /// <summary>Closes the file until the next write.</summary>
     public void Dispose()
     {

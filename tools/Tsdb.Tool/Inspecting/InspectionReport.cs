@@ -1,5 +1,4 @@
 using Spectre.Console;
-using Spectre.Console.Rendering;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Tool.Inspecting;
@@ -23,9 +22,6 @@ internal sealed class InspectionReport(IAnsiConsole console)
         console.WriteLine();
         WriteLine(text, new Style(decoration: Decoration.Bold));
     }
-
-    /// <summary>Writes a table or another part.</summary>
-    public void Show(IRenderable part) => console.Write(part);
 
     /// <summary>Begins a table whose rows are written from time to time.</summary>
     public PagedTable CreateTable(params string[] columns) => new(console, columns);
