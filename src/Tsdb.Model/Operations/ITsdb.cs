@@ -39,8 +39,7 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="TsdbRecordException">The record would overwrite a different one; see <see cref="TsdbDuplicatesAttribute"/>.</exception>
     /// <exception cref="TsdbException">The record was not accepted. A client reports the rejections of its server in <see cref="SyncAsync"/>.</exception>
     /// <exception cref="NotSupportedException">The implementation has no records.</exception>
-    void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecord)}.");
+    void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null);
 
     /// <summary>Writes records in batches, and completes when they are durable. The sequence is read only as fast as they are stored.</summary>
     /// <typeparam name="T">As for <see cref="WriteRecord"/>, or a dictionary or JSON object, whose measurement and tags are options.</typeparam>
@@ -53,8 +52,7 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="NotSupportedException">The implementation has no batches.</exception>
     [OverloadResolutionPriority(1)] // for a source that is both kinds of sequence
     Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
-        IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WriteRecordsAsync)}.");
+        IAsyncEnumerable<T> records, TsdbWriteOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <summary>Writes records in batches, and completes when they are durable; see the overload for an asynchronous sequence.</summary>
     Task WriteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
@@ -105,8 +103,7 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="NotSupportedException">The implementation has no records.</exception>
     IAsyncEnumerable<T> QueryRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
-        CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QueryRecordsAsync)}.");
+        CancellationToken cancellationToken = default);
 
     /// <summary>Returns the records of InfluxQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
     [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
@@ -123,8 +120,7 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="UnavailableException">The database is unavailable, or its response is incomplete.</exception>
     /// <exception cref="NotSupportedException">The implementation has no SQL.</exception>
     Task<TsdbTableResult> QuerySqlAsync(
-        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QuerySqlAsync)}.");
+        string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, CancellationToken cancellationToken = default);
 
     /// <summary>Executes SQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
     [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
@@ -141,8 +137,7 @@ public interface ITsdb : IAsyncDisposable
     /// <exception cref="TsdbRecordException">A row does not fit the type, or there is a warning.</exception>
     IAsyncEnumerable<T> QuerySqlAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
         string query, IReadOnlyDictionary<string, object>? parameters = null, string? database = null, Action<string>? onWarning = null,
-        CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QuerySqlAsync)}.");
+        CancellationToken cancellationToken = default);
 
     /// <summary>Streams the rows of SQL with parameters such as <c>new { room }</c>; see the overload for a dictionary.</summary>
     [RequiresUnreferencedCode(TsdbParameters.TrimWarning)]
