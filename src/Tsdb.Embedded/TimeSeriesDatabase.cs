@@ -53,7 +53,7 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     internal TimeSeriesDatabase(TimeSeriesDatabase root, OpenDatabase tenant) => (_options, _state, _tenant) = (root._options, root._state, tenant);
 
     /// <summary>The tenant that this handle reads and writes, with its limits and usage.</summary>
-    internal TenantStore Tenant => Open.Tenant;
+    public TenantStore Tenant => Open.Tenant;
 
     /// <summary>True between opening and disposing.</summary>
     internal bool IsOpen => _state.IsOpen;

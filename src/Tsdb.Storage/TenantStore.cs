@@ -15,9 +15,9 @@ using Tsdb.Storage.Tenants;
 
 namespace Tsdb.Storage;
 
-/// <summary>One tenant's view of a <see cref="StorageEngine"/>, isolated from all other tenants. Thread-safe.</summary>
+/// <summary>One tenant's part of a database, with its limits. Thread-safe.</summary>
 /// <remarks>Limits are not persisted; they apply until the engine is closed.</remarks>
-internal sealed class TenantStore : ITenantData
+public sealed class TenantStore : ITenantData
 {
     private readonly StorageEngine _engine;
     private readonly StatisticsReader _statistics;
@@ -44,19 +44,19 @@ internal sealed class TenantStore : ITenantData
     public TenantId Id => _labels.Tenant;
 
     /// <summary>Writes the tenant's samples.</summary>
-    public IAppender Appender => _appender;
+    internal IAppender Appender => _appender;
 
     /// <summary>Reads the tenant's series, ignoring the tenant named in a selection.</summary>
-    public ISeriesSource Series { get; }
+    internal ISeriesSource Series { get; }
 
     /// <summary>The tenant's metric metadata.</summary>
-    public IMetadataStore Metadata { get; }
+    internal IMetadataStore Metadata { get; }
 
     /// <summary>The tenant's latest exemplars.</summary>
-    public IExemplarStore Exemplars { get; }
+    internal IExemplarStore Exemplars { get; }
 
     /// <summary>The tenant's InfluxDB databases.</summary>
-    public DatabaseNames Databases { get; }
+    internal DatabaseNames Databases { get; }
 
     IReplicaElections ITenantData.Elections => new TenantElections(_engine.Stored.Elections, _appender);
 
@@ -81,13 +81,13 @@ internal sealed class TenantStore : ITenantData
     }
 
     /// <summary>The number of samples written since the engine was opened.</summary>
-    public long WrittenSamples => _appender.Samples;
+    internal long WrittenSamples => _appender.Samples;
 
     /// <summary>The written samples whose count was not deferred: a cluster counts a retried write only once.</summary>
     internal long CountedSamples => _appender.CountedSamples;
 
     /// <summary>The number of series rejected because of <see cref="MaxSeries"/> since the engine was opened.</summary>
-    public long RefusedSeries => _appender.RefusedSeries;
+    internal long RefusedSeries => _appender.RefusedSeries;
 
     /// <inheritdoc cref="ITenantData.TypedAppender"/>
     internal IAppender TypedAppender => _appender.Typed;
@@ -100,6 +100,18 @@ internal sealed class TenantStore : ITenantData
 
     /// <summary>Knows which durations of retention policies apply.</summary>
     internal Retention.PolicyRetention Policies => _engine.Stored.Policies;
+
+    IAppender ITenantData.Appender => Appender;
+
+    ISeriesSource ITenantData.Series => Series;
+
+    IMetadataStore ITenantData.Metadata => Metadata;
+
+    IExemplarStore ITenantData.Exemplars => Exemplars;
+
+    DatabaseNames ITenantData.Databases => Databases;
+
+    SeriesCardinality ITenantData.ReadCardinality(int limit, CancellationToken cancellationToken) => ReadCardinality(limit, cancellationToken);
 
     IAppender ITenantData.FieldAppender => _appender.Fields;
 
@@ -131,7 +143,7 @@ internal sealed class TenantStore : ITenantData
     public TenantSize Measure(CancellationToken cancellationToken = default) => Usage.Local = _statistics.Measure(Id, cancellationToken);
 
     /// <inheritdoc cref="StorageEngine.ReadCardinality"/>
-    public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
+    internal SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         return _statistics.ReadCardinality(_labels, limit, cancellationToken);
@@ -141,11 +153,14 @@ internal sealed class TenantStore : ITenantData
     internal void SetName(string name) => _engine.Stored.Retention.SetName(Id, name);
 
     /// <inheritdoc cref="StorageEngine.DeleteAsync"/>
-    public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    internal Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {
         _engine.Stored.Direct.ThrowIfClosed();
         return _engine.DeleteStoredAsync(InBothNamespaces(selectors), range, shards: null, cancellationToken);
     }
+
+    Task ITenantData.DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
+        DeleteAsync(selectors, range, cancellationToken);
 
     /// <summary>Returns the stored form of selectors, once for each of the tenant's namespaces.</summary>
     internal IReadOnlyList<IReadOnlyList<LabelMatcher>> InBothNamespaces(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors) =>
