@@ -68,7 +68,8 @@ public sealed partial class PublicApiTests
         }
 
         IEnumerable<MethodBase> methods = [.. type.GetMethods(Declared), .. type.GetConstructors()];
-        return parts.Append(type.BaseType).Append(type.GetCustomAttribute<JsonConverterAttribute>()?.ConverterType)
+        IEnumerable<MemberInfo> serialized = [type, .. type.GetProperties(Declared)];
+        return parts.Append(type.BaseType).Concat(serialized.Select(member => member.GetCustomAttribute<JsonConverterAttribute>()?.ConverterType))
             .Concat(methods.SelectMany(method => method.GetParameters()).Select(parameter => parameter.ParameterType))
             .Concat(methods.OfType<MethodInfo>().Select(method => method.ReturnType)).OfType<Type>();
     }
