@@ -3,7 +3,6 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
-using Tsdb.Storage;
 
 namespace Tsdb.Embedded.Tests;
 
@@ -95,20 +94,6 @@ public sealed class UseAfterDisposeTests : OpenDatabaseFixture
         SelectedSeries selected = Db.SelectAsync([], Now, Now);
         await Db.DisposeAsync();
         await Assert.ThatAsync(() => selected.ToListAsync().AsTask(), Throws.TypeOf<ObjectDisposedException>());
-    }
-
-    [Test]
-    public void StandaloneSeries_DisposedTwice_RejectsUseAndKeepsOpenCursors()
-    {
-        var series = new StandaloneSeries();
-        series.Add(Kitchen, 1, 21.5);
-        using ISeriesCursor cursor = series.Select(Everything, CancellationToken.None);
-        series.Dispose();
-        series.Dispose();
-
-        Assert.That(() => series.Add(Kitchen, 2, 0), Throws.TypeOf<ObjectDisposedException>());
-        Assert.That(() => series.Select(Everything, CancellationToken.None), Throws.TypeOf<ObjectDisposedException>());
-        Assert.That(ReadOnlySample(cursor), Is.EqualTo((Kitchen, 21.5)));
     }
 
     private static (LabelSet Labels, double Value) ReadOnlySample(ISeriesCursor cursor)

@@ -6,9 +6,6 @@ namespace Tsdb.Codecs.Compression;
 /// <remarks>Thread-safe. Allocates nothing on the managed heap per call.</remarks>
 internal static class Lz4Block
 {
-    /// <summary>Returns the maximum compressed size for an input of <paramref name="lengthBytes"/>.</summary>
-    public static int MaxCompressedLength(int lengthBytes) => LZ4Codec.MaximumOutputSize(lengthBytes);
-
     /// <summary>
     /// Compresses <paramref name="source"/> into <paramref name="destination"/>, which must not overlap it. Returns the compressed length, always
     /// less than the source's; 0 when the block would not fit or not shrink, and the caller keeps the bytes as they are.

@@ -90,13 +90,6 @@ internal sealed class SourceSnapshot : IDisposable
         return snapshot.Complete(masks);
     }
 
-    /// <summary>Creates a snapshot of a standalone memtable that belongs to no shard.</summary>
-    public static SourceSnapshot Of(SeriesTable series, ShardMemtable samples)
-    {
-        ObjectDisposedException.ThrowIf(!samples.TryAcquire(), samples);
-        return new SourceSnapshot { Memtables = [[samples]], Series = [series] };
-    }
-
     /// <summary>Creates a snapshot of one local block that the caller holds, without masks.</summary>
     public static SourceSnapshot Of(Block block)
     {

@@ -1,3 +1,4 @@
+using K4os.Compression.LZ4;
 using Tsdb.Codecs.Compression;
 
 namespace Tsdb.Codecs.Tests.Compression;
@@ -23,7 +24,7 @@ public sealed class Lz4BlockTests
     {
         byte[] noise = new byte[1000];
         new Random(1).NextBytes(noise);
-        Assert.That(Lz4Block.Compress(noise, new byte[Lz4Block.MaxCompressedLength(noise.Length)]), Is.Zero);
+        Assert.That(Lz4Block.Compress(noise, new byte[LZ4Codec.MaximumOutputSize(noise.Length)]), Is.Zero);
     }
 
     [TestCase(0)]
@@ -82,7 +83,7 @@ public sealed class Lz4BlockTests
 
     private static byte[] Compressed(byte[] source)
     {
-        byte[] buffer = new byte[Lz4Block.MaxCompressedLength(source.Length)];
+        byte[] buffer = new byte[LZ4Codec.MaximumOutputSize(source.Length)];
         return buffer[..Lz4Block.Compress(source, buffer)];
     }
 }
