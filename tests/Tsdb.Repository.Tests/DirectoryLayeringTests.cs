@@ -20,7 +20,7 @@ public sealed class DirectoryLayeringTests
         ],
         ["Tsdb.Codecs"] =
         [
-            TypeUse.Root, "Bits", "Checksums", "Compression", "Decimals", "Entropy", "Gorilla", "Raw", "Integers", "Columns", "Opaque", "Histograms", "Chunks",
+            TypeUse.Root, "Bits", "Compression", "Decimals", "Entropy", "Gorilla", "Raw", "Integers", "Columns", "Opaque", "Histograms", "Chunks",
         ],
         ["Tsdb.Storage"] =
         [

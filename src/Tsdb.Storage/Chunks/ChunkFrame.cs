@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Tsdb.Codecs;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Chunks;
 
@@ -17,7 +17,7 @@ internal static class ChunkFrame
     public const int OverheadBytes = HeaderBytes + sizeof(uint);
 
     /// <summary>The checksum of a frame, given its parts.</summary>
-    public static uint ChecksumOf(ChunkCodec codec, ReadOnlySpan<byte> payload) => Crc32C.Append(Crc32C.Compute([(byte)codec]), payload);
+    public static uint ChecksumOf(ChunkCodec codec, ReadOnlySpan<byte> payload) => Castagnoli.Append(Castagnoli.Compute([(byte)codec]), payload);
 
     /// <summary>Returns true if a frame's checksum is valid and its codec matches the index.</summary>
     public static bool IsIntact(ReadOnlySpan<byte> frame, ChunkCodec codec) => frame[0] == (byte)codec && IsIntact(frame);
@@ -26,6 +26,6 @@ internal static class ChunkFrame
     public static bool IsIntact(ReadOnlySpan<byte> frame)
     {
         ReadOnlySpan<byte> content = frame[..^sizeof(uint)];
-        return Crc32C.Compute(content) == BinaryPrimitives.ReadUInt32LittleEndian(frame[content.Length..]);
+        return Castagnoli.Compute(content) == BinaryPrimitives.ReadUInt32LittleEndian(frame[content.Length..]);
     }
 }

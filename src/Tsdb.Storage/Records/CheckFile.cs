@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
 
@@ -86,7 +85,7 @@ internal sealed class CheckFile(IFileSystem files, string checkedPath) : IDispos
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[VersionOffset..], Version);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[IdOffset..], check.Id);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[LengthOffset..], check.LengthBytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes[CrcOffset..], Crc32C.Compute(bytes[..CrcOffset]));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[CrcOffset..], Castagnoli.Compute(bytes[..CrcOffset]));
         return bytes;
     }
 }

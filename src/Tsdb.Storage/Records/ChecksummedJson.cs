@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Records;
 
@@ -69,5 +69,5 @@ internal static class ChecksummedJson
     }
 
     private static byte[] Ending(ReadOnlySpan<byte> members) =>
-        System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $",\n  \"checksum\": \"{Crc32C.Compute(members):x8}\"\n}}\n"));
+        System.Text.Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $",\n  \"checksum\": \"{Castagnoli.Compute(members):x8}\"\n}}\n"));
 }

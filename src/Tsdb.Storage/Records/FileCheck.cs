@@ -1,5 +1,5 @@
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Records;
 
@@ -9,11 +9,11 @@ namespace Tsdb.Storage.Records;
 internal readonly record struct FileCheck(long Id, long LengthBytes)
 {
     /// <summary>The check of a file that is replaced as a whole.</summary>
-    public static FileCheck OfContent(ReadOnlySpan<byte> bytes) => new(Crc32C.Compute(bytes), bytes.Length);
+    public static FileCheck OfContent(ReadOnlySpan<byte> bytes) => new(Castagnoli.Compute(bytes), bytes.Length);
 
     /// <summary>The id of a record log: the checksum of its first record, or 0 if it has none.</summary>
     public static long IdOfLog(ReadOnlySpan<byte> bytes) =>
-        RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Crc32C.Compute(first) : 0;
+        RecordFormat.TryGetPayload(bytes, RecordFormat.HeaderBytes, out ReadOnlySpan<byte> first) ? Castagnoli.Compute(first) : 0;
 
     /// <summary>Checks that a record log has all its durable records. Another first record means that an earlier release rewrote the log.</summary>
     /// <exception cref="CorruptionException">Records are missing.</exception>

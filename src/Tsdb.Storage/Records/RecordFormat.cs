@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Records;
 
@@ -32,7 +32,7 @@ internal static class RecordFormat
         byte[] header = new byte[HeaderBytes];
         BinaryPrimitives.WriteUInt64LittleEndian(header, magic);
         BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(VersionOffset), version);
-        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(CrcOffset), Crc32C.Compute(header.AsSpan(0, CrcOffset)));
+        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(CrcOffset), Castagnoli.Compute(header.AsSpan(0, CrcOffset)));
         return header;
     }
 
@@ -51,7 +51,7 @@ internal static class RecordFormat
     public static bool HasHeader(ReadOnlySpan<byte> bytes, ulong magic, uint newestVersion, string path)
     {
         if (bytes.Length < HeaderBytes || BinaryPrimitives.ReadUInt64LittleEndian(bytes) != magic
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[CrcOffset..]) != Crc32C.Compute(bytes[..CrcOffset]))
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[CrcOffset..]) != Castagnoli.Compute(bytes[..CrcOffset]))
         {
             return false;
         }
@@ -151,5 +151,5 @@ internal static class RecordFormat
         }
     }
 
-    private static uint ChecksumOf(ReadOnlySpan<byte> payload, long offsetBytes) => Crc32C.Append((uint)offsetBytes, payload);
+    private static uint ChecksumOf(ReadOnlySpan<byte> payload, long offsetBytes) => Castagnoli.Append((uint)offsetBytes, payload);
 }

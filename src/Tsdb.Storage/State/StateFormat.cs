@@ -1,5 +1,5 @@
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.State;
@@ -18,7 +18,7 @@ internal sealed record StateFormat(string Name, ulong Magic, StateKind? Kind, Fu
     public static StateFormat General { get; } = new("STATE", 0x54415453_42445354, null, StateCodec.TryDecode); // "TSDBSTAT"
 
     /// <summary>Identifies the content of a file in the inventory. A torn write of an earlier release is not part of it.</summary>
-    public static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Compute(bytes[..RecordFormat.ValidLength(bytes)]);
+    public static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Castagnoli.Compute(bytes[..RecordFormat.ValidLength(bytes)]);
 
     public byte[] Encode(IEnumerable<StateRecord> records)
     {

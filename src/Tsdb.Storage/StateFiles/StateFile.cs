@@ -1,4 +1,3 @@
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
@@ -84,5 +83,5 @@ internal sealed record StateFile(string Name, LossPolicy OnLoss, Action<byte[], 
     private static IEnumerable<byte> ReadTree(IFileSystem files, string directory) => files.List(directory).SelectMany(name =>
         Path.Combine(directory, name) is var path && files.DirectoryExists(path)
             ? ReadTree(files, path)
-            : System.Text.Encoding.UTF8.GetBytes($"{name} {Crc32C.Compute(files.TryReadWhole(path)):x8}\n"));
+            : System.Text.Encoding.UTF8.GetBytes($"{name} {Castagnoli.Compute(files.TryReadWhole(path)):x8}\n"));
 }

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Blocks.Reading;
 using Tsdb.Testing.Files;
@@ -67,7 +67,7 @@ public sealed class BlockCorruptionTests
             payload[random.Next(payload.Length)] = random.Next(2) == 0 ? (byte)random.Next(256) : (byte)random.Next(4);
         }
 
-        entry = entry with { Checksum = Crc32C.Compute(payload) };
+        entry = entry with { Checksum = Castagnoli.Compute(payload) };
         entry.Write(entryBytes);
         entry.WriteHeader(bytes.AsSpan((int)entry.OffsetBytes - BlockFileFormat.SectionHeaderBytes));
         BinaryPrimitives.WriteUInt32LittleEndian(footer[^(BlockFileFormat.FooterTailBytes - 4)..], BlockFileFormat.FooterChecksum(footer));

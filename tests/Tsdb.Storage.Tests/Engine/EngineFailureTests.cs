@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
@@ -106,7 +107,7 @@ public sealed class EngineFailureTests
         string segment = "/data/wal/0000/" + files.List("/data/wal/0000")[0];
         byte[] bytes = files.ReadAllBytes(segment);
         bytes[8] = 99; // the version; the header checksum is recomputed next
-        BitConverter.TryWriteBytes(bytes.AsSpan(60), Tsdb.Codecs.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60)));
+        BitConverter.TryWriteBytes(bytes.AsSpan(60), Castagnoli.Compute(bytes.AsSpan(0, 60)));
         files.WriteAllBytes(segment, bytes);
 
         Assert.That(async () => await EngineHarness.OpenAsync(files, shards: 1), Throws.InstanceOf<DataFolderException>().With.Message.Contains("99"));

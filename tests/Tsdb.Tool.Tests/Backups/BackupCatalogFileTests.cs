@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Backups;
@@ -116,7 +117,7 @@ public sealed class BackupCatalogFileTests
     {
         string text = System.Text.Encoding.UTF8.GetString(example);
         string members = change(text[..text.LastIndexOf(',')]);
-        uint crc = Tsdb.Codecs.Checksums.Crc32C.Compute(System.Text.Encoding.UTF8.GetBytes(members));
+        uint crc = Castagnoli.Compute(System.Text.Encoding.UTF8.GetBytes(members));
         return System.Text.Encoding.UTF8.GetBytes($"{members},\n  \"checksum\": \"{crc:x8}\"\n}}\n");
     }
 }

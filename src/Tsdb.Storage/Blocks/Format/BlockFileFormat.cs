@@ -1,4 +1,5 @@
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
+
 
 namespace Tsdb.Storage.Blocks.Format;
 
@@ -64,6 +65,6 @@ internal static class BlockFileFormat
     public static uint FooterChecksum(ReadOnlySpan<byte> footer)
     {
         int at = footer.Length - FooterTailBytes + sizeof(uint);
-        return Crc32C.Append(Crc32C.Compute(footer[..at]), footer[(at + sizeof(uint))..]);
+        return Castagnoli.Append(Castagnoli.Compute(footer[..at]), footer[(at + sizeof(uint))..]);
     }
 }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 
@@ -70,7 +69,7 @@ internal sealed unsafe class BlockFrame
             throw Corruption(0, "the magic number is invalid");
         }
 
-        uint crc = Crc32C.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
+        uint crc = Castagnoli.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
         if (BinaryPrimitives.ReadUInt32LittleEndian(header[BlockFileFormat.HeaderChecksumOffset..]) != crc)
         {
             throw Corruption(0, "the header's checksum does not match");
@@ -152,7 +151,7 @@ internal sealed unsafe class BlockFrame
         uint crc = 0;
         for (long done = 0; done < entry.LengthBytes; done += PieceBytes)
         {
-            crc = Crc32C.Append(crc, BytesAt(entry.OffsetBytes + done, Math.Min(PieceBytes, entry.LengthBytes - done)));
+            crc = Castagnoli.Append(crc, BytesAt(entry.OffsetBytes + done, Math.Min(PieceBytes, entry.LengthBytes - done)));
             if (entry.LengthBytes > PieceBytes)
             {
                 _map.ReleasePages();

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Blocks.Format;
@@ -67,7 +66,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     /// <summary>Computes the checksums and parity of a block's other files.</summary>
     public void Build(IFileSystem files, string directory) => Visit(files, directory, (page, bytes) =>
     {
-        Checksums[page] = Crc32C.Compute(bytes);
+        Checksums[page] = Castagnoli.Compute(bytes);
         Add(page, bytes);
     });
 
@@ -89,7 +88,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
         }
 
         _parity.CopyTo(bytes.AsSpan(HeaderBytes + (Checksums.Length * sizeof(uint))));
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(bytes.Length - sizeof(uint)), Crc32C.Compute(bytes.AsSpan(0, bytes.Length - sizeof(uint))));
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(bytes.Length - sizeof(uint)), Castagnoli.Compute(bytes.AsSpan(0, bytes.Length - sizeof(uint))));
         return bytes;
     }
 
@@ -97,7 +96,7 @@ internal sealed class ParityFile(long[] lengthsBytes, int parityPages)
     public static ParityFile? TryDecode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes + sizeof(uint)
-            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) != Crc32C.Compute(bytes[..^sizeof(uint)])
+            || BinaryPrimitives.ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) != Castagnoli.Compute(bytes[..^sizeof(uint)])
             || BinaryPrimitives.ReadUInt64LittleEndian(bytes) != Magic
             || BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]) != Version)
         {

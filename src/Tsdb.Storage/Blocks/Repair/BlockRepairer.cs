@@ -1,4 +1,3 @@
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
@@ -82,7 +81,7 @@ internal static class BlockRepairer
         var corrupt = new List<int>();
         parity.Visit(files, directory, (page, bytes) =>
         {
-            if (Crc32C.Compute(bytes) == parity.Checksums[page])
+            if (Castagnoli.Compute(bytes) == parity.Checksums[page])
             {
                 parity.Add(page, bytes);
             }
@@ -93,7 +92,7 @@ internal static class BlockRepairer
         });
 
         // XORing all intact pages out of a group's parity leaves the corrupt page, if the group has only one.
-        int[] restored = [.. corrupt.Where(page => Crc32C.Compute(parity.ParityOf(page)) == parity.Checksums[page])];
+        int[] restored = [.. corrupt.Where(page => Castagnoli.Compute(parity.ParityOf(page)) == parity.Checksums[page])];
         return [.. restored.Select(page => Restore(files, directory, parity, page))];
     }
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 using Tsdb.Model.Samples;
 
 namespace Tsdb.Storage.Head.Checkpoints;
@@ -51,7 +51,7 @@ internal readonly record struct CheckpointHeader(
         BinaryPrimitives.WriteUInt64LittleEndian(header[MinOffset..], MinSequence.Value);
         BinaryPrimitives.WriteUInt64LittleEndian(header[LastOffset..], LastSequence.Value);
         BinaryPrimitives.WriteUInt32LittleEndian(header[NextSlotOffset..], NextSlot);
-        BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Crc32C.Compute(header[..CrcOffset]));
+        BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Castagnoli.Compute(header[..CrcOffset]));
     }
 
     /// <summary>Reads a header. Returns false if it is truncated or corrupt. Does not validate the version.</summary>
@@ -61,7 +61,7 @@ internal readonly record struct CheckpointHeader(
         version = 0;
         if (source.Length < CheckpointFormat.HeaderBytes
             || !source.StartsWith(CheckpointFormat.Magic)
-            || BinaryPrimitives.ReadUInt32LittleEndian(source[CrcOffset..]) != Crc32C.Compute(source[..CrcOffset]))
+            || BinaryPrimitives.ReadUInt32LittleEndian(source[CrcOffset..]) != Castagnoli.Compute(source[..CrcOffset]))
         {
             return false;
         }

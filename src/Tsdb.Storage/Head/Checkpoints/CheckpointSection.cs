@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Head.Checkpoints;
 
@@ -66,5 +66,5 @@ internal readonly record struct CheckpointSection(int LengthBytes, CheckpointSec
             && BinaryPrimitives.ReadUInt16LittleEndian(source[ZeroOffset..]) == 0;
     }
 
-    private static uint ChecksumOf(ReadOnlySpan<byte> section, long offsetBytes) => Crc32C.Append((uint)offsetBytes, section[TypeOffset..]);
+    private static uint ChecksumOf(ReadOnlySpan<byte> section, long offsetBytes) => Castagnoli.Append((uint)offsetBytes, section[TypeOffset..]);
 }

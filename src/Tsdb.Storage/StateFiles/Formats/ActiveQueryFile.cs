@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Text = System.Text.Encoding; // Tsdb.Codecs is a namespace here
 
 namespace Tsdb.Storage.StateFiles.Formats;
@@ -37,7 +37,7 @@ internal static class ActiveQueryFile
         byte[] header = new byte[HeaderBytes];
         BinaryPrimitives.WriteUInt64LittleEndian(header, Magic);
         BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(8), Version);
-        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(12), Crc32C.Compute(header.AsSpan(0, 12)));
+        BinaryPrimitives.WriteUInt32LittleEndian(header.AsSpan(12), Castagnoli.Compute(header.AsSpan(0, 12)));
         return header;
     }
 
@@ -56,7 +56,7 @@ internal static class ActiveQueryFile
         BinaryPrimitives.WriteUInt16LittleEndian(slot[4..], (ushort)client);
         BinaryPrimitives.WriteUInt16LittleEndian(slot[6..], (ushort)text);
         BinaryPrimitives.WriteInt64LittleEndian(slot[8..], query.StartNs);
-        BinaryPrimitives.WriteUInt32LittleEndian(slot, Crc32C.Compute(slot[4..length]));
+        BinaryPrimitives.WriteUInt32LittleEndian(slot, Castagnoli.Compute(slot[4..length]));
         return length;
     }
 
@@ -93,7 +93,7 @@ internal static class ActiveQueryFile
         int client = BinaryPrimitives.ReadUInt16LittleEndian(slot[4..]);
         int text = BinaryPrimitives.ReadUInt16LittleEndian(slot[6..]);
         int length = SlotHeaderBytes + client + text;
-        if (text == 0 || length > slot.Length || BinaryPrimitives.ReadUInt32LittleEndian(slot) != Crc32C.Compute(slot[4..length]))
+        if (text == 0 || length > slot.Length || BinaryPrimitives.ReadUInt32LittleEndian(slot) != Castagnoli.Compute(slot[4..length]))
         {
             return false;
         }

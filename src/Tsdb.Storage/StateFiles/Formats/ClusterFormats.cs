@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.StateFiles.Formats;
@@ -29,7 +29,7 @@ internal static class ClusterFormats
 
     /// <summary>Returns the content of a file that ends with its CRC-32C.</summary>
     public static ReadOnlySpan<byte> UnwrapCrc(ReadOnlySpan<byte> bytes, string path) =>
-        bytes.Length - sizeof(uint) is var end && end > 0 && BinaryPrimitives.ReadUInt32LittleEndian(bytes[end..]) == Crc32C.Compute(bytes[..end])
+        bytes.Length - sizeof(uint) is var end && end > 0 && BinaryPrimitives.ReadUInt32LittleEndian(bytes[end..]) == Castagnoli.Compute(bytes[..end])
             ? bytes[..end]
             : throw new CorruptionException(path, Math.Max(end, 0), "the checksum does not match");
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Wal.Format;
 
@@ -99,5 +99,5 @@ internal readonly record struct WalRecordHeader
     }
 
     private static uint ChecksumOf(ReadOnlySpan<byte> record, long segmentNumber) =>
-        Crc32C.Append((uint)segmentNumber, record[TypeOffset..]);
+        Castagnoli.Append((uint)segmentNumber, record[TypeOffset..]);
 }

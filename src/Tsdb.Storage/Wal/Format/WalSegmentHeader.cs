@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 
 namespace Tsdb.Storage.Wal.Format;
 
@@ -51,7 +51,7 @@ internal readonly record struct WalSegmentHeader(
         BinaryPrimitives.WriteInt64LittleEndian(header[GenerationOffset..], Generation);
         BinaryPrimitives.WriteInt64LittleEndian(header[PreviousOffset..], PreviousLengthBytes);
         BinaryPrimitives.WriteInt64LittleEndian(header[FormerOffset..], FormerNumber);
-        BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Crc32C.Compute(header[..CrcOffset]));
+        BinaryPrimitives.WriteUInt32LittleEndian(header[CrcOffset..], Castagnoli.Compute(header[..CrcOffset]));
     }
 
     /// <summary>Reads a header. Returns false if it is truncated or corrupt. Does not validate the version.</summary>
@@ -61,7 +61,7 @@ internal readonly record struct WalSegmentHeader(
         version = 0;
         if (source.Length < WalFormat.SegmentHeaderBytes
             || !source.StartsWith(WalFormat.Magic)
-            || BinaryPrimitives.ReadUInt32LittleEndian(source[CrcOffset..]) != Crc32C.Compute(source[..CrcOffset]))
+            || BinaryPrimitives.ReadUInt32LittleEndian(source[CrcOffset..]) != Castagnoli.Compute(source[..CrcOffset]))
         {
             return false;
         }

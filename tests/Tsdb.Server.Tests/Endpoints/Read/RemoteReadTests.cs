@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net.Http.Headers;
 using Google.Protobuf;
 using Snappier;
+using Tsdb.Model.Files;
 using Tsdb.Testing.RemoteRead;
 using Tsdb.Testing.RemoteWrite.V1;
 using ReadQuery = Tsdb.Testing.RemoteRead.Query;
@@ -179,7 +180,7 @@ public sealed class RemoteReadTests
 
             uint crc = BinaryPrimitives.ReadUInt32BigEndian(stream.AsSpan(position));
             ReadOnlySpan<byte> message = stream.AsSpan(position + sizeof(uint), length);
-            Assert.That(Tsdb.Codecs.Checksums.Crc32C.Compute(message), Is.EqualTo(crc));
+            Assert.That(Castagnoli.Compute(message), Is.EqualTo(crc));
             frames.Add(ChunkedReadResponse.Parser.ParseFrom(message));
             position += sizeof(uint) + length;
         }

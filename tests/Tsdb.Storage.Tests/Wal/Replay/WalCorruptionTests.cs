@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Storage.Wal.Replay;
@@ -183,7 +184,7 @@ internal sealed class WalCorruptionTests
         CorruptWal log = await CorruptWal.CreateAsync(isClosed: true);
         byte[] bytes = log.Read(2);
         bytes[8] = (byte)WalFormat.Version + 1;
-        uint crc = Codecs.Checksums.Crc32C.Compute(bytes.AsSpan(0, 60));
+        uint crc = Castagnoli.Compute(bytes.AsSpan(0, 60));
         BitConverter.TryWriteBytes(bytes.AsSpan(60), crc);
         log.Replace(2, bytes);
         Assert.That(() => TestLog.Look(log.Files), Throws.InstanceOf<DataFolderException>().With.Message.Contains("has format version 3"));

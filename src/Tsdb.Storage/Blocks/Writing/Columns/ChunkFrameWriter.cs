@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Tsdb.Codecs;
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Writing.Files;
 using Tsdb.Storage.Chunks;
 using Tsdb.Storage.Records;
@@ -28,7 +28,7 @@ internal sealed class ChunkFrameWriter(BlockFileWriter file)
     {
         long offsetBytes = file.PositionBytes;
         Span<byte> checksum = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32LittleEndian(checksum, Crc32C.Compute(payload));
+        BinaryPrimitives.WriteUInt32LittleEndian(checksum, Castagnoli.Compute(payload));
         file.Write(payload);
         file.Write(checksum);
         return offsetBytes;

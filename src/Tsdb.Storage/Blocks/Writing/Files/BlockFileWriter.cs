@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Blocks.Format;
@@ -31,7 +30,7 @@ internal sealed class BlockFileWriter : IDisposable
         BinaryPrimitives.WriteUInt64LittleEndian(header, magic);
         BinaryPrimitives.WriteUInt32LittleEndian(header[8..], BlockFileFormat.Version);
         id.Write(header[BlockFileFormat.HeaderIdOffset..]);
-        uint crc = Crc32C.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
+        uint crc = Castagnoli.Compute(header[..BlockFileFormat.HeaderChecksumOffset]);
         BinaryPrimitives.WriteUInt32LittleEndian(header[BlockFileFormat.HeaderChecksumOffset..], crc);
         Write(header);
     }
@@ -58,7 +57,7 @@ internal sealed class BlockFileWriter : IDisposable
     /// <summary>Writes a whole section with its checksum.</summary>
     public void WriteSection(SectionType type, ReadOnlySpan<byte> payload, ushort version = BlockFileFormat.SectionVersion)
     {
-        Begin(new SectionEntry(type, version, Crc32C.Compute(payload), 0, payload.Length));
+        Begin(new SectionEntry(type, version, Castagnoli.Compute(payload), 0, payload.Length));
         Write(payload);
     }
 
@@ -72,10 +71,10 @@ internal sealed class BlockFileWriter : IDisposable
             throw TooLong(type, lengthBytes);
         }
 
-        uint crc = Crc32C.Compute(start);
+        uint crc = Castagnoli.Compute(start);
         for (var reader = new ScratchReader(rest); reader.Remaining > 0;)
         {
-            crc = Crc32C.Append(crc, reader.ReadSome(int.MaxValue));
+            crc = Castagnoli.Append(crc, reader.ReadSome(int.MaxValue));
         }
 
         Begin(new SectionEntry(type, version, crc, 0, lengthBytes));

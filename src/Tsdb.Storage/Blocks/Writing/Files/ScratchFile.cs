@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Tsdb.Codecs.Bits;
-using Tsdb.Codecs.Checksums;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 
@@ -89,7 +88,7 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
             int read = _reader.Read(offsetBytes, destination[..ofFile]);
             for (int start = 0; start < ofFile; start += PageBytes)
             {
-                if (read < ofFile || Crc32C.Compute(destination.Slice(start, PageBytes)) != _checksums[(int)(page + (start / PageBytes))])
+                if (read < ofFile || Castagnoli.Compute(destination.Slice(start, PageBytes)) != _checksums[(int)(page + (start / PageBytes))])
                 {
                     throw new CorruptionException(path, offsetBytes + start, "the data read back differs from the data just written");
                 }
@@ -134,7 +133,7 @@ internal sealed class ScratchFile(IFileSystem files, string path) : IDisposable
         _writer.Write(_fileBytes, _buffer);
         for (int start = 0; start < _buffer.Length; start += PageBytes)
         {
-            _checksums.Add(Crc32C.Compute(_buffer.AsSpan(start, PageBytes)));
+            _checksums.Add(Castagnoli.Compute(_buffer.AsSpan(start, PageBytes)));
         }
 
         _fileBytes += _buffered;

@@ -1,8 +1,9 @@
-using Tsdb.Codecs.Checksums;
+using Tsdb.Model.Files;
 
-namespace Tsdb.Codecs.Tests.Checksums;
 
-public sealed class Crc32CTests
+namespace Tsdb.Model.Tests.Files;
+
+public sealed class CastagnoliTests
 {
     /// <summary>Vectors of RFC 3720 B.4 and the usual check value.</summary>
     private static IEnumerable<TestCaseData> Vectors()
@@ -16,17 +17,17 @@ public sealed class Crc32CTests
     }
 
     [TestCaseSource(nameof(Vectors))]
-    public uint Compute_PublishedVector_GivesThePublishedSum(byte[] data) => Crc32C.Compute(data);
+    public uint Compute_PublishedVector_GivesThePublishedSum(byte[] data) => Castagnoli.Compute(data);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Append_AnySplit_EqualsSinglePass(byte[] data, int cut)
     {
         int at = (int)((uint)cut % (uint)(data.Length + 1));
-        return Crc32C.Append(Crc32C.Compute(data.AsSpan(0, at)), data.AsSpan(at)) == Crc32C.Compute(data);
+        return Castagnoli.Append(Castagnoli.Compute(data.AsSpan(0, at)), data.AsSpan(at)) == Castagnoli.Compute(data);
     }
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
-    public bool Append_AnySeed_EqualsTheBitwiseDefinition(uint seed, byte[] data) => Crc32C.Append(seed, data) == Bitwise(seed, data);
+    public bool Append_AnySeed_EqualsTheBitwiseDefinition(uint seed, byte[] data) => Castagnoli.Append(seed, data) == Bitwise(seed, data);
 
     [FsCheck.NUnit.Property(MaxTest = 500)]
     public bool Compute_OneFlippedBit_GivesAnotherSum(FsCheck.NonEmptyArray<byte> data, int bit)
@@ -34,7 +35,7 @@ public sealed class Crc32CTests
         byte[] damaged = data.Get.ToArray();
         int at = (int)((uint)bit % (uint)(damaged.Length * 8));
         damaged[at / 8] ^= (byte)(1 << (at % 8));
-        return Crc32C.Compute(damaged) != Crc32C.Compute(data.Get);
+        return Castagnoli.Compute(damaged) != Castagnoli.Compute(data.Get);
     }
 
     private static uint Bitwise(uint seed, byte[] data)
