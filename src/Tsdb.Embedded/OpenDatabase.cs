@@ -330,7 +330,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         request.ReserveMemory);
 
     private LineProtocolTarget LinesTo(ITenantData data) =>
-        new(data.FieldAppender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
+        new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf };
 
     private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections, data.Series, Options.Ha);
 

@@ -133,7 +133,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         SemaphoreSlim work = Own(new SemaphoreSlim(0)); // released when a shard froze a memtable or needs a checkpoint
         (Shard[] shards, WalShare share, IReadOnlyList<WalReplayResult> replayed) =
             RecoverShards(published, losses, stateFiles, tombstones, sequence, work, walMetrics, started, cancellationToken);
-        (SchemaStore schema, SoleWriters writers) = OpenSchema(files, policies, losses);
+        SchemaStore schema = OpenSchema(files, policies, losses);
         published.Files.Packer!.Catalogs = () => schema.State;
         stateFiles.TryWrite();
         clock.Initialize(NewestSampleNs(published.Samples, shards));
@@ -218,7 +218,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new StorageEngine(
             new StoredData(
                 appender, series, _state, new MetadataStore(_state), exemplars, new DatabaseList(_state, areLabels, isUnified), schema, tenantRetention,
-                policies, losses, new RetentionChanger(retention, compaction, _changes), writers)
+                policies, losses, new RetentionChanger(retention, compaction, _changes))
             {
                 Periods = retention,
             },
@@ -264,7 +264,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return (areLabels, areLabels && UnifiedFile.IsIn(files, directory.Path));
     }
 
-    private (SchemaStore, SoleWriters) OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses)
+    private SchemaStore OpenSchema(IFileSystem files, PolicyRetention policies, LossTracker losses)
     {
         if (!IsNode) // a node's state must equal its primary's, from which it also restores a lost file
         {
@@ -273,12 +273,11 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
 
         // The lost edits may have extended a retention policy, so none is enforced until an operator has checked them.
         var registrar = new FieldRegistrar(options.MaxFields, services.Time, _log);
-        var schema = new SchemaStore(_state, registrar, state => policies.Set(losses.IsSchemaLost ? SchemaState.Empty : state, isLocal: true))
+        return new SchemaStore(_state, registrar, state => policies.Set(losses.IsSchemaLost ? SchemaState.Empty : state, isLocal: true))
         {
             LossWarning = losses.CatalogWarning,
             MayLackMarkers = losses.CatalogWarning is not null || SeparationMarkers.WasSchemaLost(files, directory),
         };
-        return (schema, new SoleWriters(_state, schema, Lineage.TryRead(files, directory.Path)?.Continuity));
     }
 
     private PublishedBlocks OpenBlocks(IFileSystem files, ManifestKeeper manifest, SampleMasks rollupMasks, SampleMasks removableRollups)
@@ -357,10 +356,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Holds = _holds,
         };
         Shard[] shards = recovery.Recover(cancellationToken);
-
-        // The primary of a node may run a release that records no writers, and a loss may have taken a revocation.
         ulong lastWrite = Math.Max(recovery.LastWrite.Value, tombstones.Last.Value);
-        Lineage.TryAddRun(published.Files.Files, directory, lastWrite, services.Time.GetUtcNow(), recordsWriters: !IsNode && losses.Count == 0);
+        Lineage.TryAddRun(published.Files.Files, directory, lastWrite, services.Time.GetUtcNow());
         published.Samples.LossWarning = losses.SampleWarning;
         published.Samples.LostRange = losses.IsWalLost ? new TimeRange(long.MinValue, Timestamps.FromDateTimeOffset(services.Time.GetUtcNow())) : null;
         UnlistedBlocks.Remove(directory, published, _log);

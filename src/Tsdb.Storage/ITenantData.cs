@@ -16,9 +16,6 @@ internal interface ITenantData
     /// <inheritdoc cref="TenantStore.Appender"/>
     IAppender Appender { get; }
 
-    /// <summary>Like <see cref="Appender"/>, with the same handles, for a writer that calls <see cref="ISchemaCatalog.RegisterFor"/>.</summary>
-    IAppender FieldAppender => Appender;
-
     /// <inheritdoc cref="TenantStore.Series"/>
     ISeriesSource Series { get; }
 

@@ -31,10 +31,10 @@ public sealed class TenantStore : ITenantData
         _statistics = statistics;
         _labels = SeriesNamespace.Of(id);
         TypedLabels = SeriesNamespace.Of(id, isTyped: true);
-        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, stored.Writers, statistics.DeletedCounts);
+        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, statistics.DeletedCounts);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
-        Schema = new TenantSchema(stored, _appender, Series, TypedSeries);
+        Schema = new TenantSchema(stored, _appender, Series);
         Metadata = new TenantMetadata(stored.Metadata, _labels);
         Exemplars = new TenantExemplars(stored.Exemplars, _labels, stored.Retention);
         Databases = new DatabaseNames(stored.Databases, _labels);
@@ -112,8 +112,6 @@ public sealed class TenantStore : ITenantData
     DatabaseNames ITenantData.Databases => Databases;
 
     SeriesCardinality ITenantData.ReadCardinality(int limit, CancellationToken cancellationToken) => ReadCardinality(limit, cancellationToken);
-
-    IAppender ITenantData.FieldAppender => _appender.Fields;
 
     IAppender ITenantData.TypedAppender => TypedAppender;
 

@@ -39,7 +39,7 @@ internal sealed class Deletions(StatementContext context)
             condition.Rest is not null ? [] : scopes.SelectMany(own => PeriodRemovals(
                 own.Scope,
                 own.Found.Select(found => found.Name),
-                (measurement, period) => shared.Owns(period.Policy, measurement) && condition.Range.Intersect(period.Range) == period.Range)));
+                period => shared.Owns(period.Policy) && condition.Range.Intersect(period.Range) == period.Range)));
     }
 
     /// <summary>Returns the selectors of a deletion from one policy, for a caller whose response cannot carry warnings.</summary>
@@ -136,7 +136,7 @@ internal sealed class Deletions(StatementContext context)
         SchemaChange[] replacement = scope.Schema.DeclaredPolicies.Count == 1 && declared.Contains(dropped)
             ? [new(scope.CatalogName, PolicyEntry.Autogen with { IsBase = !_policies.Undeclared(scope).Any(own => own.Name == PolicyEntry.Autogen.Name) })]
             : [];
-        IEnumerable<SchemaChange> periods = PeriodRemovals(scope, scope.Schema.Measurements.Keys, (_, period) => period.Policy == dropped.Label);
+        IEnumerable<SchemaChange> periods = PeriodRemovals(scope, scope.Schema.Measurements.Keys, period => period.Policy == dropped.Label);
         IEnumerable<SchemaEntry> tags = RecordedTags(scope).Where(tag => tag.Policy == dropped.Label && tag != TagEntry.AllRecorded);
         Apply(
             dropped.IsBase ? shared.Confine(all, TimeRange.All) : all,
@@ -173,12 +173,12 @@ internal sealed class Deletions(StatementContext context)
     }
 
     // Reads the catalog again after the samples are deleted, and leaves a field alone that a writer has changed meanwhile.
-    private IEnumerable<SchemaChange> PeriodRemovals(Scope scope, IEnumerable<string> measurements, Func<string, TypePeriod, bool> isDeleted) =>
+    private IEnumerable<SchemaChange> PeriodRemovals(Scope scope, IEnumerable<string> measurements, Predicate<TypePeriod> isDeleted) =>
         from field in measurements.SelectMany(name => scope.Schema.FieldsOf(name).Values)
-        where field.Periods.Any(period => isDeleted(field.Measurement, period))
+        where field.Periods.Any(period => isDeleted(period))
         let present = context.Store.Schema.Read(scope.CatalogName).FieldsOf(field.Measurement).GetValueOrDefault(field.Name)
         where present is not null && present.Periods.SequenceEqual(field.Periods)
-        select new SchemaChange(scope.CatalogName, present.Without(period => isDeleted(field.Measurement, period)));
+        select new SchemaChange(scope.CatalogName, present.Without(isDeleted));
 
     private Scope[] RequestScopes() => _schema.ExistingScopes(_schema.DatabaseName(null));
 

@@ -1,4 +1,3 @@
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -12,7 +11,7 @@ namespace Tsdb.InfluxQL.Statements;
 /// <remarks>
 /// In such a data directory, only the policy label can tell whose a series is. Take the databases home and work. A series with the label "home/week"
 /// belongs to home, the owner of that policy. A series without the label, or with that of a policy without an owner, is shared: either database may have
-/// written it. So home may delete the first kind, and the second only if home is known to be its only writer.
+/// written it. So home may delete the first kind, and the second only if no other database was written.
 /// </remarks>
 /// <param name="scope">
 /// The series that the statement sees. Its <c>Database</c> is the value of their database label, which shared series lack. Its <c>Owner</c> is the name under
@@ -22,7 +21,6 @@ namespace Tsdb.InfluxQL.Statements;
 /// <param name="context">The statement's context.</param>
 internal sealed class SharedSeries(Scope scope, string? database, StatementContext context)
 {
-    private const int MetricsPerSelector = 10_000; // a deletion stores each selector in one record
     private const string NoLabel = "";
     private const string NoOwner = ""; // also the owner of the default database's policies
 
@@ -35,8 +33,16 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
 
     private string[] PolicyLabels => field ??= [.. _schema.ValuesOf(scope, SchemaNames.PolicyLabel, []).Union([NoLabel])];
 
-    /// <summary>Returns true if the database may delete a measurement's series with a value of the policy label.</summary>
-    public bool Owns(string label, string measurement) => OwnsAll(label) || (IsShared(label) && IsSoleWriter(measurement));
+    /// <summary>Returns true if the database may delete the series with a value of the policy label.</summary>
+    public bool Owns(string label)
+    {
+        if (HasDatabaseLabel)
+        {
+            return true;
+        }
+
+        return IsShared(label) ? MayDeleteAllShared() : OwnerOf(label) == scope.Owner;
+    }
 
     /// <summary>Restricts selectors to the database's own series.</summary>
     /// <exception cref="StatementException">They match shared rows, which may be the database's or not.</exception>
@@ -50,14 +56,13 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
 
         RejectFormerlySeparate(all, range);
         RejectMetricsOfOtherProtocols(all, range);
-        if (PolicyLabels.All(OwnsAll))
+        if (PolicyLabels.All(Owns))
         {
             return all;
         }
 
-        IEnumerable<LabelMatcher[]> own = InPolicies(all, OwnsAll);
-        IEnumerable<LabelMatcher[]> shared = InPolicies(all, label => IsShared(label) && !OwnsAll(label));
-        return [.. own, .. shared.SelectMany(selector => ConfineToOwnMetrics(selector, range))];
+        IEnumerable<LabelMatcher[]> shared = InPolicies(all, label => IsShared(label) && !Owns(label));
+        return shared.Any(selector => _schema.HasSample(selector, range)) ? throw Rejection() : [.. InPolicies(all, Owns)];
     }
 
     /// <summary>Returns true if a measurement has rows that the database cannot delete.</summary>
@@ -68,7 +73,7 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
             return false;
         }
 
-        IEnumerable<LabelMatcher[]> foreign = InPolicies(measurement.DeletionSelectors(), label => !Owns(label, measurement.Name));
+        IEnumerable<LabelMatcher[]> foreign = InPolicies(measurement.DeletionSelectors(), label => !Owns(label));
         return foreign.Any(selector => _schema.HasSample(selector, TimeRange.All));
     }
 
@@ -77,24 +82,13 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
     {
         // A base policy has no label, and so no series that are only its own.
         string owner = OwnerOf(policy.Label);
-        if (policy.IsBase || owner == scope.Owner || OwnsAll(policy.Label))
+        if (policy.IsBase || owner == scope.Owner || Owns(policy.Label))
         {
             return;
         }
 
         string name = owner == NoOwner ? SchemaNames.DefaultDatabase : owner;
         throw new StatementException($"the retention policy {policy.Name} belongs to the database {name}: name that one after ON");
-    }
-
-    // True if the database may delete every series with this policy label, whatever its measurement.
-    private bool OwnsAll(string label)
-    {
-        if (HasDatabaseLabel)
-        {
-            return true;
-        }
-
-        return IsShared(label) ? MayDeleteAllShared() : OwnerOf(label) == scope.Owner;
     }
 
     private bool MayDeleteAllShared()
@@ -127,29 +121,6 @@ internal sealed class SharedSeries(Scope scope, string? database, StatementConte
         // The label of an undeclared policy is "owner/name", or only "name" if it has no owner.
         int slash = label.LastIndexOf('/');
         return slash < 0 ? NoOwner : label[..slash];
-    }
-
-    private bool IsSoleWriter(string measurement) => database is not null && context.Store.Schema.SoleWriterOf(measurement) == database;
-
-    // Restricts a selector of shared series to the metrics that only this database has written. Fails if it matches other rows too.
-    private IEnumerable<LabelMatcher[]> ConfineToOwnMetrics(LabelMatcher[] selector, TimeRange range)
-    {
-        IEnumerable<string> ownMetrics = _schema.ValuesOf(scope, LabelNames.MetricName, selector).Distinct().Where(IsOwnMetric);
-        string[][] chunks = [.. ownMetrics.Chunk(MetricsPerSelector)];
-        LabelMatcher[] otherMetrics = [.. selector, .. chunks.Select(metrics => LabelMatcher.NoneOf(LabelNames.MetricName, metrics))];
-        if (_schema.HasSample(otherMetrics, range))
-        {
-            throw Rejection();
-        }
-
-        return chunks.Select(metrics => (LabelMatcher[])[.. selector, LabelMatcher.OneOf(LabelNames.MetricName, metrics)]);
-    }
-
-    // One metric can hold several measurements: a_b_c is the field c of a_b, and the field b_c of a.
-    private bool IsOwnMetric(string metric)
-    {
-        string[] measurements = [.. scope.Schema.MeasurementsWith(metric)];
-        return measurements.Length > 0 && measurements.All(IsSoleWriter);
     }
 
     // A metric that no field of the catalog owns, such as one from remote write, has no known writer. It counts as the default database's.

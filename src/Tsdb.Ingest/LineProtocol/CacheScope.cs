@@ -16,19 +16,17 @@ internal sealed class CacheScope
     /// <param name="generation">The generation of the catalog.</param>
     /// <param name="isDerived">True for lines that are not relabeled.</param>
     /// <param name="extraTags">The tags that the request adds to each line.</param>
-    /// <param name="writer">The database that writes to the shared series; null for none.</param>
     /// <param name="isUnifiedDefault">True for the default database of a unified directory.</param>
     public CacheScope(
-        string database, string policy = "", long generation = 0, bool isDerived = false, RequestLabels? extraTags = null, string? writer = null,
-        bool isUnifiedDefault = false)
+        string database, string policy = "", long generation = 0, bool isDerived = false, RequestLabels? extraTags = null, bool isUnifiedDefault = false)
     {
-        (Writer, IsUnifiedDefault) = (writer, isUnifiedDefault);
+        IsUnifiedDefault = isUnifiedDefault;
         ExtraTags = extraTags ?? RequestLabels.None;
         (Database, Policy, Generation, IsDerived) = (database, policy, generation, isDerived);
         (DatabaseUtf8, PolicyUtf8) = (Encoding.UTF8.GetBytes(database), Encoding.UTF8.GetBytes(policy));
         Hash = KeyDigest.ScopeOf(
         [
-            .. Encoding.UTF8.GetBytes(writer ?? ""), Separator, .. DatabaseUtf8, Separator, .. PolicyUtf8, .. ExtraTags.Key,
+            .. DatabaseUtf8, Separator, .. PolicyUtf8, .. ExtraTags.Key,
             .. MemoryMarshal.AsBytes<long>([generation, isDerived ? 1 : 0, isUnifiedDefault ? 1 : 0]),
         ]);
     }
@@ -50,9 +48,6 @@ internal sealed class CacheScope
     public bool IsDerived { get; }
 
     public RequestLabels ExtraTags { get; }
-
-    /// <summary>Changes no series. It separates entries so that each database's first line of a field reaches the catalog.</summary>
-    public string? Writer { get; }
 
     public byte[] DatabaseUtf8 { get; }
 

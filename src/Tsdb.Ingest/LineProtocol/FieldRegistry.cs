@@ -67,7 +67,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
             }
 
             var period = TypePeriod.From(mapper.Scope.Policy, TypeOf(field.Kind), timestampNs);
-            FieldEntry? entry = _catalog.RegisterFor(mapper.Scope.Writer, database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period);
+            FieldEntry? entry = _catalog.Register(database, Encoding.UTF8.GetString(mapper.Measurement), NameOf(key), period.Type, period);
             if (_registered.Count == MaxRemembered)
             {
                 _registered.Clear();

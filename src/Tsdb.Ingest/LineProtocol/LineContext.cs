@@ -58,10 +58,10 @@ internal sealed class LineContext
         string? policy = _database.PolicyLabel ?? (_catalog is null ? "" : _database.FindPolicy(_catalog, _policy)?.Label);
         (string database, string label, LacksPolicy) = (_database.Label, policy ?? "", policy is null);
         RequestLabels tags = _request?.ExtraTags ?? RequestLabels.None;
-        (string? writer, bool isUnified) = (_database.Writer, _database.IsUnifiedDefault);
-        bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.Writer, _scope.IsUnifiedDefault)
-            == (database, label, generation, _isDerived, tags, writer, isUnified);
-        return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, writer, isUnified);
+        bool isUnified = _database.IsUnifiedDefault;
+        bool isCurrent = (_scope.Database, _scope.Policy, _scope.Generation, _scope.IsDerived, _scope.ExtraTags, _scope.IsUnifiedDefault)
+            == (database, label, generation, _isDerived, tags, isUnified);
+        return isCurrent ? _scope : _scope = new(database, label, generation, _isDerived, tags, isUnified);
     }
 
     /// <summary>Applies a line that is not a point, and returns true if it is a context comment or a statement.</summary>

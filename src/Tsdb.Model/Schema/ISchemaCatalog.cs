@@ -49,18 +49,6 @@ internal interface ISchemaCatalog
     /// <returns>The field's entry; null if the catalog is full.</returns>
     FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null);
 
-    /// <summary>Like <see cref="Register"/>, and keeps <see cref="SoleWriterOf"/> true.</summary>
-    /// <param name="writer">The database that writes to the shared series; null if it is unknown, or a label.</param>
-    /// <param name="database">The value of the database label.</param>
-    /// <param name="measurement">The measurement.</param>
-    /// <param name="field">The field.</param>
-    /// <param name="period">The type and time of its value.</param>
-    FieldEntry? RegisterFor(string? writer, string database, string measurement, string field, TypePeriod period) =>
-        Register(database, measurement, field, period.Type, period);
-
-    /// <summary>Returns the only database that has written a measurement of the shared series; null if there are several, or if that is unknown.</summary>
-    string? SoleWriterOf(string measurement) => null;
-
     /// <summary>Adds a policy if the database <see cref="DatabaseSchema.Admits"/> it. Like <see cref="Register"/>.</summary>
     void RegisterPolicy(string database, PolicyEntry policy);
 

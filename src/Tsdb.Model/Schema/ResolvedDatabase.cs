@@ -29,7 +29,7 @@ internal sealed record ResolvedDatabase(string Name, bool IsShared)
     /// <inheritdoc cref="PolicyEntry.Owner"/>
     public string PolicyOwner => IsShared && Name != SchemaNames.DefaultDatabase ? Name : "";
 
-    /// <summary>The database that is recorded as the writer of shared series; null if it is unknown, or the series are not shared.</summary>
+    /// <summary>The database that is listed as a writer of the shared series; null if it is unknown, or the series are not shared.</summary>
     public string? Writer { get; init; }
 
     /// <summary>The value of the policy label; null while it is to be found from the name of a policy, or for all policies.</summary>

@@ -65,13 +65,6 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     }
 
     /// <inheritdoc/>
-    public virtual FieldEntry? RegisterFor(string? writer, string database, string measurement, string field, TypePeriod period) =>
-        Register(database, measurement, field, period.Type, period);
-
-    /// <inheritdoc/>
-    public virtual string? SoleWriterOf(string measurement) => null;
-
-    /// <inheritdoc/>
     public void RegisterPolicy(string database, PolicyEntry policy) => Register(new SchemaEdit(tenant, new SchemaChange(database, policy)));
 
     /// <inheritdoc/>
@@ -102,14 +95,10 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     /// <inheritdoc/>
     public virtual ValueTask SaveAsync(long generation, CancellationToken cancellationToken) => SaveAsync(cancellationToken);
 
-    /// <summary>Returns true if a source has samples of a database.</summary>
-    protected static bool HasSeries(ISeriesSource source, string database) =>
-        HasSeries(source, [new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, database)]);
-
-    /// <summary>Returns true if a source has samples that match, or if an unreadable block may.</summary>
-    protected static bool HasSeries(ISeriesSource source, LabelMatcher[] matchers)
+    /// <summary>Returns true if a source has samples of a database, or if an unreadable block may.</summary>
+    protected static bool HasSeries(ISeriesSource source, string database)
     {
-        var selection = new SeriesSelection(matchers, TimeRange.All)
+        var selection = new SeriesSelection([new LabelMatcher(MatchType.Equal, SchemaNames.DatabaseLabel, database)], TimeRange.All)
         {
             Limit = 1,
             IncludesRetained = true,

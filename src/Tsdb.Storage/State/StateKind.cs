@@ -43,7 +43,7 @@ internal enum StateKind : byte
     /// <summary>The copy of the marker that gives a database its own series.</summary>
     SeparateDatabase = 20,
 
-    /// <summary>The only database that has written a measurement of the shared series.</summary>
+    /// <summary>The only database that had written a measurement of the shared series. Release 0.6.0 stored it, and nothing reads it.</summary>
     SoleWriter = 21,
 
     /// <summary>An alert that was announced, until its end is delivered.</summary>

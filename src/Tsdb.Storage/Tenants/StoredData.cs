@@ -24,10 +24,9 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="Policies">The durations of retention policies.</param>
 /// <param name="Losses">What is known to be missing.</param>
 /// <param name="DefaultRetention">Changes the retention of all tenants.</param>
-/// <param name="Writers">The databases that alone have written a measurement of the shared series.</param>
 internal sealed record StoredData(
     EngineAppender Appender, EngineSeriesSource Series, StateLog State, MetadataStore Metadata, ExemplarStore Exemplars, DatabaseList Databases,
-    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses, RetentionChanger DefaultRetention, SoleWriters Writers)
+    SchemaStore Schema, TenantRetention Retention, PolicyRetention Policies, LossTracker Losses, RetentionChanger DefaultRetention)
 {
     /// <summary>The default retention and its rules.</summary>
     public required RetentionPolicy Periods { get; init; }

@@ -7,7 +7,6 @@ using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
-using Tsdb.Storage.Schema;
 
 namespace Tsdb.Storage.Tenants;
 
@@ -16,10 +15,8 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="tenant">The tenant. This appender resolves series in its main namespace.</param>
 /// <param name="retention">The per-tenant retention limits.</param>
 /// <param name="direct">Closed once writes must be routed.</param>
-/// <param name="writers">Learns of the series that are not resolved through <see cref="Fields"/> or <see cref="Typed"/>.</param>
 /// <param name="deleted">Counts the series that no longer hold the limit.</param>
-internal sealed class TenantAppender(
-    EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, SoleWriters writers, DeletedCounts deleted)
+internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, DeletedCounts deleted)
     : IAppender, ISeriesLimit, IMonitoringAppender
 {
     /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
@@ -67,10 +64,7 @@ internal sealed class TenantAppender(
     public long RefusedSeries => Interlocked.Read(ref _rejectedSeries);
 
     /// <summary>Resolves series in the typed namespace. Everything else, including handles and batches, is shared with this appender.</summary>
-    public IAppender Typed => field ??= new FieldAppender(this, _namespaces[1]);
-
-    /// <inheritdoc cref="ITenantData.FieldAppender"/>
-    public IAppender Fields => field ??= new FieldAppender(this, _namespaces[0]);
+    public IAppender Typed => field ??= new NamespaceAppender(this, _namespaces[1]);
 
     /// <inheritdoc/>
     public TenantId Tenant => tenant;
@@ -91,25 +85,15 @@ internal sealed class TenantAppender(
     public bool AreKnown(ReadOnlySpan<SeriesHandle> handles) => stored.AreKnown(handles);
 
     /// <inheritdoc/>
-    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
-    {
-        writers.RevokeFor(tenant, canonicalLabels);
-        return Resolve(_namespaces[0], canonicalLabels);
-    }
+    public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels) => Resolve(_namespaces[0], canonicalLabels);
 
     /// <inheritdoc/>
-    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
-    {
-        writers.RevokeFor(tenant, canonicalLabels);
-        return TryResolve(_namespaces[0], canonicalLabels, out series, out rejection);
-    }
+    public bool TryResolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series, [NotNullWhen(false)] out string? rejection) =>
+        TryResolve(_namespaces[0], canonicalLabels, out series, out rejection);
 
     /// <inheritdoc/>
-    public bool TryAdmit(ReadOnlySpan<byte> canonicalLabels, SeriesPriority priority, out SeriesHandle series, [NotNullWhen(false)] out string? rejection)
-    {
-        writers.RevokeFor(tenant, canonicalLabels);
-        return TryResolve(_namespaces[0], canonicalLabels, priority, isRetried: false, out series, out rejection);
-    }
+    public bool TryAdmit(ReadOnlySpan<byte> canonicalLabels, SeriesPriority priority, out SeriesHandle series, [NotNullWhen(false)] out string? rejection) =>
+        TryResolve(_namespaces[0], canonicalLabels, priority, isRetried: false, out series, out rejection);
 
     /// <inheritdoc/>
     public void Append(WriteBatch batch)
@@ -247,7 +231,7 @@ internal sealed class TenantAppender(
 
     private sealed record SeriesLimit(long Max, string Refusal);
 
-    private sealed class FieldAppender(TenantAppender main, SeriesNamespace space) : IAppender, ISeriesLimit
+    private sealed class NamespaceAppender(TenantAppender main, SeriesNamespace space) : IAppender, ISeriesLimit
     {
         public TenantId Tenant => main.Tenant;
 

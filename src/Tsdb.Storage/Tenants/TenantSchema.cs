@@ -1,5 +1,3 @@
-using Tsdb.Model.Labels;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Schema;
@@ -11,8 +9,7 @@ namespace Tsdb.Storage.Tenants;
 /// <param name="stored">The data of all tenants.</param>
 /// <param name="appender">The tenant's appender, which is closed when the tenant is deleted.</param>
 /// <param name="series">The tenant's series.</param>
-/// <param name="typedSeries">Those of its typed namespace.</param>
-internal sealed class TenantSchema(StoredData stored, TenantAppender appender, ISeriesSource series, ISeriesSource typedSeries) : SchemaView(appender.Tenant)
+internal sealed class TenantSchema(StoredData stored, TenantAppender appender, ISeriesSource series) : SchemaView(appender.Tenant)
 {
     /// <inheritdoc/>
     public override string? LossWarning => stored.Schema.LossWarning;
@@ -28,30 +25,6 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender appender, I
 
     /// <inheritdoc/>
     public override ValueTask SaveAsync(CancellationToken cancellationToken) => stored.State.SaveAsync(StateKind.Schema, cancellationToken);
-
-    /// <inheritdoc/>
-    public override string? SoleWriterOf(string measurement) => stored.Writers.Of(appender.Tenant, measurement);
-
-    /// <inheritdoc/>
-    /// <remarks>A claim precedes the registration and a revocation follows it. So of two first writers, one either sees a field or is revoked.</remarks>
-    public override FieldEntry? RegisterFor(string? writer, string database, string measurement, string field, TypePeriod period)
-    {
-        if (writer is not null)
-        {
-            appender.ThrowIfClosed();
-            stored.Writers.ClaimIfNew(appender.Tenant, measurement, writer);
-        }
-
-        bool addsForeignSamples = writer is not null && SoleWriterOf(measurement) == writer && HasUnrecordedSamples(measurement, field);
-        FieldEntry? entry = Register(database, measurement, field, period.Type, period);
-        bool isForeign = SoleWriterOf(measurement) != writer && !ReadCached(database).IsSeparate;
-        if (isForeign || addsForeignSamples || entry is null)
-        {
-            stored.Writers.Revoke(appender.Tenant, measurement);
-        }
-
-        return entry;
-    }
 
     /// <inheritdoc/>
     protected override bool HasSeries(string database) => HasSeries(series, database);
@@ -75,21 +48,6 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender appender, I
 
         stored.State.Write(records);
         return SaveAsync(cancellationToken);
-    }
-
-    // Another protocol, a release before 0.3.0 or the writer of a lost catalog may have stored samples that a new field takes over.
-    private bool HasUnrecordedSamples(string measurement, string field)
-    {
-        if (IsRecorded())
-        {
-            return false;
-        }
-
-        LabelMatcher metric = LabelMatcher.OneOf(LabelNames.MetricName, [SchemaNames.MetricName(measurement, field)]);
-        LabelMatcher[] shared = SeparateDatabases is { Count: > 0 } separate ? [metric, LabelMatcher.NoneOf(SchemaNames.DatabaseLabel, separate)] : [metric];
-        return (HasSeries(series, shared) || HasSeries(typedSeries, shared)) && !IsRecorded(); // a concurrent request may have written the field since
-
-        bool IsRecorded() => ReadCached("").FieldsOf(measurement).ContainsKey(field);
     }
 
     // Enumerated under the state's lock, so that the deletion of the tenant or the fence of a move covers every change that passes the checks.

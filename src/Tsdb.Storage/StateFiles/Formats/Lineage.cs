@@ -19,10 +19,6 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
     private const int MaxRuns = 256;
     private const string MachineIdPath = "/etc/machine-id"; // unlike the host name, it is not new for each run of a container
 
-    /// <summary>The first of the latest runs that have all recorded the writers of shared series; null if the last run did not.</summary>
-    /// <remarks>Release 0.5.0 drops this member when it adds its run, and so shows that it may have written.</remarks>
-    public string? Continuity { get; init; }
-
     /// <summary>Returns a hash that a copy of a data directory does not share.</summary>
     public static string FingerprintOf(IFileSystem files, DataDirectory directory)
     {
@@ -46,16 +42,15 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
     }
 
     /// <summary>Records that a directory is opened. One without writes is new, whatever file an earlier database has left.</summary>
-    public static void TryAddRun(IFileSystem files, DataDirectory directory, ulong lastWrite, DateTimeOffset now, bool recordsWriters)
+    public static void TryAddRun(IFileSystem files, DataDirectory directory, ulong lastWrite, DateTimeOffset now)
     {
         Lineage? before = lastWrite == 0 ? null : TryRead(files, directory.Path);
         IReadOnlyList<(string Id, ulong Sequence)> earlier = before?.Runs ?? [];
         string fingerprint = FingerprintOf(files, directory);
         string id = $"{XxHash3.HashToUInt64(Text.UTF8.GetBytes($"{fingerprint} {now.UtcTicks} {earlier.Count}")):x16}";
-        string? continuity = recordsWriters ? before?.Continuity ?? id : null;
         try
         {
-            new Lineage(fingerprint, [.. earlier.TakeLast(MaxRuns - 1), (id, lastWrite)]) { Continuity = continuity }.Write(files, directory.Path);
+            new Lineage(fingerprint, [.. earlier.TakeLast(MaxRuns - 1), (id, lastWrite)]).Write(files, directory.Path);
         }
         catch (IOException)
         {
@@ -77,11 +72,6 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
     {
         json.WriteNumber("formatVersion"u8, Version);
         json.WriteString("fingerprint"u8, Fingerprint);
-        if (Continuity is not null)
-        {
-            json.WriteString("continuity"u8, Continuity);
-        }
-
         json.WriteStartObject("runs"u8);
         foreach ((string id, ulong sequence) in Runs)
         {
@@ -94,10 +84,7 @@ internal sealed record Lineage(string Fingerprint, IReadOnlyList<(string Id, ulo
     private static Lineage? Read(JsonElement root) => root.GetProperty("formatVersion"u8).GetInt32() > Version
         ? null
         : new Lineage(
-            root.GetProperty("fingerprint"u8).ToString(), [.. root.GetProperty("runs"u8).EnumerateObject().Select(run => (run.Name, run.Value.GetUInt64()))])
-        {
-            Continuity = root.TryGetProperty("continuity"u8, out JsonElement continuity) ? continuity.GetString() : null,
-        };
+            root.GetProperty("fingerprint"u8).ToString(), [.. root.GetProperty("runs"u8).EnumerateObject().Select(run => (run.Name, run.Value.GetUInt64()))]);
 
     private static byte[] ReadOrEmpty(IFileSystem files, string path)
     {
