@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
+using Tsdb.Model.Text;
 
 namespace Tsdb.AspNetCore.Dashboards;
 
@@ -37,13 +38,7 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
     /// <exception cref="DashboardException">It is not a valid dashboard.</exception>
     public static DashboardDocument Parse(ReadOnlyMemory<byte> bytes)
     {
-        ReadOnlyMemory<byte> utf8 = bytes.Span switch
-        {
-            [0xFF, 0xFE, ..] => Text.GetBytes(System.Text.Encoding.Unicode.GetString(bytes.Span)),
-            [0xFE, 0xFF, ..] => Text.GetBytes(System.Text.Encoding.BigEndianUnicode.GetString(bytes.Span)),
-            _ => bytes,
-        };
-        utf8 = utf8.Span.StartsWith(Text.Preamble) ? utf8[Text.Preamble.Length..] : utf8;
+        ReadOnlyMemory<byte> utf8 = Encoding.UTF8.GetBytes(Decode(bytes.Span));
         try
         {
             using var json = JsonDocument.Parse(utf8);
@@ -62,13 +57,23 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
             string path = error.Path is { Length: > 2 } ? $" ({error.Path[2..]})" : "";
             throw new DashboardException($"line {error.LineNumber + 1}, column {error.BytePositionInLine + 1}{path}: {reason}");
         }
-        catch (InvalidOperationException error) // the parser does not check the encoding of strings
+        catch (InvalidOperationException error) // the parser does not check the escapes of surrogates
         {
             throw new DashboardException($"A string is not valid Unicode: {error.Message}");
         }
     }
 
-    private static UTF8Encoding Text { get; } = new(encoderShouldEmitUTF8Identifier: true);
+    private static string Decode(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return FileText.Decode(bytes);
+        }
+        catch (InvalidDataException error)
+        {
+            throw new DashboardException($"The dashboard cannot be read: {error.Message}. Save it as UTF-8.");
+        }
+    }
 
     [GeneratedRegex(@" (Path: \$|LineNumber: ).*| Consider updating .*| Change the reader options\.|Tsdb\.AspNetCore\.Dashboards\.|System\.(\w+\.)*")]
     private static partial Regex Internals();

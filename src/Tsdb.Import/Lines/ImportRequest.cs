@@ -25,7 +25,7 @@ public sealed record ImportRequest
     /// </summary>
     public LineProtocolPrecision? Precision { get; init; }
 
-    /// <summary>The encoding of a body without a byte order mark. Default null: UTF-8, unless the first bytes indicate UTF-16.</summary>
+    /// <summary>The encoding of a body without a byte order mark. Default null: UTF-8.</summary>
     public Encoding? Encoding { get; init; }
 
     /// <summary>How comma-separated values are written. Default: determined from the body.</summary>

@@ -47,7 +47,7 @@ internal sealed class ImportText : IAsyncDisposable
             return text;
         }
 
-        Encoding? encoding = text._hasUtf8Bom ? null : Recognize(text.Sample.Text) ?? stated;
+        Encoding? encoding = text._hasUtf8Bom ? null : MarkedEncoding(text.Sample.Text) ?? stated;
         if (encoding is not null && encoding.CodePage != Encoding.UTF8.CodePage)
         {
             text.SourceEncoding = encoding;
@@ -71,13 +71,12 @@ internal sealed class ImportText : IAsyncDisposable
         return Reader == _body ? ValueTask.CompletedTask : Reader.CompleteAsync();
     }
 
-    // Without a byte order mark, UTF-16 is detected from the zero bytes in its first two characters.
-    private static Encoding? Recognize(ReadOnlySpan<byte> start) => start switch
+    private static Encoding? MarkedEncoding(ReadOnlySpan<byte> start) => start switch
     {
         [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
         [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: true),
-        [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
-        [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
+        [0xFF, 0xFE, ..] => Encoding.Unicode,
+        [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode,
         _ => null,
     };
 

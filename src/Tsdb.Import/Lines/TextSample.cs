@@ -27,6 +27,14 @@ internal readonly ref struct TextSample(ReadOnlySpan<byte> text, bool isComplete
         [0x28, 0xB5, 0x2F, 0xFD, ..] => "The body is compressed with zstd; send it with the header Content-Encoding: zstd.",
         [(byte)'P', (byte)'K', 3, 4, ..] => "The file is a ZIP archive or a spreadsheet; unpack it, or save it as CSV.",
         [0xD0, 0xCF, 0x11, 0xE0, ..] => "The file is a workbook with a password, or in the old .xls format. Save it as .xlsx without a password.",
+        _ => EncodingFault,
+    };
+
+    /// <summary>The error for text that starts like UTF-16 without a byte order mark; otherwise null.</summary>
+    public string? EncodingFault => Text switch
+    {
+        [not 0, 0, not 0, 0, ..] => "The text looks like UTF-16 without a byte order mark; specify encoding=utf-16.",
+        [0, not 0, 0, not 0, ..] => "The text looks like UTF-16 without a byte order mark; specify encoding=utf-16be.",
         _ => null,
     };
 }

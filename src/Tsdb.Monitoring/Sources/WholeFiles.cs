@@ -1,5 +1,6 @@
 using System.Text;
 using Tsdb.Model.Files;
+using Tsdb.Model.Text;
 using Tsdb.Rules;
 
 namespace Tsdb.Monitoring.Sources;
@@ -8,10 +9,6 @@ namespace Tsdb.Monitoring.Sources;
 internal static class WholeFiles
 {
     private const int MaxTextBytes = 64 << 20;
-
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-    private static readonly UnicodeEncoding StrictUtf16 = new(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true);
-    private static readonly UnicodeEncoding StrictUtf16BigEndian = new(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true);
 
     /// <exception cref="IOException">The file cannot be read, or is larger than <paramref name="maxBytes"/>.</exception>
     public static ReadOnlyMemory<byte> Read(IFileSystem files, string path, int maxBytes)
@@ -23,7 +20,7 @@ internal static class WholeFiles
     }
 
     /// <summary>Reads a UTF-8 file of at most 16 MiB, such as a token or a certificate bundle, without the white space around it.</summary>
-    public static string ReadTrimmed(IFileSystem files, string path) => System.Text.Encoding.UTF8.GetString(Read(files, path, 16 << 20).Span).Trim();
+    public static string ReadTrimmed(IFileSystem files, string path) => Encoding.UTF8.GetString(Read(files, path, 16 << 20).Span).Trim();
 
     /// <summary>Reads a configuration, rule or test file of at most 64 MiB.</summary>
     /// <param name="files">The file system.</param>
@@ -46,18 +43,17 @@ internal static class WholeFiles
         return Decode(bytes, path);
     }
 
-    /// <summary>Decodes UTF-8, or UTF-16 with a BOM, as Windows PowerShell saves it. A BOM stays in the text.</summary>
+    /// <summary>Decodes a file as <see cref="FileText"/> does.</summary>
     /// <exception cref="ConfigurationException">The bytes are invalid.</exception>
     public static string Decode(ReadOnlySpan<byte> bytes, string path)
     {
-        System.Text.Encoding encoding = bytes is [0xFF, 0xFE, ..] ? StrictUtf16 : bytes is [0xFE, 0xFF, ..] ? StrictUtf16BigEndian : StrictUtf8;
         try
         {
-            return encoding.GetString(bytes);
+            return FileText.Decode(bytes);
         }
-        catch (DecoderFallbackException error)
+        catch (InvalidDataException error)
         {
-            throw new ConfigurationException($"{path}: byte {error.Index} is not valid {encoding.WebName.ToUpperInvariant()}");
+            throw new ConfigurationException($"{path}: {error.Message}");
         }
     }
 }

@@ -1,10 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using Tsdb.Embedded.Configuration;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Server.Configuration;
 
-/// <summary>A JSON configuration file. Comments, trailing commas, a byte order mark and UTF-16 are accepted.</summary>
+/// <summary>A JSON configuration file. Comments, trailing commas, and UTF-16 with a byte order mark are accepted.</summary>
 internal sealed class SettingFile
 {
     // Framework sections that may appear next to the settings.
@@ -48,7 +49,7 @@ internal sealed class SettingFile
     {
         try
         {
-            return new SettingFile(path, Decode(File.ReadAllBytes(path)));
+            return new SettingFile(path, FileText.Decode(File.ReadAllBytes(path)));
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -59,9 +60,9 @@ internal sealed class SettingFile
             throw new SettingException(
                 $"The configuration file {path} cannot be read: invalid JSON{LocationOf(error)}: {error.Message.Split(" LineNumber:")[0]}");
         }
-        catch (DecoderFallbackException error)
+        catch (InvalidDataException error)
         {
-            throw new SettingException($"The configuration file {path} cannot be read: it is not UTF-8 (at byte {error.Index}). Save it as UTF-8.");
+            throw new SettingException($"The configuration file {path} cannot be read: {error.Message}. Save it as UTF-8.");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -70,19 +71,7 @@ internal sealed class SettingFile
     }
 
     /// <summary>Returns the entire file as configuration, including the framework's sections.</summary>
-    public IConfiguration ToConfiguration() => new ConfigurationBuilder().AddJsonStream(new MemoryStream(System.Text.Encoding.UTF8.GetBytes(_text))).Build();
-
-    // JSON starts with 2 ASCII characters, so a zero in the first bytes identifies UTF-16 without a BOM.
-    private static string Decode(byte[] bytes)
-    {
-        System.Text.Encoding encoding = bytes switch
-        {
-            [0xFF, 0xFE, ..] or [not 0, 0, ..] => new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-            [0xFE, 0xFF, ..] or [0, not 0, ..] => new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-            _ => new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true),
-        };
-        return encoding.GetString(bytes).TrimStart('\uFEFF');
-    }
+    public IConfiguration ToConfiguration() => new ConfigurationBuilder().AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(_text))).Build();
 
     private static string LocationOf(JsonException error) => error.LineNumber is { } line ? $" (line {line + 1})" : "";
 

@@ -23,7 +23,6 @@ public sealed class TextVariantsTests
         ["a BOM on each line"] = text => Encoding.UTF8.GetBytes("\uFEFF" + text.Replace("\n", "\n\uFEFF")),
         ["UTF-16 LE"] = text => Encoding.Unicode.GetBytes("\uFEFF" + text.Replace("\n", "\r\n")),
         ["UTF-16 BE with CR"] = text => Encoding.BigEndianUnicode.GetBytes("\uFEFF" + text.Replace('\n', '\r')),
-        ["UTF-16 without a BOM"] = Encoding.Unicode.GetBytes,
         ["UTF-32"] = text => Encoding.UTF32.GetBytes("\uFEFF" + text),
     };
 
@@ -52,6 +51,18 @@ public sealed class TextVariantsTests
         Assert.That(unstated.Appender.Samples, Is.EqualTo(Expected[1..]));
         Assert.That(stated.Write(text, ImportFixture.Request(format, "encoding=windows-1252")).Message, Is.Empty);
         Assert.That(stated.Appender.Samples, Is.EqualTo(Expected));
+    }
+
+    [Test]
+    public void Write_Utf16WithoutByteOrderMark_NeedsItsEncodingStated(
+        [ValueSource(nameof(Formats))] ImportFormat format, [Values("utf-16", "utf-16be")] string name)
+    {
+        using var fixture = new ImportFixture();
+        byte[] text = Encoding.GetEncoding(name).GetBytes(Text(format));
+
+        Assert.That(() => fixture.Write(text, ImportFixture.Request(format)), Throws.Exception.With.Message.EndsWith($"specify encoding={name}."));
+        Assert.That(fixture.Write(text, ImportFixture.Request(format, $"encoding={name}")).Message, Is.Empty);
+        Assert.That(fixture.Appender.Samples, Is.EqualTo(Expected));
     }
 
     [TestCase(0, "")]

@@ -14,9 +14,7 @@ public sealed class SettingFileTests
         Form("byte order mark", Plain, new UTF8Encoding(true)),
         Form("two byte order marks", "\uFEFF" + Plain, new UTF8Encoding(true)),
         Form("UTF-16", Plain, new UnicodeEncoding(false, true)),
-        Form("UTF-16 without BOM", Plain, new UnicodeEncoding(false, false)),
         Form("UTF-16 BE", Plain, new UnicodeEncoding(true, true)),
-        Form("UTF-16 BE without BOM", Plain, new UnicodeEncoding(true, false)),
         Form("CRLF line endings", Plain.Replace(" ", "\r\n", StringComparison.Ordinal), new UTF8Encoding(false)),
         Form("comments", "// mine\n" + Plain.Replace(", ", ", /* long */ ", StringComparison.Ordinal), new UTF8Encoding(false)),
         Form("trailing commas", Plain.Replace(" }", ", }", StringComparison.Ordinal), new UTF8Encoding(false)),
@@ -52,6 +50,10 @@ public sealed class SettingFileTests
     [Test]
     public void Read_Latin1_IsRejected() =>
         Assert.That(() => Read(System.Text.Encoding.Latin1.GetBytes(Plain)), Throws.TypeOf<SettingException>().With.Message.Contains("Save it as UTF-8"));
+
+    [Test]
+    public void Read_Utf16WithoutByteOrderMark_IsRejected([Values] bool isBigEndian) => Assert.That(
+        () => Read(new UnicodeEncoding(isBigEndian, false).GetBytes(Plain)), Throws.TypeOf<SettingException>().With.Message.Contains("no byte order mark"));
 
     [Test]
     public void Read_EmptyRuleList_ClearsRules()

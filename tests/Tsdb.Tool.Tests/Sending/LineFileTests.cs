@@ -99,7 +99,7 @@ public sealed class LineFileTests
         [
             Named("plain", plain), Named("byte order mark", withBom), Named("gzip", Compress(plain)), Named("gzip of a byte order mark", Compress(withBom)),
             Named("two gzip members", [.. Compress(plain[..10]), .. Compress(plain[10..])]),
-            Named("UTF-16", utf16), Named("UTF-16 with a BOM", [0xFF, 0xFE, .. utf16]),
+            Named("UTF-16 with a BOM", [0xFF, 0xFE, .. utf16]),
             Named("UTF-16 BE with a BOM", [0xFE, 0xFF, .. System.Text.Encoding.BigEndianUnicode.GetBytes(Milliseconds)]),
             Named("carriage returns", Bytes(Milliseconds).Select(one => one == '\n' ? (byte)'\r' : one).ToArray()),
             Named("gzip of UTF-16", Compress([0xFF, 0xFE, .. utf16])),

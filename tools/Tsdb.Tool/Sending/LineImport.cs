@@ -143,6 +143,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             throw new InvalidDataException(ParquetNeedsFile);
         }
 
+        if (text.Sample.EncodingFault is { } fault)
+        {
+            throw new InvalidDataException(fault);
+        }
+
         return text.Sample.Text.StartsWith("ARROW1\0\0"u8) ? throw new InvalidDataException(ParquetFooter.IsArrow) : text;
     }
 

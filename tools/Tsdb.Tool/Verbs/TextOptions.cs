@@ -17,7 +17,7 @@ internal sealed class TextOptions
     [
         ("--precision", ImportParameters.Precision,
             "Timestamp unit: s, ms, us, ns; line protocol also m, h [default: detected per file]"),
-        ("--encoding", ImportParameters.TextEncoding, "Encoding of files without a BOM, such as windows-1252 [default: UTF-8 or UTF-16]"),
+        ("--encoding", ImportParameters.TextEncoding, "Encoding of files without a BOM, such as windows-1252 [default: UTF-8]"),
         ("--columns", ImportParameters.Columns,
             "Column roles by name or number, such as at:time,room:tag,3:field:temperature,note:ignore [default: inferred]"),
         ("--measurement", TableRequest.MeasurementParameter, "Measurement of a table's rows [default: the name of the file]"),

@@ -32,7 +32,7 @@ internal sealed class ImportEndpoints(ImportReceiver receiver, IDatabaseHost hos
         new(
             ImportParameters.DefaultPrecision,
             "The unit if it cannot be detected from the first timestamp, as in a later part of a file. Default: ms; s for OpenMetrics; none for CSV."),
-        new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8; UTF-16 is detected."),
+        new(ImportParameters.TextEncoding, "The encoding of a body without a byte order mark, such as windows-1252. Default: UTF-8."),
         DocumentedParameters.Duplicates,
     ];
 
