@@ -48,20 +48,14 @@ internal sealed class StrictGzipStream : SequentialStream
             return count;
         }
 
-        if (_source.IsAtEnd)
+        if (!_source.IsAtEnd)
         {
-            return !ChecksLength || _source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32))
-                ? 0
-                : throw new InvalidDataException("it is truncated, or has several members");
+            throw new InvalidDataException("a member is followed by bytes that are not gzip");
         }
 
-        // The decoder has stopped after a complete member, somewhere in its last read.
-        while (_source.WasPadding && !_source.IsAtEnd)
-        {
-            _ = await _source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-        }
-
-        return _source.WasPadding ? 0 : throw new InvalidDataException("a member is followed by bytes that are not gzip");
+        return !ChecksLength || _source.EndsWith(_checksum.GetCurrentHashAsUInt32() | ((ulong)_decodedBytes << 32))
+            ? 0
+            : throw new InvalidDataException("it is truncated, or has several members");
     }
 
     /// <inheritdoc/>
@@ -76,34 +70,20 @@ internal sealed class StrictGzipStream : SequentialStream
         base.Dispose(disposing);
     }
 
-    // Returns what may be padding, which tapes and shell commands append, in reads of its own.
+    // Observes how the compressed bytes end.
     private sealed class Source(Stream compressed) : SequentialStream
     {
         private const int MinMemberBytes = 18; // header and trailer
 
-        private ReadOnlyMemory<byte> _heldBack;
         private ulong _tail; // the last 8 bytes; in a complete member, its checksum and length
         private long _readBytes;
 
         public bool IsAtEnd { get; private set; }
 
-        public bool WasPadding { get; private set; }
-
-        private static ReadOnlySpan<byte> Padding => "\0\r\n"u8;
-
         public bool EndsWith(ulong trailer) => _readBytes == 0 || (_readBytes >= MinMemberBytes && _tail == trailer);
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            if (!_heldBack.IsEmpty)
-            {
-                int length = Math.Min(_heldBack.Length, buffer.Length);
-                _heldBack[..length].CopyTo(buffer);
-                _heldBack = _heldBack[length..];
-                WasPadding = true;
-                return length;
-            }
-
             int count = await compressed.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
             _readBytes += count;
             IsAtEnd = count == 0 && !buffer.IsEmpty;
@@ -112,15 +92,7 @@ internal sealed class StrictGzipStream : SequentialStream
                 _tail = (_tail >> 8) | ((ulong)value << 56);
             }
 
-            int end = buffer.Span[..count].LastIndexOfAnyExcept(Padding) + 1;
-            WasPadding = end == 0;
-            if (WasPadding)
-            {
-                return count;
-            }
-
-            _heldBack = buffer[end..count].ToArray();
-            return end;
+            return count;
         }
     }
 }

@@ -33,17 +33,15 @@ public sealed class DamagedBodyTests
 
     [TestCase('\n', 1)]
     [TestCase('\0', 20_000)]
-    public async Task Post_GzipWithPadding_IsAcceptedUnlessDamaged(char padding, int count)
+    public async Task Post_GzipWithPadding_IsRejected(char padding, int count)
     {
         await using RunningServer server = await RunningServer.StartAsync();
-        (byte[] first, byte[] second) = (Compress("m value=1 1\n"u8.ToArray(), "gzip"), Compress("m value=1 2\n"u8.ToArray(), "gzip"));
-        byte[] rest = [.. Enumerable.Repeat((byte)padding, count)];
+        byte[] body = [.. Compress("m value=1 1\n"u8.ToArray(), "gzip"), .. Enumerable.Repeat((byte)padding, count)];
 
-        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. second[1..], .. rest], "gzip")).Status, Is.EqualTo(400));
-        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. rest], "gzip")).Status, Is.EqualTo(204));
-        Assert.That(await CountAsync(server), Is.EqualTo("1"));
-        Assert.That((await server.WriteAsync("/write?precision=s", [.. first, .. second, .. rest], "gzip")).Status, Is.EqualTo(204));
-        Assert.That(await CountAsync(server), Is.EqualTo("2"));
+        Response response = await server.WriteAsync("/write?precision=s", body, "gzip");
+
+        Assert.That(response.Text, Does.Contain("followed by bytes that are not gzip"));
+        Assert.That((response.Status, await CountAsync(server)), Is.EqualTo((400, "0")));
     }
 
     [TestCase("/write?precision=ms", "", "m value=1 ")]
