@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Polly;
 using Tsdb.Client.Errors;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Client.Transport;
 
@@ -170,7 +171,7 @@ internal sealed class Connection : IDisposable
             : call.Cause).Message;
         call.Failure = $"{endpoint}: {reason}";
         _telemetry.Failed(endpoint);
-        call.RetryAfter = message?.Headers.RetryAfter is { } wait ? wait.Delta ?? wait.Date - _options.TimeProvider.GetUtcNow() : null;
+        call.RetryAfter = message is null ? null : RetryAfterHeader.Read(message, _options.TimeProvider.GetUtcNow());
         if (ExchangeFailure(call, call.Failure) is null)
         {
             _logger.Failing(call.Failure);

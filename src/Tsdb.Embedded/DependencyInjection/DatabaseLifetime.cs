@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Telemetry;
+using Tsdb.Storage.Threads;
 
 namespace Tsdb.Embedded.DependencyInjection;
 
@@ -60,7 +61,7 @@ internal sealed partial class DatabaseLifetime(TimeSeriesDatabase database, Data
     private async Task RetryAsync(Exception failure)
     {
         CancellationToken closing = database.State.Closing;
-        for (TimeSpan delay = FirstDelay; !closing.IsCancellationRequested; delay *= 2)
+        for (int failures = 1; !closing.IsCancellationRequested; failures++)
         {
             if (_failures.IsDue())
             {
@@ -69,8 +70,8 @@ internal sealed partial class DatabaseLifetime(TimeSeriesDatabase database, Data
 
             try
             {
-                delay = TimeSpan.FromTicks(Math.Min(delay.Ticks, (failure is DataFolderException ? MaxLockedDelay : MaxDelay).Ticks));
-                await Task.Delay(delay, database.Options.TimeProvider, closing).ConfigureAwait(false);
+                var backoff = new Backoff(FirstDelay, failure is DataFolderException ? MaxLockedDelay : MaxDelay);
+                await Task.Delay(backoff.After(failures), database.Options.TimeProvider, closing).ConfigureAwait(false);
                 await database.StartAsync(closing).ConfigureAwait(false);
                 LogOpened(_log, database.Options.DataDirectory);
                 return;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Time;
 using Tsdb.Monitoring.Http;
 using Tsdb.Monitoring.Sources;
 
@@ -47,7 +48,7 @@ internal sealed class EndpointClient(MonitoringServices services, RemoteWriteCon
     }
 
     private TimeSpan? RetryAfterOf(HttpResponseMessage response) =>
-        (response.Headers.RetryAfter?.Delta ?? response.Headers.RetryAfter?.Date - services.Time.GetUtcNow()) is { Ticks: > 0 } delay
+        RetryAfterHeader.Read(response, services.Time.GetUtcNow()) is { Ticks: > 0 } delay
             ? delay < MaxRetryAfter ? delay : MaxRetryAfter
             : null;
 

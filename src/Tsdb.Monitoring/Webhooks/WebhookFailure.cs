@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Tsdb.Model.Time;
 
 namespace Tsdb.Monitoring.Webhooks;
 
@@ -17,8 +18,7 @@ internal sealed record WebhookFailure(string Reason, bool IsRejection = false, T
         HttpStatusCode status = response.StatusCode;
 
         // ntfy names no time, and bans clients that keep trying.
-        TimeSpan pause = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - now)
-            ?? TimeSpan.FromMinutes(status == HttpStatusCode.TooManyRequests ? 1 : 0);
+        TimeSpan pause = RetryAfterHeader.Read(response, now) ?? TimeSpan.FromMinutes(status == HttpStatusCode.TooManyRequests ? 1 : 0);
         return new(
             $"HTTP status {(int)status} ({status})",
             status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.UnprocessableEntity,

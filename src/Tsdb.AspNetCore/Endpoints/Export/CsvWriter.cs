@@ -5,6 +5,7 @@ using Tsdb.Embedded.JsonWriting;
 using Tsdb.Import.Csv;
 using Tsdb.Import.JsonLines;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Text;
 using Tsdb.Model.Time;
 using Tsdb.Query.Results;
 
@@ -163,7 +164,7 @@ internal sealed class CsvWriter : ISampleWriter
     // The importer trims whitespace around unquoted cells.
     private static string Quoted(string text) => text.AsSpan().IndexOfAny("\",\r\n") < 0 && text.AsSpan().Trim(" \t").Length == text.Length
         ? text
-        : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        : DoubleQuotes.Around(text);
 
     private sealed record TimeFormat(long ResolutionNs, Func<long, string> Format);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Xml;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Import.Tables.Sources;
 
@@ -81,8 +82,6 @@ internal sealed class SheetCells
 
     private static int Within(int index, int count) => index >= 0 && index < count ? index : throw new InvalidDataException("a reference is out of range.");
 
-    private static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-
     private static Cell ReadCell(XmlReader xml, int row, int column)
     {
         var cell = new Cell(row, column, xml["t"], XmlConvert.ToInt32(xml["s"] ?? "0"));
@@ -147,12 +146,13 @@ internal sealed class SheetCells
         return cell.Type switch
         {
             "e" => "",
-            "s" => Quote(_book.Strings.ElementAtOrDefault(XmlConvert.ToInt32(value)) ?? throw new InvalidDataException("its shared strings are missing.")),
-            "b" => Quote(value is "1" or "true" ? bool.TrueString : bool.FalseString),
-            "d" => Quote(SheetTimes.OfIso(value, shown)),
+            "s" => DoubleQuotes.Around(
+                _book.Strings.ElementAtOrDefault(XmlConvert.ToInt32(value)) ?? throw new InvalidDataException("its shared strings are missing.")),
+            "b" => DoubleQuotes.Around(value is "1" or "true" ? bool.TrueString : bool.FalseString),
+            "d" => DoubleQuotes.Around(SheetTimes.OfIso(value, shown)),
             null or "n" when double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) =>
-                SheetTimes.OfNumber(number, shown, _book.Is1904) is { } time ? Quote(time) : number.ToString(CultureInfo.InvariantCulture),
-            _ => Quote(value),
+                SheetTimes.OfNumber(number, shown, _book.Is1904) is { } time ? DoubleQuotes.Around(time) : number.ToString(CultureInfo.InvariantCulture),
+            _ => DoubleQuotes.Around(value),
         };
     }
 

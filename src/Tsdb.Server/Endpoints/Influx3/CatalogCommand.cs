@@ -2,6 +2,7 @@ using Apache.Arrow;
 using Tsdb.AspNetCore.Endpoints.Influx3;
 using Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Text;
 using Tsdb.Server.Endpoints.Influx3.Tables;
 using Tsdb.Server.Transport;
 using Tsdb.Sql.Types;
@@ -86,7 +87,7 @@ internal sealed class CatalogCommand(string? database) : FlightCommand
         yield return part with { Rows = [] };
     }
 
-    private static string Quoted(ColumnVector name) => $"\"{name[0].AsString().Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    private static string Quoted(ColumnVector name) => DoubleQuotes.Around(name[0].AsString());
 
     // ODBC knows tables by the type TABLE.
     private string SourceFor(HttpContext context)

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Tsdb.Embedded.JsonWriting;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Text;
 using Tsdb.Tables.Batches;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx.Encoders;
@@ -93,7 +94,7 @@ internal sealed partial class CsvEncoder(JsonText output) : ResultEncoder(output
     private static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
 
     private static string Quoted(string text) => text.AsSpan().ContainsAny(Special) || (text.Length > 0 && char.IsWhiteSpace(text[0]))
-        ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
+        ? DoubleQuotes.Around(text)
         : text;
 
     private static string Escaped(string text) => TagSeparator().Replace(text, @"\$0");

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Tsdb.AspNetCore.Endpoints.Influx.Encoders;
 using Tsdb.AspNetCore.Json;
+using Tsdb.Model.Text;
 
 namespace Tsdb.AspNetCore.Endpoints.Influx3.Tables;
 
@@ -38,8 +39,7 @@ internal sealed class CsvTableWriter : ITableWriter
     /// <inheritdoc/>
     public ValueTask EndAsync(CancellationToken cancellationToken) => _output.EndAsync(cancellationToken);
 
-    private static string Quoted(string text) =>
-        text.Length == 0 || text.AsSpan().ContainsAny(Special) ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+    private static string Quoted(string text) => text.Length == 0 || text.AsSpan().ContainsAny(Special) ? DoubleQuotes.Around(text) : text;
 
     private void WriteCell(TableCells cells, int row)
     {
