@@ -1,8 +1,9 @@
 using System.Text.Unicode;
+using Tsdb.Model.Formatting;
 
 namespace Tsdb.Tool.Migrating;
 
-/// <summary>Reads the part of MessagePack that <c>/query</c> uses from a stream. See https://github.com/msgpack/msgpack/blob/master/spec.md.</summary>
+/// <summary>Reads one <see cref="MessagePackToken"/> at a time from a stream.</summary>
 /// <param name="read">Reads from the stream, and returns 0 at its end.</param>
 internal sealed class MessagePackReader(Func<Memory<byte>, ValueTask<int>> read)
 {
@@ -25,40 +26,22 @@ internal sealed class MessagePackReader(Func<Memory<byte>, ValueTask<int>> read)
 
     /// <summary>Returns null, a bool, long, ulong, double, string or <see cref="InvalidText"/>; for an array or a map, its count as an int.</summary>
     /// <exception cref="EndOfStreamException">The stream ends early.</exception>
-    /// <exception cref="InvalidDataException">The type is another one.</exception>
+    /// <exception cref="FormatException">The type is another one.</exception>
     public async ValueTask<object?> ReadAsync()
     {
-        await FillAsync(1);
-        byte type = _buffer[_start++];
-        int size = type switch
+        MessagePackToken token;
+        while (!MessagePackToken.TryRead(_buffer.AsSpan(_start.._end), out token))
         {
-            0xCC or 0xD0 or 0xD9 => 1,
-            0xCD or 0xD1 or 0xDA or 0xDC or 0xDE => 2,
-            0xCE or 0xD2 or 0xDB or 0xDD or 0xDF => 4,
-            0xCB or 0xCF or 0xD3 => 8,
-            _ => 0,
-        };
-        await FillAsync(size);
-        long bits = 0;
-        for (int i = 0; i < size; i++)
-        {
-            bits = (bits << 8) | _buffer[_start++];
+            await FillAsync(token.HeaderBytes);
         }
 
-        return type switch
+        _start += token.HeaderBytes;
+        return token.Kind switch
         {
-            < 0x80 or >= 0xE0 => (long)(sbyte)type,
-            < 0xA0 => type & 0x0F,
-            < 0xC0 => await ReadTextAsync(type & 0x1F),
-            0xC0 => null,
-            0xC2 or 0xC3 => type == 0xC3,
-            0xCB => BitConverter.Int64BitsToDouble(bits),
-            >= 0xCC and <= 0xCF => (ulong)bits,
-            >= 0xD0 and <= 0xD3 => bits << (64 - (8 * size)) >> (64 - (8 * size)),
-            >= 0xD9 when bits > MaxLength => throw new InvalidDataException($"the length {bits} exceeds the limit of {MaxLength}"),
-            >= 0xD9 and <= 0xDB => await ReadTextAsync((int)bits),
-            >= 0xDC => (int)bits,
-            _ => throw new InvalidDataException($"unexpected MessagePack type 0x{type:X2}"),
+            not (MessagePackKind.Text or MessagePackKind.Array or MessagePackKind.Map) => token.Scalar,
+            _ when token.Number > MaxLength => throw new InvalidDataException($"the length {token.Number} exceeds the limit of {MaxLength}"),
+            MessagePackKind.Text => await ReadTextAsync((int)token.Number),
+            _ => (int)token.Number,
         };
     }
 

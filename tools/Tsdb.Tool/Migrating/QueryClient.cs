@@ -54,7 +54,7 @@ internal sealed class QueryClient(HttpClient client, MigrationLog log)
                 : ServerError.IsPage(response) ? (await ServerError.ReadAsync(response, cancellationToken)).Reason
                 : await ReadStartAsync();
         }
-        catch (Exception failure) when (failure is IOException or InvalidDataException or TimeoutException)
+        catch (Exception failure) when (failure is IOException or InvalidDataException or FormatException or TimeoutException)
         {
             error = failure.Message;
         }
