@@ -15,7 +15,10 @@ internal static class InfluxSettings
         "How far before the time range `fill(previous)` looks for a value. With 0 the first windows stay empty, as in InfluxDB.");
 
     public static Setting<long> BatchRows { get; } = SettingTypes.Count(
-        "Query:BatchRows", "rows", Defaults.BatchRows, 1, Defaults.BatchRows, "Rows that InfluxQL processes at a time. Smaller values are for testing.");
+        "Query:BatchRows", "rows", Defaults.BatchRows, 1, Defaults.BatchRows, "Rows that InfluxQL processes at a time.") with
+    {
+        IsForTests = true,
+    };
 
     /// <summary>All InfluxQL settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } = [MaxBuckets, FillPreviousLookback, BatchRows];

@@ -20,6 +20,9 @@ internal abstract record Setting(string Key, string ValueName, string Range, str
     /// <summary>True if the value must never be displayed.</summary>
     public bool IsSecret { get; init; }
 
+    /// <summary>True if only tests need it. It is accepted, but <c>--help</c> and the manual leave it out.</summary>
+    public bool IsForTests { get; init; }
+
     /// <summary>True when the bare option means <c>true</c>.</summary>
     public bool IsFlag { get; init; }
 

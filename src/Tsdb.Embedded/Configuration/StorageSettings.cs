@@ -40,7 +40,10 @@ internal static class StorageSettings
         "Age at which a memtable is flushed regardless of size.");
 
     public static Setting<long> WalSegmentBytes { get; } = SettingTypes.Size(
-        "Storage:WalSegmentBytes", Defaults.WalSegmentBytes, 1L << 20, 1L << 30, "Size of a WAL segment.");
+        "Storage:WalSegmentBytes", Defaults.WalSegmentBytes, 1L << 20, 1L << 30, "Size of a WAL segment.") with
+    {
+        IsForTests = true,
+    };
 
     public static Setting<long> MaxReplayBytes { get; } = SettingTypes.Size(
         "Storage:MaxReplayBytes", Defaults.MaxReplayBytes, 8L << 20, 8L << 30,
@@ -62,7 +65,10 @@ internal static class StorageSettings
         "Storage:ScrubRate", 4L << 20, 0, 1L << 40, "Bytes per second at which blocks are read to find and repair corruption. 0 turns the scrub off.");
 
     public static Setting<TimeSpan> ScrubInterval { get; } = SettingTypes.Duration(
-        "Storage:ScrubInterval", Defaults.ScrubInterval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365), "Minimum time between two scrubs of a block.");
+        "Storage:ScrubInterval", Defaults.ScrubInterval, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365), "Minimum time between two scrubs of a block.") with
+    {
+        IsForTests = true,
+    };
 
     public static Setting<RetentionRule?> RetentionRules { get; } = new(
         "Storage:RetentionRules", "RULE", "a series selector and a retention, such as {env=\"dev\"} 7d, or none", "none",

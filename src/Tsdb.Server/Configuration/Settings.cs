@@ -99,8 +99,7 @@ internal static class Settings
         Parse = ClusterOptions.TryParseNode,
     };
 
-    /// <summary>The sections of <c>--help</c> and of docs/configuration.md.</summary>
-    public static IReadOnlyList<(string Title, IReadOnlyList<Setting> Members)> Groups { get; } =
+    private static IReadOnlyList<(string Title, IReadOnlyList<Setting> Members)> AllGroups { get; } =
     [
         ("Server", [StorageSettings.DataDirectory, Listen]),
         ("Authentication and TLS", [
@@ -132,5 +131,9 @@ internal static class Settings
     ];
 
     /// <summary>All settings, in <c>--help</c> order.</summary>
-    public static IReadOnlyList<Setting> All { get; } = [.. Groups.SelectMany(group => group.Members)];
+    public static IReadOnlyList<Setting> All { get; } = [.. AllGroups.SelectMany(group => group.Members)];
+
+    /// <summary>The sections of <c>--help</c> and of docs/configuration.md.</summary>
+    public static IReadOnlyList<(string Title, IReadOnlyList<Setting> Members)> Groups { get; } =
+        [.. AllGroups.Select(group => group with { Members = [.. group.Members.Where(setting => !setting.IsForTests)] })];
 }
