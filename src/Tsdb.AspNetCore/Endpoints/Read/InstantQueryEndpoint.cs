@@ -33,12 +33,7 @@ internal sealed class InstantQueryEndpoint(IDatabaseHost host, QueryGate gate, T
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with
-        {
-            BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
-            AllowsPartial = host.AllowsPartial(context),
-            Scope = await DatabaseScope.ReadAsync(context, host),
-        };
+        QueryParameters queryParameters = await EvaluationParameters.ReadAsync(parameters, context, host);
         long timestampMs = QueryRequest.InstantMs(parameters, time);
         string query = parameters.Find("query") ?? "";
         await gate.RunPromQlAsync(

@@ -38,12 +38,7 @@ internal sealed class RangeQueryEndpoint(IDatabaseHost host, QueryGate gate, End
     private async Task HandleAsync(HttpContext context)
     {
         RequestParameters parameters = await RequestParameters.ReadAsync(context);
-        QueryParameters queryParameters = QueryRequest.Parameters(parameters) with
-        {
-            BypassCache = QueryRequest.BypassesCache(parameters, context.Request),
-            AllowsPartial = host.AllowsPartial(context),
-            Scope = await DatabaseScope.ReadAsync(context, host),
-        };
+        QueryParameters queryParameters = await EvaluationParameters.ReadAsync(parameters, context, host);
         var grid = QueryRequest.Grid(parameters, options.Query.MaxIntervals);
         string query = parameters.Find("query") ?? "";
         await gate.RunPromQlAsync(
