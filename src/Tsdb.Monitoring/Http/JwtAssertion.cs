@@ -1,6 +1,7 @@
-using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Tsdb.Monitoring.Http;
 
@@ -17,18 +18,12 @@ internal sealed record JwtAssertion(string Algorithm, string? KeyId, string Clai
         claims.TryAdd("iat", now.ToUnixTimeSeconds());
         claims.TryAdd("exp", now.AddHours(1).ToUnixTimeSeconds());
         claims.TryAdd("jti", RandomNumberGenerator.GetHexString(32));
-        var header = new JsonObject { ["alg"] = Algorithm, ["typ"] = "JWT" };
-        if (KeyId is not null)
-        {
-            header["kid"] = KeyId;
-        }
-
         using var rsa = RSA.Create();
         rsa.ImportFromPem(key);
-        string signed = $"{Encode(header)}.{Encode(claims)}";
-        byte[] signature = rsa.SignData(System.Text.Encoding.ASCII.GetBytes(signed), new HashAlgorithmName($"SHA{Algorithm[2..]}"), RSASignaturePadding.Pkcs1);
-        return $"{signed}.{Base64Url.EncodeToString(signature)}";
+        var credentials = new SigningCredentials(new RsaSecurityKey(rsa) { KeyId = KeyId }, Algorithm)
+        {
+            CryptoProviderFactory = new() { CacheSignatureProviders = false }, // a cached one would outlive its key
+        };
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(claims.ToJsonString(), credentials);
     }
-
-    private static string Encode(JsonObject json) => Base64Url.EncodeToString(System.Text.Encoding.UTF8.GetBytes(json.ToJsonString()));
 }
