@@ -16,24 +16,9 @@ internal static class ClusterVerb
         ShardVerbs.Rebalance(), ShardVerbs.Move(), ShardVerbs.Decommission(), ShardVerbs.Cancel(), ShardVerbs.Snapshot(),
     };
 
-    private static Command Status()
-    {
-        Option<Uri?> server = ServerOption.CreateForCluster();
-        var json = new Option<bool>("--json") { Description = "Print JSON instead of tables" };
-        var command = new Command("status", "Show the nodes, shard groups, moves and any problems.") { json, server };
-        command.SetAction(async (parsed, cancellationToken) =>
-        {
-            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, "api/v1/status/cluster", cancellationToken);
-            if (parsed.GetValue(json))
-            {
-                Console.WriteLine(status);
-                return;
-            }
-
-            ShowStatus(status, ResultConsole.Create());
-        });
-        return command;
-    }
+    private static Command Status() => StatusCommand.Create(
+        "status", "Show the nodes, shard groups, moves and any problems.", ServerOption.CreateForCluster(), "api/v1/status/cluster",
+        status => ShowStatus(status, ResultConsole.Create()));
 
     private static void ShowStatus(JsonElement status, IAnsiConsole console)
     {

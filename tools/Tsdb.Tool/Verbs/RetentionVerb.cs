@@ -13,18 +13,9 @@ internal static class RetentionVerb
 
     public static Command Create() => new("retention", "Show or delete what a shortened retention hides.") { Status(), Apply() };
 
-    private static Command Status()
-    {
-        Option<Uri?> server = ServerOption.CreateForAdmin();
-        var json = new Option<bool>("--json") { Description = "Print JSON instead of text" };
-        var command = new Command("status", "Show what can still be restored, and until when.") { json, server };
-        command.SetAction(async (parsed, cancellationToken) =>
-        {
-            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
-            Console.WriteLine(parsed.GetValue(json) ? $"{status}" : Summarize(status) + (IsUnconfirmed(status) ? Unconfirmed : ""));
-        });
-        return command;
-    }
+    private static Command Status() => StatusCommand.Create(
+        "status", "Show what can still be restored, and until when.", ServerOption.CreateForAdmin(), StatusPath,
+        status => Console.WriteLine(Summarize(status) + (IsUnconfirmed(status) ? Unconfirmed : "")));
 
     private static Command Apply()
     {

@@ -59,37 +59,26 @@ internal static class TenantVerb
         return command;
     }
 
-    private static Command List()
+    private static Command List() => StatusCommand.Create(
+        "list", "List tenants with their usage and limits.", ServerOption.CreateForAdmin(), Path, ShowTenants);
+
+    private static void ShowTenants(JsonElement data)
     {
-        Option<Uri?> server = ServerOption.CreateForAdmin();
-        var json = new Option<bool>("--json") { Description = "Print JSON instead of a table" };
-        var command = new Command("list", "List tenants with their usage and limits.") { json, server };
-        command.SetAction(async (parsed, cancellationToken) =>
+        Table table = new Table().AddColumns("name", "samples", "series", "bytes", "queries", "query seconds", "limits");
+        foreach (JsonElement tenant in data.EnumerateArray())
         {
-            JsonElement data = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, Path, cancellationToken);
-            if (parsed.GetValue(json))
-            {
-                Console.WriteLine(data);
-                return;
-            }
+            JsonElement usage = tenant.GetProperty("usage");
+            table.AddRow(
+                Markup.Escape(tenant.GetProperty("name").GetString()!),
+                Number(usage.GetProperty("samples")),
+                Number(usage.GetProperty("series")),
+                Number(usage.GetProperty("bytes")),
+                Number(usage.GetProperty("queries")),
+                Number(usage.GetProperty("querySeconds")),
+                tenant.GetProperty("isBeingDeleted").GetBoolean() ? "being deleted" : Describe(tenant.GetProperty("limits")));
+        }
 
-            Table table = new Table().AddColumns("name", "samples", "series", "bytes", "queries", "query seconds", "limits");
-            foreach (JsonElement tenant in data.EnumerateArray())
-            {
-                JsonElement usage = tenant.GetProperty("usage");
-                table.AddRow(
-                    Markup.Escape(tenant.GetProperty("name").GetString()!),
-                    Number(usage.GetProperty("samples")),
-                    Number(usage.GetProperty("series")),
-                    Number(usage.GetProperty("bytes")),
-                    Number(usage.GetProperty("queries")),
-                    Number(usage.GetProperty("querySeconds")),
-                    tenant.GetProperty("isBeingDeleted").GetBoolean() ? "being deleted" : Describe(tenant.GetProperty("limits")));
-            }
-
-            ResultConsole.Create().Write(table);
-        });
-        return command;
+        ResultConsole.Create().Write(table);
     }
 
     private static Command Delete()

@@ -14,31 +14,20 @@ internal static class TierVerb
 
     public static Command Create() => new("tier", "Inspect and manage the storage tier of a server.") { Status(), Sync(), Recover(), Forget() };
 
-    private static Command Status()
+    private static Command Status() => StatusCommand.Create(
+        "status", "Show what is local, tiered and cached, and who uses the tier.", ServerOption.CreateForAdmin(), StatusPath, ShowStatus);
+
+    private static void ShowStatus(JsonElement status)
     {
-        Option<Uri?> server = ServerOption.CreateForAdmin();
-        var json = new Option<bool>("--json") { Description = "Print JSON instead of a table" };
-        var command = new Command("status", "Show what is local, tiered and cached, and who uses the tier.") { json, server };
-        command.SetAction(async (parsed, cancellationToken) =>
+        IAnsiConsole console = ResultConsole.Create();
+        console.WriteLine(Summarize(status));
+        console.Write(HoldersOf(status));
+        if (status.GetProperty("lastError").GetString() is { } error)
         {
-            JsonElement status = await ServerConnection.SendAsync(parsed.GetValue(server)!, HttpMethod.Get, StatusPath, cancellationToken);
-            if (parsed.GetValue(json))
-            {
-                Console.WriteLine(status);
-                return;
-            }
+            console.WriteLine(error);
+        }
 
-            IAnsiConsole console = ResultConsole.Create();
-            console.WriteLine(Summarize(status));
-            console.Write(HoldersOf(status));
-            if (status.GetProperty("lastError").GetString() is { } error)
-            {
-                console.WriteLine(error);
-            }
-
-            Print(status, "warnings", Console.Out);
-        });
-        return command;
+        Print(status, "warnings", Console.Out);
     }
 
     private static Command Sync()
