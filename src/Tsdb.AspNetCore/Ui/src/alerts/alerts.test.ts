@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { Panel, ValueOptions } from "../api/dashboards";
 import { day, minute, second } from "../text/duration";
+import type { Condition } from "./condition";
 import { episodesOf } from "./episodes";
-import { type Condition, measureOf, ruleOf, withoutComments } from "./rules";
+import { measureOf, ruleOf, withoutComments } from "./rules";
 import { optionsOfQuery, scaled, scaleOf } from "./scales";
 import { selectionOf } from "./selection";
 import { readAlert } from "./stored";

@@ -4,6 +4,7 @@ import { type Bindings, interpolateQuery } from "../dashboards/variables";
 import { isInfluxQL } from "../influxql/statements";
 import { unitOfQuery } from "../promql/units";
 import type { Grid } from "../series/grid";
+import type { Period } from "../text/time";
 import { optionsOfQuery, scaleOf, unscaled } from "./scales";
 import { type Choice, choicesOf } from "./subjects";
 
@@ -11,6 +12,16 @@ import { type Choice, choicesOf } from "./subjects";
 export interface PanelContext {
   panel: Panel;
   bindings: Bindings;
+}
+
+export interface ChartSource extends Period {
+  queries: string[];
+  sql: boolean;
+  /** Empty for the default database. */
+  database: string;
+  /** The value of `$__interval`. */
+  interval: number;
+  context?: PanelContext;
 }
 
 /** A dashboard lists the values of All again at each visit, but a rule is written once. */

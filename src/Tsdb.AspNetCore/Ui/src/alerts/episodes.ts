@@ -1,7 +1,7 @@
 import type { Labels } from "../promql/labels";
 import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import type { Series } from "../series/response";
-import type { Condition } from "./rules";
+import type { Condition } from "./condition";
 
 /** A time during which an alert fires. */
 export interface Episode {

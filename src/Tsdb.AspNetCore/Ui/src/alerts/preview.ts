@@ -1,8 +1,9 @@
 import { queryRange } from "../api/queries";
 import type { Grid, Interval } from "../series/grid";
 import { minute, second } from "../text/duration";
+import type { Condition, Subject } from "./condition";
 import { episodesOf } from "./episodes";
-import { type Condition, isLatched, measureOf, presenceOf, type Subject } from "./rules";
+import { isLatched, measureOf, presenceOf } from "./rules";
 
 export const maxPreviewed = 50;
 const maxSteps = 10_000;

@@ -3,28 +3,10 @@ import type { NewAlert } from "../api/ruler";
 import { quote } from "../promql/labels";
 import { parse, selectorsOf, textOf } from "../promql/selectors";
 import { day, formatDuration, hour, minute, year } from "../text/duration";
+import type { Condition, Subject } from "./condition";
 import { summaryOf } from "./wording";
 
 // docs/decisions/0109 explains the expressions.
-
-/** What an alert watches. */
-export interface Subject {
-  title: string;
-  /** PromQL, without macros. */
-  query: string;
-  cadence: number;
-  /** The symbol after a threshold, such as °C; empty for none. */
-  unit: string;
-}
-
-export interface Condition {
-  kind: "above" | "below" | "silent";
-  threshold: number;
-  /** How long the value must be beyond the threshold, or the series silent. */
-  duration: number;
-  /** False if the alert of a series that ends should resolve. */
-  survivesSilence: boolean;
-}
 
 const defaultLookback = 5 * minute;
 const roundRanges = [hour, 6 * hour, day, 7 * day, 30 * day, year];

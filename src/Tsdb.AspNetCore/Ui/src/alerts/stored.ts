@@ -1,6 +1,6 @@
 import type { Rule, RuleGroup } from "../api/monitoring";
 import { parseDuration, second } from "../text/duration";
-import type { Condition } from "./rules";
+import type { Condition } from "./condition";
 import { summaryOf } from "./wording";
 
 /** A rule that `ruleOf` has written. */

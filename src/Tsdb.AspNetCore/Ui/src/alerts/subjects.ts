@@ -9,7 +9,8 @@ import { braces, selectorsOf } from "../promql/selectors";
 import { cadenceOf } from "../series/cadence";
 import type { Interval } from "../series/grid";
 import { day, formatDuration, hour, minute, year } from "../text/duration";
-import { type Subject, withoutComments } from "./rules";
+import type { Subject } from "./condition";
+import { withoutComments } from "./rules";
 import { type Scale, scaled, unscaled } from "./scales";
 import { type Selection, selectionOf, unsupported } from "./selection";
 

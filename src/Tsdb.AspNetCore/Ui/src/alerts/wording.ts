@@ -1,5 +1,5 @@
 import { humanizeDuration } from "../text/duration";
-import type { Condition, Subject } from "./rules";
+import type { Condition, Subject } from "./condition";
 
 type Named = Pick<Subject, "title" | "unit">;
 

@@ -1,8 +1,6 @@
 import {
   acceptCompletion,
   autocompletion,
-  type CompletionContext,
-  type CompletionResult,
   closeBrackets,
   closeBracketsKeymap,
   closeCompletion,
@@ -11,13 +9,14 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewlineAndIndent, standardKeymap } from "@codemirror/commands";
 import { bracketMatching, syntaxHighlighting } from "@codemirror/language";
-import { Compartment, EditorState, type Extension, StateEffect, StateField } from "@codemirror/state";
+import { Compartment, EditorState, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, type KeyBinding, keymap, placeholder } from "@codemirror/view";
 import { tagHighlighter, tags } from "@lezer/highlight";
 import { PromQLExtension } from "@prometheus-io/codemirror-promql";
 import { isInfluxQL } from "../influxql/statements";
 import { errorRange } from "../promql/selectors";
 import { historyOf } from "../state/preferences";
+import type { Dialect, TextRange } from "./dialect";
 import { influxLanguage } from "./influxLanguage";
 import { suggest } from "./suggestions";
 
@@ -28,16 +27,6 @@ interface Options {
   onRun: () => void;
   /** The database whose schema completes InfluxQL and SQL; empty for the default. */
   database: () => string;
-}
-
-type TextRange = { from: number; to: number } | undefined;
-
-export interface Dialect {
-  hint: string;
-  history: { value: string[] };
-  languageOf: (text: string) => Extension;
-  suggest: (context: CompletionContext, database: string) => Promise<CompletionResult | null>;
-  errorRange: (text: string, message: string) => TextRange;
 }
 
 const setErrorRange = StateEffect.define<TextRange>();

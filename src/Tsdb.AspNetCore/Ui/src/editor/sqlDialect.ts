@@ -3,7 +3,7 @@ import { errorRange } from "../promql/selectors";
 import { expectationAt, functions } from "../sql/completion";
 import { identifier, keywords, literal } from "../sql/text";
 import { historyOf } from "../state/preferences";
-import type { Dialect } from "./Editor";
+import type { Dialect } from "./dialect";
 import { suggestFromSchema } from "./schemaSuggestions";
 
 const enclosed = [

@@ -1,7 +1,8 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { choicesOfChart } from "../../alerts/charts";
+import { type ChartSource, choicesOfChart } from "../../alerts/charts";
+import type { Condition } from "../../alerts/condition";
 import { loadPreview } from "../../alerts/preview";
-import { type Condition, ruleOf, toleranceOf } from "../../alerts/rules";
+import { ruleOf, toleranceOf } from "../../alerts/rules";
 import type { ChartAlert } from "../../alerts/stored";
 import { type Choice, loadSubject, type MeasuredSubject } from "../../alerts/subjects";
 import { defaultNameOf, isDefaultName } from "../../alerts/wording";
@@ -16,7 +17,6 @@ import { useRequest } from "../../widgets/hooks";
 import { ErrorNotice, Notice } from "../../widgets/Notice";
 import { Checkbox, NumberInput, Select, TextInput } from "../dashboards/editing/inputs";
 import { AlertPreview } from "./AlertPreview";
-import type { ChartSource } from "./CreateAlert";
 import { RulerOff } from "./RulerOff";
 
 const kinds: [Condition["kind"], string][] = [

@@ -1,21 +1,10 @@
 import { useState } from "preact/hooks";
-import type { PanelContext } from "../../alerts/charts";
+import type { ChartSource } from "../../alerts/charts";
 import { isApplication } from "../../state/host";
-import type { Period } from "../../text/time";
 import { Button, type ButtonProps } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { lazy } from "../../widgets/lazy";
 import { Notice } from "../../widgets/Notice";
-
-export interface ChartSource extends Period {
-  queries: string[];
-  sql: boolean;
-  /** Empty for the default database. */
-  database: string;
-  /** The value of `$__interval`. */
-  interval: number;
-  context?: PanelContext;
-}
 
 export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefined } & ButtonProps) {
   const [opened, setOpened] = useState<ChartSource>(); // a copy, so that a refresh of the chart does not reset the form
