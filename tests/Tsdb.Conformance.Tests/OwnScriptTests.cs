@@ -3,7 +3,7 @@ using Tsdb.Conformance.Tests.Running;
 
 namespace Tsdb.Conformance.Tests;
 
-/// <summary>Runs this repository's scripts. Every eval must pass, except those that need stored start timestamps.</summary>
+/// <summary>Runs this repository's scripts. Every eval must pass.</summary>
 [NonParallelizable]
 public sealed class OwnScriptTests
 {

@@ -74,7 +74,7 @@ public sealed class SampleCollectorTests
     /// <summary>Samples (0, -0), (1, -1), … in runs of one length.</summary>
     private sealed class RunReader(int runs, int samplesPerRun) : IColumnReader
     {
-        private readonly ColumnRun _run = new(SampleKind.Float, samplesPerRun, 0, long.MaxValue, 0, false);
+        private readonly ColumnRun _run = new(SampleKind.Float, samplesPerRun, 0, long.MaxValue, 0);
         private int _next = -1;
 
         public ref readonly ColumnRun Current => ref _run;
@@ -89,7 +89,5 @@ public sealed class SampleCollectorTests
                 values[i] = -timestampsNs[i];
             }
         }
-
-        public void ReadStartTimestamps(Span<long> startTimestampsNs) => throw new AssertionException("the runs have no start timestamps");
     }
 }

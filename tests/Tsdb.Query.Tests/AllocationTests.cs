@@ -71,7 +71,7 @@ public sealed class AllocationTests
         {
             bool hasRun = !_isRead;
             _isRead = true;
-            _run = new ColumnRun(SampleKind.Float, sampleCount, 0, TimeOf(sampleCount - 1), 1, false);
+            _run = new ColumnRun(SampleKind.Float, sampleCount, 0, TimeOf(sampleCount - 1), 1);
             return hasRun;
         }
 
@@ -83,8 +83,6 @@ public sealed class AllocationTests
                 values[i] = i + _current;
             }
         }
-
-        public void ReadStartTimestamps(Span<long> startTimestampsNs) => throw new NotSupportedException("No run has start timestamps.");
 
         public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -35,27 +35,6 @@ public sealed class QueryFeaturesTests
     public void Instant_SeriesThatDifferInNamesAlone_AreKeptApartWhenRemovalIsDelayed(string query) =>
         Assert.That(() => LabelsOf($"count({query})", Delayed), Throws.Nothing);
 
-    [TestCase(true, 2)]
-    [TestCase(false, 0)]
-    public void Instant_StartTimestampsOnOrOff_CountARestartOnlyWhenOn(bool isOn, double expected)
-    {
-        var source = new InMemorySeriesSource();
-        InMemorySeries series = source.Series(LabelSet.OfMetric("c_total"));
-        for (int i = 1; i <= 3; i++)
-        {
-            series.Append(i * 10_000_000_000L, 7, (i * 10_000_000_000L) - 1_000_000_000);
-        }
-
-        var options = new QueryEngineOptions { Features = new QueryFeatures { StartTimestamps = isOn } };
-        using QueryResult result = new QueryEngine(source, options, TimeProvider.System).Instant("resets(c_total[1m])", 30_000);
-
-        Assert.That(result.Series, Has.Count.EqualTo(1));
-        foreach (ResultPoint point in result.Series[0])
-        {
-            Assert.That(point.Value, Is.EqualTo(expected));
-        }
-    }
-
     private static LabelSet LabelsOf(string query, QueryFeatures features)
     {
         InMemorySeriesSource source = new InMemorySeriesSource()

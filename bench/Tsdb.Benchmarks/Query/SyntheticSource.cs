@@ -57,7 +57,7 @@ internal sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnRea
     {
         bool hasRun = !_isRead;
         _isRead = true;
-        _run = new ColumnRun(SampleKind.Float, _values.Length, 0, _timestampsNs[^1], _sharesTimestamps ? 1UL : 0, false);
+        _run = new ColumnRun(SampleKind.Float, _values.Length, 0, _timestampsNs[^1], _sharesTimestamps ? 1UL : 0);
         return hasRun;
     }
 
@@ -67,9 +67,6 @@ internal sealed class SyntheticSource : ISeriesSource, ISeriesCursor, IColumnRea
         _timestampsNs.CopyTo(timestampsNs);
         _values.CopyTo(values);
     }
-
-    /// <inheritdoc/>
-    public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs.Clear();
 
     /// <inheritdoc/>
     public IReadOnlyList<string> LabelNames(SeriesSelection selection, CancellationToken cancellationToken) => [];

@@ -122,7 +122,7 @@ internal sealed class RemoteCursor : ISeriesCursor
             }
 
             _run = _end > start
-                ? new(SampleKind.Float, _end - start, _entry.TimesNs[start], _entry.TimesNs[_end - 1], TimestampColumnId: 0, HasStartTimestamps: false)
+                ? new(SampleKind.Float, _end - start, _entry.TimesNs[start], _entry.TimesNs[_end - 1], TimestampColumnId: 0)
                 : RunOf(_entry.Summaries[_summary++]);
             return true;
         }
@@ -136,10 +136,8 @@ internal sealed class RemoteCursor : ISeriesCursor
             }
         }
 
-        public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs[.._run.Count].Clear();
-
         private static ColumnRun RunOf(SampleSummary summary) =>
-            new(SampleKind.Float, summary.Count, summary.MinTimeNs, summary.MaxTimeNs, TimestampColumnId: 0, HasStartTimestamps: false)
+            new(SampleKind.Float, summary.Count, summary.MinTimeNs, summary.MaxTimeNs, TimestampColumnId: 0)
             {
                 Statistics = new RunStatistics(summary.Min, summary.Max, summary.Sum),
                 IsSummary = true,

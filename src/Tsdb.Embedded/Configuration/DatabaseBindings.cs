@@ -67,7 +67,6 @@ internal static class DatabaseBindings
             o.Query = o.Query with { Features = o.Query.Features with { ExtendedRangeSelectors = value } });
         Bind(QuerySettings.FillModifiers, (o, value) => o.Query = o.Query with { Features = o.Query.Features with { FillModifiers = value } });
         Bind(QuerySettings.DelayedNameRemoval, (o, value) => o.Query = o.Query with { Features = o.Query.Features with { DelayedNameRemoval = value } });
-        Bind(QuerySettings.StartTimestamps, (o, value) => o.Query = o.Query with { Features = o.Query.Features with { StartTimestamps = value } });
         Bind(InfluxSettings.MaxBuckets, (o, value) => o.InfluxQL = o.InfluxQL with { MaxBuckets = (int)value });
         Bind(InfluxSettings.BatchRows, (o, value) => o.InfluxQL = o.InfluxQL with { BatchRows = (int)value });
         Bind(InfluxSettings.FillPreviousLookback, (o, value) => o.InfluxQL = o.InfluxQL with { FillPreviousLookback = value });

@@ -99,16 +99,11 @@ internal static class QuerySettings
         "Query:DelayedNameRemoval", FeatureDefaults.DelayedNameRemoval,
         "Drop metric names only at the end of a query.");
 
-    public static Setting<bool> StartTimestamps { get; } = SettingTypes.Flag(
-        "Query:StartTimestamps", FeatureDefaults.StartTimestamps,
-        "Make `start_timestamp` return 0 instead of no result. It also keeps `rate` and `increase` from using rollups. Start timestamps are not stored, so " +
-        "the results of `rate`, `increase`, `irate` and `resets` do not change. To count from a counter's start, use `Otlp:KeepStartTimes`.");
-
     /// <summary>All query settings, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
         Timeout, MaxConcurrency, QueueLength, LookbackDelta, MaxSamples, MaxBytes, MaxTotalBytes, CacheBytes, MaxPointsPerSeries, MaxLength, MaxNesting,
         MaxOperators, SlowLogThreshold, LogFile, WarmUp, ExperimentalFunctions, DurationExpressions, ExtendedRangeSelectors, FillModifiers,
-        DelayedNameRemoval, StartTimestamps, PartialResults,
+        DelayedNameRemoval, PartialResults,
     ];
 }

@@ -8,9 +8,7 @@ namespace Tsdb.Model.Reading;
 /// <param name="MinTimeNs">A bound at or before the first sample's timestamp.</param>
 /// <param name="MaxTimeNs">A bound at or after the last sample's timestamp.</param>
 /// <param name="TimestampColumnId">Equal ids mean equal timestamp columns; 0 means unknown.</param>
-/// <param name="HasStartTimestamps">Whether any sample of the run has a start timestamp.</param>
-internal readonly record struct ColumnRun(
-    SampleKind Kind, int Count, long MinTimeNs, long MaxTimeNs, ulong TimestampColumnId, bool HasStartTimestamps)
+internal readonly record struct ColumnRun(SampleKind Kind, int Count, long MinTimeNs, long MaxTimeNs, ulong TimestampColumnId)
 {
     /// <summary>The largest magnitude of a small integer.</summary>
     public const long LargestSmallInteger = 1L << 31;

@@ -26,11 +26,6 @@ internal interface IColumnReader
     /// <exception cref="Errors.CorruptionException">The stored data is corrupt.</exception>
     void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false);
 
-    /// <summary>
-    /// Decodes the start timestamps of the current run (0 = unknown). Only to be called when <see cref="ColumnRun.HasStartTimestamps"/> is set.
-    /// </summary>
-    void ReadStartTimestamps(Span<long> startTimestampsNs);
-
     /// <summary>Decodes only the timestamps of the current run. Returns false, and does nothing, unless that is cheaper than <see cref="Read"/>.</summary>
     internal bool TryReadTimestamps(Span<long> timestampsNs) => false;
 }

@@ -16,9 +16,6 @@ internal interface IHistogramReader
     /// <summary>The current histogram in the form of <see cref="HistogramCodec"/>, valid until the next <see cref="MoveNext"/>.</summary>
     ReadOnlySpan<byte> Encoded { get; }
 
-    /// <summary>The start timestamp of the current histogram, in nanoseconds; 0 if unknown, as it is for most sources.</summary>
-    long StartTimestampNs => 0;
-
     /// <summary>
     /// The encoded histogram that precedes the first one returned by <see cref="MoveNext"/>; empty if there is none or it is unavailable. Valid only while the
     /// reader is on that first sample.

@@ -85,7 +85,7 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             LookbackMs = reader.ReadInt64(),
             DefaultSubqueryStepMs = reader.ReadInt64(),
             DetectsResets = reader.ReadBoolean(),
-            Features = new QueryFeatures { DelayedNameRemoval = reader.ReadBoolean(), StartTimestamps = reader.ReadBoolean() },
+            Features = ReadFeatures(),
             WantsState = reader.ReadBoolean(),
             WantsPlan = reader.ReadBoolean(),
             IsExecuted = reader.ReadBoolean(),
@@ -93,6 +93,13 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
             KeptLabels = reader.ReadBoolean() ? reader.ReadList(reader.ReadString) : null,
             MemoryShare = reader.ReadBoolean() ? (reader.ReadInt64(), reader.ReadString()) : null,
         };
+
+        QueryFeatures ReadFeatures()
+        {
+            var features = new QueryFeatures { DelayedNameRemoval = reader.ReadBoolean() };
+            _ = reader.ReadBoolean(); // reserved
+            return features;
+        }
 
         QueryTime ReadTime() => new(reader.ReadInt64(), reader.ReadInt32());
 
@@ -113,7 +120,8 @@ internal sealed record PartRequest(string QueryText, TextSpan Span, StepGrid Gri
         writer.Write(IsRangeQuery);
         writer.Write(LookbackMs);
         writer.Write(DefaultSubqueryStepMs);
-        bool[] flags = [DetectsResets, Features.DelayedNameRemoval, Features.StartTimestamps, WantsState, WantsPlan, IsExecuted, IsEarly];
+        const bool Reserved = false;
+        bool[] flags = [DetectsResets, Features.DelayedNameRemoval, Reserved, WantsState, WantsPlan, IsExecuted, IsEarly];
         Array.ForEach(flags, writer.Write);
         writer.Write(KeptLabels is not null);
         if (KeptLabels is not null)

@@ -21,7 +21,7 @@ internal static class RollupCalls
     public static VectorOperator Plan(QueryPlanner planner, SeriesFunction function, Call call, StepGrid grid, VectorOperator ofSamples)
     {
         QueryContext context = planner.Context;
-        if (context.Source.Rollups is not { } source || function.Rollup is not { } rollup || (rollup.UsesStartTimestamps && context.Features.StartTimestamps)
+        if (context.Source.Rollups is not { } source || function.Rollup is not { } rollup
             || Parentheses.Unwrap(call.Arguments[0]) is not MatrixSelector { Selector.Edges: RangeEdges.Plain } matrix)
         {
             return ofSamples;

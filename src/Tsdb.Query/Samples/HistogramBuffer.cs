@@ -19,7 +19,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     private const long MaxUncharged = 1 << 20; // bytes that may be held before they are charged to the budget
 
     private readonly List<long> _timestampsNs = [];
-    private readonly List<long> _startTimestampsNs = []; // empty as long as no sample has one
     private readonly List<Entry> _samples = [];
     private readonly List<byte> _encoded = [];
     private readonly HistogramDecoder _decoder = new();
@@ -35,9 +34,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
 
     /// <summary>Their timestamps, strictly ascending.</summary>
     public ReadOnlySpan<long> TimestampsNs => CollectionsMarshal.AsSpan(_timestampsNs);
-
-    /// <summary>The start timestamps, 0 where unknown; empty if no sample has one or the feature is disabled.</summary>
-    public ReadOnlySpan<long> StartTimestampsNs => CollectionsMarshal.AsSpan(_startTimestampsNs);
 
     /// <summary>A histogram.</summary>
     public Histogram this[int index]
@@ -64,7 +60,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
         }
 
         _timestampsNs.Clear();
-        _startTimestampsNs.Clear();
         _samples.Clear();
         _encoded.Clear();
         _preceding = null;
@@ -96,7 +91,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
                     _preceding = Decode(reader.Preceding, reader.TimestampNs);
                 }
 
-                AddStart(reader.StartTimestampNs);
                 _encoded.AddRange(encoded);
                 _timestampsNs.Add(reader.TimestampNs);
                 _samples.Add(new Entry { End = _encoded.Count, IsStale = isStale, FollowsOther = followsOther });
@@ -165,21 +159,6 @@ internal sealed class HistogramBuffer(QueryContext context) : IDisposable
     {
         context.Budget.Take(0, bytes);
         _charged += bytes; // only release what was successfully charged
-    }
-
-    private void AddStart(long startNs)
-    {
-        bool isWanted = startNs != 0 && context.Features.StartTimestamps;
-        if (isWanted && _startTimestampsNs.Count == 0)
-        {
-            CollectionsMarshal.SetCount(_startTimestampsNs, _samples.Count);
-            CollectionsMarshal.AsSpan(_startTimestampsNs).Clear();
-        }
-
-        if (isWanted || _startTimestampsNs.Count > 0)
-        {
-            _startTimestampsNs.Add(isWanted ? startNs : 0);
-        }
     }
 
     private void FindFloatsBetween(ReadOnlySpan<long> floatsNs)

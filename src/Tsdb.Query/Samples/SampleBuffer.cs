@@ -8,23 +8,15 @@ using Tsdb.Query.Numerics;
 namespace Tsdb.Query.Samples;
 
 /// <summary>The samples of one series, decoded; reused from series to series. Not thread-safe; dispose it to return the arrays.</summary>
-internal sealed class SampleBuffer : IDisposable
+/// <param name="context">The query, whose budget is charged.</param>
+internal sealed class SampleBuffer(QueryContext context) : IDisposable
 {
     private const int InitialCapacity = 512;
     private const int BytesPerSample = sizeof(long) + sizeof(double);
-    private readonly QueryContext _context;
-    private readonly StartTimestampBuffer _starts;
     private long[] _timestampsNs = [];
     private double[] _values = [];
     private bool? _areSmallIntegers; // null until reported by the source or checked
     private int _charged; // capacity charged to the budget; the pooled arrays may be longer
-
-    /// <summary>Creates an empty buffer that is charged to the query's budget.</summary>
-    public SampleBuffer(QueryContext context)
-    {
-        _context = context;
-        _starts = new StartTimestampBuffer(context);
-    }
 
     /// <summary>The number of samples.</summary>
     public int Count { get; private set; }
@@ -40,9 +32,6 @@ internal sealed class SampleBuffer : IDisposable
 
     /// <summary>The samples' values.</summary>
     public ReadOnlySpan<double> Values => _values.AsSpan(0, Count);
-
-    /// <summary>The start timestamps, 0 where unknown; empty if no sample has one or the feature is disabled.</summary>
-    public ReadOnlySpan<long> StartTimestampsNs => _starts.TimestampsNs;
 
     /// <summary>True if the values are already known to be <see cref="SmallIntegers"/>, without a scan.</summary>
     public bool AreKnownIntegers => _areSmallIntegers is true;
@@ -61,14 +50,13 @@ internal sealed class SampleBuffer : IDisposable
     {
         Omitted = 0;
         Count = 0;
-        _starts.Clear();
         _areSmallIntegers = true;
         int columns = 0;
         while (reader.MoveNext())
         {
             if (columns > 0)
             {
-                _context.Budget.ThrowIfStopped(); // the caller checks before each series
+                context.Budget.ThrowIfStopped(); // the caller checks before each series
             }
 
             ref readonly ColumnRun run = ref reader.Current;
@@ -88,7 +76,6 @@ internal sealed class SampleBuffer : IDisposable
             // Series written together share timestamps, which are still in the buffer unless it was reallocated.
             bool hasTimestamps = !EnsureCapacity(Count + run.Count) && Key.Has(columns, run.TimestampColumnId, run.Count);
             reader.Read(_timestampsNs.AsSpan(Count, run.Count), _values.AsSpan(Count, run.Count), hasTimestamps);
-            _starts.Add(reader, Count);
             if (!hasTimestamps)
             {
                 Key.Truncate(columns);
@@ -101,7 +88,7 @@ internal sealed class SampleBuffer : IDisposable
         }
 
         Key.Truncate(columns);
-        _context.Statistics.SamplesRead += Count + Omitted;
+        context.Statistics.SamplesRead += Count + Omitted;
         if (!keepsStalenessMarkers && !AreKnownIntegers)
         {
             RemoveStalenessMarkers();
@@ -113,7 +100,6 @@ internal sealed class SampleBuffer : IDisposable
     {
         Count = 0;
         Key.Clear();
-        _starts.Clear(); // the results of a subquery have no start timestamps
         _areSmallIntegers = null;
         EnsureCapacity(column.Steps);
         PresenceBitmap presence = column.Presence;
@@ -139,7 +125,6 @@ internal sealed class SampleBuffer : IDisposable
 
             if (next == timestampsNs.Length || timestampsNs[next] != _timestampsNs[i])
             {
-                _starts.Move(i, kept);
                 _timestampsNs[kept] = _timestampsNs[i];
                 _values[kept++] = _values[i];
             }
@@ -148,7 +133,6 @@ internal sealed class SampleBuffer : IDisposable
         if (kept < Count)
         {
             Count = kept;
-            _starts.Truncate(kept);
             Key.Clear(); // the remaining timestamps no longer match the stored column
         }
     }
@@ -158,7 +142,6 @@ internal sealed class SampleBuffer : IDisposable
     {
         Count = 0;
         Key.Clear();
-        _starts.Dispose();
         Release();
         _timestampsNs = [];
         _values = [];
@@ -166,7 +149,7 @@ internal sealed class SampleBuffer : IDisposable
 
     private bool Suffices(in ColumnRun run, ChunkSummary summary) =>
         Needs != WindowNeeds.All && !(Needs == WindowNeeds.EndsAndResets && summary.HasDecrease)
-        && run.Count > 2 && Omitted < int.MaxValue / 2 && !_context.Features.StartTimestamps;
+        && run.Count > 2 && Omitted < int.MaxValue / 2;
 
     private void AddSummary(in ColumnRun run, ChunkSummary summary)
     {
@@ -192,14 +175,12 @@ internal sealed class SampleBuffer : IDisposable
         {
             if (!StalenessMarker.Is(_values[i]))
             {
-                _starts.Move(i, kept);
                 _timestampsNs[kept] = _timestampsNs[i];
                 _values[kept++] = _values[i];
             }
         }
 
         Count = kept;
-        _starts.Truncate(kept);
         Key.Clear(); // the remaining timestamps no longer match the stored column
     }
 
@@ -212,7 +193,7 @@ internal sealed class SampleBuffer : IDisposable
         }
 
         int capacity = Math.Max(count, Math.Max(InitialCapacity, _values.Length * 2));
-        _context.Budget.Take(capacity, (long)capacity * BytesPerSample);
+        context.Budget.Take(capacity, (long)capacity * BytesPerSample);
         long[] timestampsNs = LargeArrays.Rent<long>(capacity);
         double[] values = LargeArrays.Rent<double>(capacity);
         TimestampsNs.CopyTo(timestampsNs);
@@ -230,7 +211,7 @@ internal sealed class SampleBuffer : IDisposable
         {
             LargeArrays.Return(_timestampsNs);
             LargeArrays.Return(_values);
-            _context.Budget.Give(_charged, (long)_charged * BytesPerSample);
+            context.Budget.Give(_charged, (long)_charged * BytesPerSample);
             _charged = 0;
         }
     }

@@ -52,9 +52,6 @@ internal static class HistogramPicking
             case SelectorYield.Timestamps:
                 column.Set(step, SampleTime.ToSeconds(histograms.TimestampsNs[index]));
                 break;
-            case SelectorYield.StartTimestamps:
-                column.Set(step, histograms.StartTimestampsNs.IsEmpty ? 0 : SampleTime.ToSeconds(histograms.StartTimestampsNs[index]));
-                break;
             default:
                 throw new QueryExecutionException("this should be an info metric, with float samples, and it has histograms");
         }

@@ -116,20 +116,17 @@ internal sealed class InstantSelectorOperator : VectorOperator
 
         if (_yield is SelectorYield.Timestamps or SelectorYield.InfoTimestamps)
         {
-            ReplaceByTimestamps(column, _samples.TimestampsNs);
-        }
-        else if (_yield == SelectorYield.StartTimestamps)
-        {
-            ReplaceByTimestamps(column, _samples.StartTimestampsNs);
+            ReplaceByTimestamps(column);
         }
     }
 
-    private void ReplaceByTimestamps(SeriesColumn column, ReadOnlySpan<long> timestampsNs)
+    private void ReplaceByTimestamps(SeriesColumn column)
     {
+        ReadOnlySpan<long> timestampsNs = _samples.TimestampsNs;
         PresenceBitmap presence = column.Presence;
         for (int step = presence.NextSet(0); step >= 0; step = presence.NextSet(step + 1))
         {
-            column.Values[step] = timestampsNs.IsEmpty ? 0 : SampleTime.ToSeconds(timestampsNs[_bounds.End[step] - 1]);
+            column.Values[step] = SampleTime.ToSeconds(timestampsNs[_bounds.End[step] - 1]);
         }
     }
 }

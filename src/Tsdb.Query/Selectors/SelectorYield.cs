@@ -11,7 +11,4 @@ internal enum SelectorYield
 
     /// <summary>Its timestamp in seconds, for <c>info</c>, which requires float samples.</summary>
     InfoTimestamps,
-
-    /// <summary>Its start timestamp in seconds, 0 when that is unknown: <c>start_timestamp(selector)</c>.</summary>
-    StartTimestamps,
 }

@@ -23,10 +23,4 @@ public sealed record QueryFeatures
     /// <c>sum by (__name__)</c> still sees it. Default off.
     /// </summary>
     public bool DelayedNameRemoval { get; init; }
-
-    /// <summary>
-    /// <c>rate</c>, <c>increase</c>, <c>irate</c> and <c>resets</c> use the start timestamps that the series source supplies; <c>start_timestamp</c> returns
-    /// them. The storage engine does not store them, so this is useful only with another source. Default off.
-    /// </summary>
-    public bool StartTimestamps { get; init; }
 }

@@ -50,14 +50,20 @@ internal sealed partial class ScriptReader(IReadOnlyList<string> lines)
         int number = _next;
         string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var series = new List<SeriesLine>();
+        bool hasStarts = false;
         while (_next < lines.Count && lines[_next].Length > 0)
         {
             string text = lines[_next++];
-            bool hasStarts = StartOffsets.TryParse(text, out IReadOnlyList<long?> offsetsMs); // applies to the next line
-            series.Add(hasStarts ? SeriesLine.Parse(lines[_next++]) with { StartOffsetsMs = offsetsMs } : SeriesLine.Parse(text));
+            if (StartTimestamps().IsMatch(text))
+            {
+                hasStarts = true;
+                continue;
+            }
+
+            series.Add(SeriesLine.Parse(text));
         }
 
-        _commands.Add(new LoadCommand(number, ScriptDuration.ParseMs(words[1]), series, words[0] == "load_with_nhcb"));
+        _commands.Add(new LoadCommand(number, ScriptDuration.ParseMs(words[1]), series, words[0] == "load_with_nhcb") { HasStartTimestamps = hasStarts });
     }
 
     private void ReadEval(string line)
@@ -150,4 +156,7 @@ internal sealed partial class ScriptReader(IReadOnlyList<string> lines)
 
     [GeneratedRegex(@"^[+-]?(?:[0-9.]+(?:e[+-]?[0-9]+)?|inf|nan)$", RegexOptions.IgnoreCase)]
     private static partial Regex BareNumber();
+
+    [GeneratedRegex(@"^\S*?(?:\{[^}]*\})?@st\s")]
+    private static partial Regex StartTimestamps();
 }

@@ -18,15 +18,13 @@ internal static class ScriptLoader
             for (int i = 0; i < line.Items.Count; i++)
             {
                 long timestampNs = i * load.StepMs * NsPerMs;
-                long? offsetMs = i < line.StartOffsetsMs.Count ? line.StartOffsetsMs[i] : null;
-                long startNs = offsetMs is { } offset ? timestampNs + (offset * NsPerMs) : 0;
                 if (line.Items[i].Histogram is { } histogram)
                 {
-                    series.Append(timestampNs, histogram.ToStored(), startNs);
+                    series.Append(timestampNs, histogram.ToStored());
                 }
                 else if (line.Items[i].Value is { } value)
                 {
-                    series.Append(timestampNs, value, startNs);
+                    series.Append(timestampNs, value);
                 }
             }
         }

@@ -7,20 +7,11 @@ using Tsdb.Testing.Reading;
 namespace Tsdb.Conformance.Tests.Running;
 
 /// <summary>A script's data set in each storage state: in the memtable, in blocks, after a restart, and in three shard groups.</summary>
-/// <remarks>Each state uses the real engine, which does not store start timestamps.</remarks>
 internal sealed class ScriptStore : IAsyncDisposable
 {
     private static readonly StorageOptions Storage = new() { ShardCount = 2, MemtableBytes = 1 << 20, WalSegmentBytes = 1 << 20 };
 
     private readonly List<TimeSeriesDatabase> _databases = [];
-
-    private ScriptStore(InMemorySeriesSource written) => AsWritten = written;
-
-    /// <summary>The data as defined in the script, including start timestamps.</summary>
-    public InMemorySeriesSource AsWritten { get; }
-
-    /// <summary>True if a sample has a start timestamp.</summary>
-    public bool HasStartTimestamps => AsWritten.All.Any(static series => series.Samples.Any(static sample => sample.StartTimestampNs != 0));
 
     public List<StorageState> States { get; } = [];
 
@@ -33,7 +24,7 @@ internal sealed class ScriptStore : IAsyncDisposable
             ScriptLoader.Load(all, load);
         }
 
-        var store = new ScriptStore(all);
+        var store = new ScriptStore();
         store.Add("in the memtable", await store.OpenAsync(new InMemoryFileSystem(), all));
         TimeSeriesDatabase compacted = await store.OpenAsync(new InMemoryFileSystem(), all);
         await compacted.CompactAsync();

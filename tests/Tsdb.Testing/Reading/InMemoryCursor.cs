@@ -48,17 +48,10 @@ internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<
             return false;
         }
 
-        int end = _runStart;
-        bool hasStarts = false;
-        while (end < _samples.Count && end - _runStart < MaxSamplesPerRun)
-        {
-            hasStarts |= _samples[end].StartTimestampNs != 0;
-            end++;
-        }
-
+        int end = Math.Min(_samples.Count, _runStart + MaxSamplesPerRun);
         ulong id = series[_current].TimestampColumnId;
         _run = new ColumnRun(
-            SampleKind.Float, end - _runStart, _samples[_runStart].TimestampNs, _samples[end - 1].TimestampNs, id == 0 ? 0 : id + (ulong)_runStart, hasStarts);
+            SampleKind.Float, end - _runStart, _samples[_runStart].TimestampNs, _samples[end - 1].TimestampNs, id == 0 ? 0 : id + (ulong)_runStart);
         return true;
     }
 
@@ -69,14 +62,6 @@ internal sealed class InMemoryCursor(InMemorySeriesSource source, IReadOnlyList<
             // Leave the timestamps untouched if the caller claims to have them, so that a wrong claim fails the test.
             timestampsNs[i] = hasTimestamps ? timestampsNs[i] : _samples[_runStart + i].TimestampNs;
             values[i] = _samples[_runStart + i].Value!.Value;
-        }
-    }
-
-    public void ReadStartTimestamps(Span<long> startTimestampsNs)
-    {
-        for (int i = 0; i < _run.Count; i++)
-        {
-            startTimestampsNs[i] = _samples[_runStart + i].StartTimestampNs;
         }
     }
 

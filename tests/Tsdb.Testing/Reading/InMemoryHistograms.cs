@@ -12,8 +12,6 @@ internal sealed class InMemoryHistograms(IReadOnlyList<InMemorySample> samples, 
 
     public long TimestampNs => samples[_current].TimestampNs;
 
-    public long StartTimestampNs => samples[_current].StartTimestampNs;
-
     public ReadOnlySpan<byte> Encoded => HistogramCodec.Encode(Read());
 
     public ReadOnlySpan<byte> Preceding => _current > 0 && samples[_current - 1].Histogram is { } histogram ? HistogramCodec.Encode(histogram) : [];

@@ -6,8 +6,7 @@ namespace Tsdb.Testing.Reading;
 /// <summary>One sample of an <see cref="InMemorySeries"/>.</summary>
 /// <param name="TimestampNs">The timestamp in nanoseconds.</param>
 /// <param name="Value">The float value; null for a native histogram.</param>
-/// <param name="StartTimestampNs">The counter's start timestamp; 0 if unknown.</param>
-internal readonly record struct InMemorySample(long TimestampNs, double? Value, long StartTimestampNs)
+internal readonly record struct InMemorySample(long TimestampNs, double? Value)
 {
     /// <summary>Whether the sample is a float or a histogram.</summary>
     public SampleKind Kind => Histogram is null ? SampleKind.Float : SampleKind.Histogram;

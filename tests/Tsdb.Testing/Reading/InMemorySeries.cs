@@ -19,11 +19,8 @@ internal sealed class InMemorySeries(LabelSet labels)
     /// <summary>Adds or replaces a sample.</summary>
     /// <param name="timestampNs">The timestamp in nanoseconds.</param>
     /// <param name="value">The float value.</param>
-    /// <param name="startTimestampNs">The counter's start timestamp; 0 if unknown.</param>
-    public void Append(long timestampNs, double value, long startTimestampNs = 0) =>
-        _samples[timestampNs] = new InMemorySample(timestampNs, value, startTimestampNs);
+    public void Append(long timestampNs, double value) => _samples[timestampNs] = new InMemorySample(timestampNs, value);
 
     /// <summary>Adds or replaces a native histogram sample.</summary>
-    public void Append(long timestampNs, NativeHistogram histogram, long startTimestampNs = 0) =>
-        _samples[timestampNs] = new InMemorySample(timestampNs, null, startTimestampNs) { Histogram = histogram };
+    public void Append(long timestampNs, NativeHistogram histogram) => _samples[timestampNs] = new InMemorySample(timestampNs, null) { Histogram = histogram };
 }

@@ -58,7 +58,7 @@ internal sealed class MemoryCursor((LabelSet Labels, List<MemorySample> Samples)
             return false;
         }
 
-        _run = new ColumnRun(SampleKind.Float, _floats.Count, _floats[0].TimestampNs, _floats[^1].TimestampNs, 0, HasStartTimestamps: false);
+        _run = new ColumnRun(SampleKind.Float, _floats.Count, _floats[0].TimestampNs, _floats[^1].TimestampNs, 0);
         return true;
     }
 
@@ -74,8 +74,6 @@ internal sealed class MemoryCursor((LabelSet Labels, List<MemorySample> Samples)
 
     public NativeHistogram Read() =>
         HistogramCodec.TryRead(Encoded, out NativeHistogram? histogram) ? histogram : throw new System.Diagnostics.UnreachableException();
-
-    public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs.Clear();
 
     public void Dispose()
     {

@@ -10,9 +10,6 @@ internal sealed partial record SeriesLine(LabelSet Labels, IReadOnlyList<SeriesI
 {
     private const int MaxItems = 10_000_000; // 24 bytes each
 
-    /// <summary>Each item's start timestamp relative to its timestamp, in milliseconds; null if unknown.</summary>
-    public IReadOnlyList<long?> StartOffsetsMs { get; init; } = [];
-
     /// <exception cref="FormatException">The line is invalid.</exception>
     public static SeriesLine Parse(string line)
     {

@@ -30,10 +30,8 @@ internal static class TimestampFunctions
             DependsOnTime = false,
             IsShardLocal = true,
 
-            // Only stored samples have start timestamps; computed values do not.
-            Plan = static call => call.Context.Features.StartTimestamps && call[0] is VectorSelector selector
-                ? call.Planner.Selector(selector, call.Grid, SelectorYield.StartTimestamps)
-                : new EmptyOperator(call.Context, call.Grid),
+            // Start timestamps are not stored. Prometheus also returns nothing unless it is told to use them.
+            Plan = static call => new EmptyOperator(call.Context, call.Grid),
         },
     ];
 }

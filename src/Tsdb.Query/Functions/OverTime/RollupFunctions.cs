@@ -51,8 +51,8 @@ internal static class RollupFunctions
     private static RollupFunction Sliding<TKernel, TSummary>(TKernel kernel, params ReadOnlySpan<RollupColumn> columns)
         where TKernel : struct, IRollupKernel<TSummary>
         where TSummary : unmanaged =>
-        new(new RollupColumns(columns), () => new SlidingRollupEvaluator<TKernel, TSummary>(kernel), UsesStartTimestamps: false);
+        new(new RollupColumns(columns), () => new SlidingRollupEvaluator<TKernel, TSummary>(kernel));
 
     private static RollupFunction AtEdge(RollupColumn column, RollupEdgeEvaluator.Function function) =>
-        new(new RollupColumns(column), () => new RollupEdgeEvaluator(function), UsesStartTimestamps: false);
+        new(new RollupColumns(column), () => new RollupEdgeEvaluator(function));
 }

@@ -2,7 +2,7 @@ using Tsdb.Query.Functions.Windows;
 
 namespace Tsdb.Query.Functions.Rates;
 
-/// <summary>A decrease in value, or a reset indicated by a start timestamp.</summary>
+/// <summary>A decrease in value.</summary>
 internal readonly struct CounterReset : ISampleEvent
 {
     /// <inheritdoc/>

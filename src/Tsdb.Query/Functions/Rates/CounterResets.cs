@@ -2,7 +2,6 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Tsdb.Query.Evaluation.Memory;
-using Tsdb.Query.Functions.Windows;
 using Tsdb.Query.Numerics;
 using Tsdb.Query.Samples;
 
@@ -40,27 +39,24 @@ internal sealed class CounterResets
     public void Clear() => IsEmpty = true;
 
     /// <summary>Finds the resets of a series.</summary>
-    /// <param name="samples">All samples.</param>
-    /// <param name="series">Provides the windows and the budget.</param>
-    public void Find(in SampleWindow samples, RangeSeries series)
+    public void Find(RangeSeries series)
     {
-        ReadOnlySpan<double> values = samples.Values;
+        ReadOnlySpan<double> values = series.Samples.Values;
         QueryBudget budget = series.Budget;
-        IsEmpty = samples.StartTimestampsNs.IsEmpty && !HasDecreases(values);
+        IsEmpty = !HasDecreases(values);
         if (IsEmpty)
         {
             return;
         }
 
-        _hasBlocks = samples.StartTimestampsNs.IsEmpty && series.HasOverlaps
+        _hasBlocks = series.HasOverlaps
             && values.Length > (long)series.Bounds.Steps.Count * FarApart && _blocks.Load(values, budget) > values.Length / SamplesPerReset;
         if (_hasBlocks)
         {
             return;
         }
 
-        _hasLost = samples.StartTimestampsNs.IsEmpty
-            && series.Bounds.SampleCount < (long)series.Bounds.Steps.Count * ShortWindow
+        _hasLost = series.Bounds.SampleCount < (long)series.Bounds.Steps.Count * ShortWindow
             && FindLost(values, _lost.Of(values.Length, budget)) > values.Length / SamplesPerReset;
         if (_hasLost)
         {
@@ -68,7 +64,7 @@ internal sealed class CounterResets
         }
 
         Span<int> resets = _resets.Of(values.Length, budget);
-        int count = FindEach(samples, resets, _counts.Of(values.Length, budget));
+        int count = FindDecreases(values, resets, _counts.Of(values.Length, budget));
         _hasLosses = series.HasOverlaps && count > FewResets;
         if (_hasLosses)
         {
@@ -196,24 +192,6 @@ internal sealed class CounterResets
             resets[count] = i;
             count += Unsafe.BitCast<bool, byte>(values[i] < values[i - 1]); // a branch would be mispredicted half of the time
             counts[i] = count;
-        }
-
-        return count;
-    }
-
-    private static int FindEach(in SampleWindow samples, Span<int> resets, Span<int> counts)
-    {
-        if (samples.StartTimestampsNs.IsEmpty)
-        {
-            return FindDecreases(samples.Values, resets, counts);
-        }
-
-        int count = 0;
-        counts[0] = 0;
-        for (int i = 1; i < samples.Values.Length; i++)
-        {
-            resets[count] = i;
-            counts[i] = count += samples.IsReset(i) ? 1 : 0;
         }
 
         return count;

@@ -32,9 +32,7 @@ internal sealed class ExtendedRateFunction : RangeFunction
     {
         if (_isCounter)
         {
-            // Start timestamps are ignored here.
-            var values = new SampleWindow { TimestampsNs = series.Samples.TimestampsNs, Values = series.Samples.Values };
-            _resets.Find(values, series);
+            _resets.Find(series);
         }
 
         double divisor = _isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1; // dividing by 1 is exact

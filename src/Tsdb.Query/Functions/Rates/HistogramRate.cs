@@ -47,11 +47,9 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
 
         HistogramBuffer samples = series.Histograms;
         long windowStartNs = series.Bounds.StartsNs[window.Step];
-        long beganNs = isCounter && !samples.StartTimestampsNs.IsEmpty ? samples.StartTimestampsNs[first] : 0;
-        bool beganInside = beganNs != 0 && beganNs > windowStartNs && beganNs < samples.TimestampsNs[first];
         double divisor = isPerSecond ? RateGeometry.Seconds(windows.LengthNs) : 1;
         long endNs = series.Bounds.EndsNs[window.Step];
-        if (!beganInside && first < last && IsPlain(samples, first, last))
+        if (first < last && IsPlain(samples, first, last))
         {
             CheckHints(series, first, last);
             double plainFactor = RateWindow.Of(first, last, samples.TimestampsNs[first], samples.TimestampsNs[last], windowStartNs, endNs)
@@ -60,16 +58,13 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
             return;
         }
 
-        if ((first == last && !beganInside) || Change(series, first, last, beganInside) is not { } change)
+        if (first == last || Change(series, first, last) is not { } change)
         {
             return;
         }
 
-        double factor = beganInside
-            ? StartTimestampRateFunction.FactorFromStart(
-                samples.TimestampsNs, beganNs, first, last, RateGeometry.Seconds(endNs - samples.TimestampsNs[last])) / divisor
-            : RateWindow.Of(first, last, samples.TimestampsNs[first], samples.TimestampsNs[last], windowStartNs, endNs)
-                .Factor(change.Count, samples[first].Count, isCounter, divisor);
+        double factor = RateWindow.Of(first, last, samples.TimestampsNs[first], samples.TimestampsNs[last], windowStartNs, endNs)
+            .Factor(change.Count, samples[first].Count, isCounter, divisor);
         output.Set(window.Step, HistogramArithmetic.Multiply(change, factor) with { ResetHint = CounterResetHint.Gauge });
     }
 
@@ -79,12 +74,12 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
         && samples[last].HasLayoutOf(samples[first]);
 
     // Null when only some of the histograms have custom bounds.
-    private Histogram? Change(RangeSeries series, int first, int last, bool beganInside)
+    private Histogram? Change(RangeSeries series, int first, int last)
     {
         HistogramBuffer samples = series.Histograms;
         CheckHints(series, first, last);
-        bool countsFirst = !beganInside && !(isCounter && _restarts.IsAt(first + 1));
-        int from = countsFirst ? first : Math.Min(first + 1, last);
+        bool countsFirst = !(isCounter && _restarts.IsAt(first + 1));
+        int from = countsFirst ? first : first + 1;
         Histogram? change = samples[last];
         if (isCounter && !_restarts.IsUniform)
         {
@@ -108,7 +103,7 @@ internal sealed class HistogramRate(QueryContext context, string position, bool 
 
         if (isCounter)
         {
-            int next = _restarts.NextFrom(beganInside ? first + 1 : first + 2);
+            int next = _restarts.NextFrom(first + 2);
             for (; change is not null && next < _restarts.Count && _restarts[next] <= last; next++)
             {
                 change = Combine(change, samples[_restarts[next] - 1], 1);

@@ -40,13 +40,7 @@ internal sealed class HistogramRestarts
     }
 
     /// <summary>Returns true if there was a reset between a sample and the previous one.</summary>
-    public static bool IsBefore(HistogramBuffer samples, int index)
-    {
-        ReadOnlySpan<long> startsNs = samples.StartTimestampsNs;
-        return HistogramResets.IsBetween(samples[index - 1], samples[index])
-            || (!startsNs.IsEmpty
-                && StartTimestamps.IsReset(startsNs[index - 1], samples.TimestampsNs[index - 1], startsNs[index], samples.TimestampsNs[index]));
-    }
+    public static bool IsBefore(HistogramBuffer samples, int index) => HistogramResets.IsBetween(samples[index - 1], samples[index]);
 
     /// <summary>Returns true if a sample follows a reset.</summary>
     public bool IsAt(int sample) => _samples.Count > 0 && _samples.BinarySearch(sample) >= 0;

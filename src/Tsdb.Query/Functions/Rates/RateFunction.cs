@@ -41,13 +41,13 @@ internal sealed class RateFunction : RangeFunction
         _geometry.Update(series);
         _resets.Clear();
         ReadOnlySpan<double> totals = values;
-        if (_isCounter && series.Samples.StartTimestampsNs.IsEmpty && series.Samples.HasExactSums)
+        if (_isCounter && series.Samples.HasExactSums)
         {
             totals = _resets.TotalsOf(values, series.Budget);
         }
         else if (_isCounter)
         {
-            _resets.Find(SampleWindow.Over(series.Samples), series);
+            _resets.Find(series);
         }
 
         Span<double> results = series.Bounds.Steps.Of(output.Values);

@@ -102,9 +102,7 @@ internal static class RateFunctions
     ];
 
     private static RangeFunction Rate(PlannedCall call, bool isCounter, bool isPerSecond) =>
-        call.EdgesOf(0) != RangeEdges.Plain ? new ExtendedRateFunction(isCounter, isPerSecond)
-        : isCounter && call.Context.Features.StartTimestamps ? new StartTimestampRateFunction(call.Context, call.PositionOf(0), isPerSecond)
-        : new RateFunction(isCounter, isPerSecond);
+        call.EdgesOf(0) != RangeEdges.Plain ? new ExtendedRateFunction(isCounter, isPerSecond) : new RateFunction(isCounter, isPerSecond);
 
     private static HistogramRangeFunction OfHistograms(PlannedCall call, bool isCounter, bool isPerSecond) =>
         call.EdgesOf(0) != RangeEdges.Plain

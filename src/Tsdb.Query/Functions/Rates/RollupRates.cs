@@ -26,5 +26,5 @@ internal static class RollupRates
 
     private static RollupFunction Of<TKernel>(RollupColumns columns, TKernel kernel)
         where TKernel : struct, IRollupKernel<RollupChange> =>
-        new(columns, () => new SlidingRollupEvaluator<TKernel, RollupChange>(kernel), UsesStartTimestamps: true);
+        new(columns, () => new SlidingRollupEvaluator<TKernel, RollupChange>(kernel));
 }

@@ -6,8 +6,7 @@ namespace Tsdb.Query.Functions.Windows;
 /// <summary>A range function that can be computed from rollups.</summary>
 /// <param name="Columns">The rollup columns it reads.</param>
 /// <param name="Create">Creates a single-threaded evaluator.</param>
-/// <param name="UsesStartTimestamps">True if start timestamps, when enabled, can change its result by revealing resets that rollups do not record.</param>
-internal sealed record RollupFunction(RollupColumns Columns, Func<RollupEvaluator> Create, bool UsesStartTimestamps)
+internal sealed record RollupFunction(RollupColumns Columns, Func<RollupEvaluator> Create)
 {
     /// <summary>The rollup requirements for a window grid.</summary>
     public RollupWish RequirementsFor(WindowGrid windows) => new(windows.EdgeNs, Columns);

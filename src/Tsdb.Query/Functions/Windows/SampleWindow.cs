@@ -12,9 +12,6 @@ internal readonly ref struct SampleWindow
     /// <summary>The samples' values.</summary>
     public required ReadOnlySpan<double> Values { get; init; }
 
-    /// <summary>The samples' start timestamps, 0 where unknown; empty when no sample of the series has one.</summary>
-    public ReadOnlySpan<long> StartTimestampsNs { get; init; }
-
     /// <summary>The step's own time in milliseconds, which <c>offset</c> and <c>@</c> do not move.</summary>
     public long StepMs { get; init; }
 
@@ -25,8 +22,7 @@ internal readonly ref struct SampleWindow
     public double SecondParameter { get; init; }
 
     /// <summary>All samples of a series.</summary>
-    public static SampleWindow Over(SampleBuffer samples) =>
-        new() { TimestampsNs = samples.TimestampsNs, Values = samples.Values, StartTimestampsNs = samples.StartTimestampsNs };
+    public static SampleWindow Over(SampleBuffer samples) => new() { TimestampsNs = samples.TimestampsNs, Values = samples.Values };
 
     /// <summary>The samples [first, end) as the window of a step.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -34,17 +30,11 @@ internal readonly ref struct SampleWindow
     {
         TimestampsNs = TimestampsNs[first..end],
         Values = Values[first..end],
-        StartTimestampsNs = StartTimestampsNs.IsEmpty ? default : StartTimestampsNs[first..end],
         StepMs = windows.Grid.TimeMs(step),
         Parameter = parameters.FirstAt(step),
         SecondParameter = parameters.SecondAt(step),
     };
 
     /// <summary>Returns true if the counter was reset between sample <paramref name="index"/> and the previous sample.</summary>
-    public bool IsReset(int index)
-    {
-        bool isDecrease = Values[index] < Values[index - 1];
-        return StartTimestampsNs.IsEmpty ? isDecrease : isDecrease || StartTimestamps.IsReset(
-            StartTimestampsNs[index - 1], TimestampsNs[index - 1], StartTimestampsNs[index], TimestampsNs[index]);
-    }
+    public bool IsReset(int index) => Values[index] < Values[index - 1];
 }

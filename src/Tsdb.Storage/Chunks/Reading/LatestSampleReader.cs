@@ -60,9 +60,6 @@ internal sealed class LatestSampleReader(MergedColumnReader merged, TimeRange ra
     /// <inheritdoc/>
     public void Read(Span<long> timestampsNs, Span<double> values, bool hasTimestamps = false) => (timestampsNs[0], values[0]) = (_run.MaxTimeNs, _value);
 
-    /// <inheritdoc/>
-    public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs[0] = 0;
-
     /// <summary>Returns the buffers.</summary>
     public void Dispose()
     {
@@ -135,7 +132,7 @@ internal sealed class LatestSampleReader(MergedColumnReader merged, TimeRange ra
     private void Offer(Sample sample)
     {
         _isPending = range.Contains(sample.TimestampNs);
-        _run = new ColumnRun(SampleKind.Float, Count: 1, sample.TimestampNs, sample.TimestampNs, TimestampColumnId: 0, HasStartTimestamps: false);
+        _run = new ColumnRun(SampleKind.Float, Count: 1, sample.TimestampNs, sample.TimestampNs, TimestampColumnId: 0);
         _value = sample.Value;
     }
 

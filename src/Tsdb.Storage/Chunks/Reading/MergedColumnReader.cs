@@ -135,9 +135,6 @@ internal sealed class MergedColumnReader(RecentTimestamps? recent = null) : ICol
         return true;
     }
 
-    /// <inheritdoc/>
-    public void ReadStartTimestamps(Span<long> startTimestampsNs) => startTimestampsNs[.._run.Count].Clear();
-
     /// <summary>Returns the buffers.</summary>
     public void Dispose()
     {
@@ -239,7 +236,7 @@ internal sealed class MergedColumnReader(RecentTimestamps? recent = null) : ICol
         _isMerged = count > 0;
         if (_isMerged)
         {
-            _run = new ColumnRun(SampleKind.Float, count, _mergedNs[0], _mergedNs[count - 1], TimestampColumnId: 0, HasStartTimestamps: false);
+            _run = new ColumnRun(SampleKind.Float, count, _mergedNs[0], _mergedNs[count - 1], TimestampColumnId: 0);
         }
 
         return _isMerged;
@@ -250,7 +247,7 @@ internal sealed class MergedColumnReader(RecentTimestamps? recent = null) : ICol
         _whole = chunk;
         _source = null;
         _taken = true;
-        _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId, HasStartTimestamps: false)
+        _run = new ColumnRun(chunk.Kind, chunk.Count, chunk.MinTimeNs, chunk.MaxTimeNs, chunk.TimestampColumnId)
         {
             AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
             Statistics = chunk.Summary?.Statistics,
@@ -266,7 +263,7 @@ internal sealed class MergedColumnReader(RecentTimestamps? recent = null) : ICol
         _cached = cached;
         _lacksValues = lacksValues;
         _taken = false;
-        _run = new ColumnRun(SampleKind.Float, timestampsNs.Length, timestampsNs[0], timestampsNs[^1], layer.TimestampColumnId, HasStartTimestamps: false)
+        _run = new ColumnRun(SampleKind.Float, timestampsNs.Length, timestampsNs[0], timestampsNs[^1], layer.TimestampColumnId)
         {
             AreSmallIntegers = cached.Packed is { AreSmallIntegers: true },
         };
