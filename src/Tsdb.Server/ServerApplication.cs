@@ -83,12 +83,11 @@ internal static class ServerApplication
     // Returns null if the server must restart.
     private static async Task<int?> RunOnceAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
-        string expected = Path.GetFullPath(options.DataDirectory);
-        options = options with { DataDirectory = DataDirectoryResolver.Find(options.DataDirectory, Environment.CurrentDirectory, AppContext.BaseDirectory) };
+        options = options with { DataDirectory = Path.GetFullPath(options.DataDirectory) };
         TextWriter errors = Console.Error; // opened now, while there are descriptors
         try
         {
-            return await ServeAsync(options, expected, configFile, adjust);
+            return await ServeAsync(options, configFile, adjust);
         }
         catch (Exception error) when (StartupFailure.IsExpected(error))
         {
@@ -97,7 +96,7 @@ internal static class ServerApplication
         }
     }
 
-    private static async Task<int?> ServeAsync(ServerOptions options, string expected, SettingFile? configFile, Action<IServiceCollection>? adjust)
+    private static async Task<int?> ServeAsync(ServerOptions options, SettingFile? configFile, Action<IServiceCollection>? adjust)
     {
         bool hasMemberFlags = options.Cluster.IsMember;
         PrometheusDirectory.Reject(PhysicalFileSystem.Instance, options.DataDirectory); // a cluster node writes before the database opens
@@ -122,11 +121,6 @@ internal static class ServerApplication
         if (hasMemberFlags && !options.Cluster.IsMember)
         {
             ServerLog.LeftCluster(application.Logger, Path.Combine(options.DataDirectory, "cluster"));
-        }
-
-        if (options.DataDirectory != expected)
-        {
-            ServerLog.UsingLegacyDataDirectory(application.Logger, options.DataDirectory, expected);
         }
 
         application.Services.GetRequiredService<MeterProvider>(); // earlier measurements, such as corruption found while opening, would be lost

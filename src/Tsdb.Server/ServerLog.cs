@@ -8,10 +8,6 @@ internal static partial class ServerLog
     [LoggerMessage(3, LogLevel.Information, "TsdbServer {Version} listens on {Urls}")]
     public static partial void Listening(ILogger logger, string urls, string version);
 
-    /// <summary>Warns that the data is in the location of an earlier version.</summary>
-    [LoggerMessage(4, LogLevel.Warning, "Using data directory {Folder} because {Expected} has no data: move the data there, or set --data-dir")]
-    public static partial void UsingLegacyDataDirectory(ILogger logger, string folder, string expected);
-
     /// <summary>Warns that the cluster settings are ignored.</summary>
     [LoggerMessage(6, LogLevel.Warning,
         "This server has left its cluster and runs standalone, ignoring its --cluster settings. To create or join another cluster, delete {Folder}")]

@@ -53,9 +53,6 @@ internal static class QuerySettings
         "Query:SlowLogThreshold", TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(365),
         "Log slower queries as warnings. The time includes queuing and sending the response.");
 
-    public static Setting<bool> WarmUp { get; } = SettingTypes.Flag(
-        "Query:WarmUp", true, "Has no effect. It is accepted for compatibility.");
-
     public static Setting<string> LogFile { get; } = new(
         "Query:LogFile", "PATH", "a file path, or none", "none",
         "File that logs every query as JSON. It has the format of Prometheus' query log, and is rotated to `.1` at 64 MiB.")
@@ -103,7 +100,7 @@ internal static class QuerySettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Timeout, MaxConcurrency, QueueLength, LookbackDelta, MaxSamples, MaxBytes, MaxTotalBytes, CacheBytes, MaxPointsPerSeries, MaxLength, MaxNesting,
-        MaxOperators, SlowLogThreshold, LogFile, WarmUp, ExperimentalFunctions, DurationExpressions, ExtendedRangeSelectors, FillModifiers,
+        MaxOperators, SlowLogThreshold, LogFile, ExperimentalFunctions, DurationExpressions, ExtendedRangeSelectors, FillModifiers,
         DelayedNameRemoval, PartialResults,
     ];
 }

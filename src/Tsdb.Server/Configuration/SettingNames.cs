@@ -9,6 +9,7 @@ internal static class SettingNames
     private const int MaxSuggestions = 3;
     private const int MaxNameLength = 100; // comparison takes quadratic time
 
+    private static readonly string[] Removed = ["Query:StartTimestamps", "Query:WarmUp"];
     private static readonly Dictionary<string, Setting> ByLetters = Index();
     private static readonly (Setting Setting, string[] Words)[] OwnWords = [.. Settings.All.Select(setting => (setting, WordsOf(setting.Key)))];
     private static readonly (Setting Setting, string[] Words)[] WordsOfValues =
@@ -23,6 +24,11 @@ internal static class SettingNames
     /// <param name="form">Formats a setting's name in the style that the user wrote.</param>
     public static string Suggestion(string name, Func<Setting, string> form)
     {
+        if (Removed.Any(key => LettersOf(name).EndsWith(LettersOf(key), StringComparison.Ordinal))) // a variable has a prefix
+        {
+            return "This setting was removed: delete it.";
+        }
+
         string[] nearest = [.. Nearest(name).Select(form)];
         return nearest.Length switch
         {

@@ -22,6 +22,8 @@ public sealed class CommandLineTests
     [TestCase("--no-such-thing 5", "--no-such-thing")]
     [TestCase("--retention 30d", "--storage-retention, --storage-retention-rules")]
     [TestCase("--query_timeout=1m", "Did you mean --query-timeout?")]
+    [TestCase("--query-warm-up=false", "This setting was removed")]
+    [TestCase("--query-start-timestamps", "This setting was removed")]
     [TestCase("--port 9201", "--listen")]
     [TestCase("somewhere", "somewhere")]
     [TestCase("--allow-anonymous true false", "false")]

@@ -90,7 +90,7 @@ public sealed partial class EverySettingTests
     };
 
     // The first only relaxes the validation of another setting, the second is accepted for compatibility, and the rest need flags of Prometheus.
-    private static readonly string[] WithoutOption = ["AllowAnonymous", "Query:WarmUp", "Prometheus:AlsoListen", "Prometheus:OpenAccess"];
+    private static readonly string[] WithoutOption = ["AllowAnonymous", "Prometheus:AlsoListen", "Prometheus:OpenAccess"];
 
     private static readonly string[] Subscriber = ["--mqtt-broker", "mqtts://127.0.0.1:1", "--mqtt-topics", "a"];
 
