@@ -65,7 +65,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     {
         ReplicationSource source = RequirePrimary();
         NodeId replicaId = NodeOf(context);
-        RejectOldCaller(context, hasOldFormat: !request.LogsState);
+        RejectOldCaller(context);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
         StateLineage.Ensure(source.Database.Storage.Stored.State);
@@ -158,6 +158,12 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     // Merges the samples of a returned tail, and returns its state records.
     private async Task<IEnumerable<StateRecord>> ApplyAsync(IEnumerable<ReturnPart> tail, ReturnReply reply, ServerCallContext context)
     {
+        RejectOldCaller(context);
+        if (!replica.IsMember)
+        {
+            throw new ClusterException("Only a member of a cluster returns a WAL tail; a standby merges it.");
+        }
+
         StorageEngine storage = RequirePrimary().Database.Storage;
         var returned = new ReturnedSamples(storage.Stored.Appender, storage.Stored.Series.Retained, () => storage.Log.Deletions, (int)tail.First().Shards)
         {
@@ -165,7 +171,6 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         };
         foreach (ReturnPart part in tail)
         {
-            RejectOldCaller(context, hasOldFormat: part.Catalog is not null || !replica.IsMember); // a standby calls Merge
             foreach (Records records in part.Records)
             {
                 returned.Preview((int)records.Shard, records.Bytes.Span);
@@ -198,11 +203,9 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
     }
 
     // A standby does not register, so only its probes name its release.
-    private void RejectOldCaller(ServerCallContext context, bool hasOldFormat)
+    private void RejectOldCaller(ServerCallContext context)
     {
-        NodeId caller = NodeOf(context);
-        string? rejection = hasOldFormat ? PeerRelease.Describe(caller.ToString()) : peers.FindRejection(caller);
-        if (rejection is not null)
+        if (peers.FindRejection(NodeOf(context)) is { } rejection)
         {
             throw new ClusterException(rejection);
         }
@@ -213,7 +216,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         await requestStream.MoveNext(context.CancellationToken).ConfigureAwait(false);
         Followed first = requestStream.Current;
         NodeId replicaId = NodeOf(context);
-        RejectOldCaller(context, hasOldFormat: !first.LogsState);
+        RejectOldCaller(context);
         ReplicationSource source = replica.Source;
         NodeRole role = replica.Role;
         if (first.Log != role.OwnWalId(identity.Id) || (replica.IsMember ? source.InSync is null : role.DataLoss is not null))

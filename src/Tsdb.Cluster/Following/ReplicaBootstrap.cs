@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Transport;
@@ -103,11 +102,6 @@ internal sealed partial class ReplicaBootstrap(
     {
         var client = new Protocol.Following.FollowingClient(channels.To(primary));
         RoleReply source = await client.ShowRoleAsync(new ShowRoleRequest { WantsSize = true }, cancellationToken: cancellationToken).ConfigureAwait(false);
-        if (!source.LogsState)
-        {
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, PeerRelease.Describe(primary.Authority)));
-        }
-
         _installer.Discard(); // of an earlier run
         if (Report(_space.FindObstacle(source.StoredBytes)))
         {

@@ -1,7 +1,5 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Tsdb.Cluster.Joining;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.Retention;
@@ -93,11 +91,6 @@ internal sealed partial class ReplicationLoop(Replica replica, ClusterNode node,
 
     private async Task<bool> TryConnectAsync(RoleReply other, CancellationToken cancellationToken)
     {
-        if (!other.LogsState)
-        {
-            throw new ClusterException(PeerRelease.Describe(primary.Authority));
-        }
-
         string? loss = other.DataLoss.Length > 0 ? other.DataLoss : null;
         if (loss is not null && replica.PrimaryLoss is null)
         {

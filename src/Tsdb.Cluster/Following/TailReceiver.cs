@@ -1,6 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Tsdb.Cluster.Joining;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
@@ -94,11 +92,6 @@ internal sealed partial class TailReceiver(DeletionJournal journal, TimeProvider
             deletionsSeen = 0;
             foreach (MergePart part in parts)
             {
-                if (part.Catalog is not null)
-                {
-                    throw new ClusterException(PeerRelease.Describe("that sends this WAL tail"));
-                }
-
                 deletionsSeen += part.IsDeletion ? 1 : 0;
                 foreach (Records records in part.Records)
                 {

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
@@ -15,7 +14,6 @@ internal sealed class ClusterSurvey
 
     private readonly List<(Survivor Node, Surveyed Reply)> _replies = [];
     private ShardMap _newest = ShardMap.Empty;
-    private string? _outdated; // a running member that is too old to reply, and must not be removed as lost
 
     public bool HasLeader => _replies.Exists(one => one.Reply.IsRaftLeader);
 
@@ -27,7 +25,7 @@ internal sealed class ClusterSurvey
         addresses = [member.Node.Local.ClusterAddress!.Authority, .. addresses];
         while (addresses.Where(asked.Add).ToArray() is [_, ..] next)
         {
-            Surveyed?[] replies = await Task.WhenAll(next.Select(address => survey.AskAsync(member, address, cancellationToken))).ConfigureAwait(false);
+            Surveyed?[] replies = await Task.WhenAll(next.Select(address => AskAsync(member, address, cancellationToken))).ConfigureAwait(false);
             foreach ((string address, Surveyed? reply) in next.Zip(replies).Where(pair => pair.Second is not null))
             {
                 survey.Add(address, reply!);
@@ -43,8 +41,8 @@ internal sealed class ClusterSurvey
     /// <exception cref="ClusterException">A survivor cannot take part.</exception>
     public (ShardMap Map, RecoveryPlan Plan) PlanRecovery(Member founder)
     {
-        string? obstacle = _outdated is not null ? PeerRelease.Describe(_outdated)
-            : _replies.Find(one => one.Reply.IsOpening).Node is { } opening ? $"The member at {opening.Address} is still opening its data. Retry later."
+        string? obstacle =
+            _replies.Find(one => one.Reply.IsOpening).Node is { } opening ? $"The member at {opening.Address} is still opening its data. Retry later."
             : !_replies.Exists(one => one.Node.Id == founder.Id) ? "This node cannot reach its own cluster address."
             : _newest.Find(founder.Id) is null ? Removal.Reason
             : null;
@@ -99,7 +97,7 @@ internal sealed class ClusterSurvey
         }
     }
 
-    private async Task<Surveyed?> AskAsync(MemberContext member, string address, CancellationToken cancellationToken)
+    private static async Task<Surveyed?> AskAsync(MemberContext member, string address, CancellationToken cancellationToken)
     {
         try
         {
@@ -110,11 +108,6 @@ internal sealed class ClusterSurvey
         {
             cancellationToken.ThrowIfCancellationRequested();
             member.Node.Channels.NoteFailure(failure);
-            if (failure.StatusCode == StatusCode.Unimplemented)
-            {
-                _outdated = address;
-            }
-
             return null;
         }
     }

@@ -79,7 +79,7 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
         {
             await foreach (TransferPart part in call.ResponseStream.ReadAllAsync(cancellationToken).ConfigureAwait(false))
             {
-                await ApplyAsync(part.LogsState ? part : throw new PlacementException("Upgrade the source first."), cancellationToken).ConfigureAwait(false);
+                await ApplyAsync(part, cancellationToken).ConfigureAwait(false);
                 if (part.IsLast)
                 {
                     return await Fence.StandsAsync(part.FencedVersion).ConfigureAwait(false);

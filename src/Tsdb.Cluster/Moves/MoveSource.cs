@@ -36,8 +36,7 @@ internal sealed class MoveSource(GroupContext context) : IDisposable
             try
             {
                 string log = context.Replica.Role.OwnWalId(context.Node.Identity.Id);
-                TransferRequest from = !request.LogsState ? throw new PlacementException("Upgrade the destination first.")
-                    : context.FindLack(group, move.Shards) is { } lack ? throw new PlacementException(lack)
+                TransferRequest from = context.FindLack(group, move.Shards) is { } lack ? throw new PlacementException(lack)
                     : request.Log.Length == 0 ? await BeginAsync(storage, move, log, request.Tier, ended.Token).ConfigureAwait(false)
                     : request.Log == log ? request
                     : throw new PlacementException("The primary of the source has started a new term.");

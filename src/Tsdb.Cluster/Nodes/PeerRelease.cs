@@ -5,30 +5,16 @@ namespace Tsdb.Cluster.Nodes;
 internal static class PeerRelease
 {
     private static readonly Version Oldest = new(0, 6, 0);
-    private static readonly Version FirstWithPacks = new(0, 6, 0);
-    private static readonly Version FirstWithColocatedCopies = new(0, 6, 0);
     private static readonly Version FirstWithUnifiedMap = new(0, 7, 0);
-
-    /// <summary>Returns false if a node that reports a version cannot open blocks with packs.</summary>
-    public static bool ReadsPacks(string version) => !IsBefore(FirstWithPacks, version);
-
-    /// <summary>Returns false if a node that reports a version takes the colocated copies of wide integers for series of their own.</summary>
-    public static bool KnowsColocatedCopies(string version) => !IsBefore(FirstWithColocatedCopies, version);
 
     /// <summary>Returns false if a node that reports a version cannot read the shard map of a sharded cluster whose default database is unified.</summary>
     public static bool ReadsUnifiedMap(string version) => !IsBefore(FirstWithUnifiedMap, version);
 
     /// <summary>Returns why a node is rejected; null if it is not.</summary>
     public static string? FindRejection(string address, string version) => IsBefore(Oldest, version)
-        ? Describe(address, $"release {(version == "0.1.0" ? "0.2.0" : version)}") // 0.2.0 reports 0.1.0, which had no clusters
+        ? $"The node {address} runs release {version}, but a rolling upgrade goes one release at a time. "
+            + $"Upgrade every node to {Oldest} first, or stop all nodes and upgrade them together."
         : null;
 
-    /// <summary>Returns why a node is rejected whose message has no version, but lacks a field that all supported releases set.</summary>
-    public static string Describe(string address) => Describe(address, $"a release before {Oldest}");
-
     private static bool IsBefore(Version first, string version) => Version.TryParse(version.Split('-')[0], out Version? release) && release < first;
-
-    private static string Describe(string address, string release) =>
-        $"The node {address} runs {release}, but a rolling upgrade goes one release at a time. "
-        + $"Upgrade every node to {Oldest} first, or stop all nodes and upgrade them together.";
 }

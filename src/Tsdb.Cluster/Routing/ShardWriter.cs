@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Errors;
@@ -29,9 +28,8 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private uint _lastTag;
 
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
-    /// <remarks>Release 0.5.0 would show the labels of colocated copies as tags, so there are none while a member runs it.</remarks>
     public Task SendAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken) =>
-        pending.HasExactCopies && context.Map.Members.All(member => PeerRelease.KnowsColocatedCopies(member.Version))
+        pending.HasExactCopies
             ? SendCopiesLastAsync(pending, pending.TakeExactCopies(table), durability, cancellationToken)
             : SendPartsAsync(pending, durability, cancellationToken);
 

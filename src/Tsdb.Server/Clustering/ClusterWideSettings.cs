@@ -61,14 +61,8 @@ internal sealed partial class ClusterWideSettings(ServerOptions options, NodeRun
         }
     }
 
-    private ServerOptions WithClusterState(ServerOptions own) => own with
-    {
-        Storage = own.Storage with
-        {
-            ReadCommittedRetention = ReadRetentionAsync,
-            Packing = own.Storage.Packing with { MayWrite = () => runtime.DoAllReadPacks },
-        },
-    };
+    private ServerOptions WithClusterState(ServerOptions own) =>
+        own with { Storage = own.Storage with { ReadCommittedRetention = ReadRetentionAsync } };
 
     // An empty change asks the Raft leader, and also brings the limits of tenants up to date.
     private async Task<RetentionSettings?> ReadRetentionAsync(CancellationToken cancellationToken)

@@ -6,7 +6,6 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Membership;
-using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Sharding;
 using Tsdb.Embedded.Configuration;
@@ -69,14 +68,6 @@ internal sealed partial class NodeRuntime(
         (ClusterMember { Map: var map }, _) => [$"generation {map.Generation}, {map.LastNumber.Value - map.Members.Length} removed"],
         (not null, { } node) => [.. node.Known.List().Select(known => known.Id).Where(id => id.Length > 0)],
         _ => _lastRoster,
-    };
-
-    /// <summary>True once the other nodes are known, if all can open blocks with packs. A resync, a move and a shared tier hand blocks to them.</summary>
-    public bool DoAllReadPacks => (_role, _node) switch
-    {
-        (ClusterMember { Map: var map }, _) => map.Members.Length > 0 && map.Members.All(member => PeerRelease.ReadsPacks(member.Version)),
-        (not null, { } node) => node.Known.List().All(known => PeerRelease.ReadsPacks(known.Version)),
-        _ => false,
     };
 
     /// <inheritdoc cref="IClusterHost.MustRestart"/>

@@ -18,7 +18,4 @@ internal sealed record PackingOptions
 
     /// <summary>The most rows of a row group.</summary>
     public int GroupRows { get; init; } = GroupEntry.MaxRows;
-
-    /// <summary>Returns false while a node that may receive this one's blocks cannot read packs.</summary>
-    public Func<bool> MayWrite { get; init; } = () => true;
 }

@@ -18,7 +18,7 @@ internal sealed class TablePacker(PackingOptions options)
     public Func<SchemaState> Catalogs { get; set; } = () => SchemaState.Empty;
 
     /// <summary>Returns the tables that a new block may have as packs.</summary>
-    public IEnumerable<FieldPostings> FindTables() => options.MayWrite() ? TableFields.Of(Catalogs()).Select(table => new FieldPostings(table, [])) : [];
+    public IEnumerable<FieldPostings> FindTables() => TableFields.Of(Catalogs()).Select(table => new FieldPostings(table, []));
 
     /// <summary>Returns true if some sources together may have many short series of a table. It examines only a few.</summary>
     public bool SeemsShort(FieldPostings table, IReadOnlyList<LooseSource> sources, int maxMeanSamples)

@@ -21,14 +21,7 @@ public sealed class PeerReleaseTests
         Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor - 1}.0"), Is.Null);
         Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor + 10}.0"), Is.Null);
         Assert.That(PeerRelease.FindRejection("a:1", $"{own.Major}.{own.Minor - 2}.7-rc.1"), Is.Not.Null);
-        Assert.That(PeerRelease.FindRejection("a:1", "0.1.0"), Does.Contain("a:1 runs release 0.2.0"));
     }
-
-    [TestCase("0.5.0", ExpectedResult = false)]
-    [TestCase("0.5.9-rc.1", ExpectedResult = false)]
-    [TestCase("0.6.0-rc.1", ExpectedResult = true)]
-    [TestCase("1.0.0", ExpectedResult = true)]
-    public bool ReadsPacks_OfARelease(string version) => PeerRelease.ReadsPacks(version);
 
     [Test]
     public async Task Join_OldNode_IsRejectedByName()
@@ -75,24 +68,6 @@ public sealed class PeerReleaseTests
         {
             using AsyncServerStreamingCall<CopyPart> copy = new Protocol.Following.FollowingClient(calls).Copy(new CopyRequest { LogsState = true });
             return await copy.ResponseStream.MoveNext();
-        }
-    }
-
-    [Test]
-    public async Task Calls_OfAnOldStandby_AreRejected()
-    {
-        using var directory = new TemporaryDirectory();
-        await using TestServer primary = await TestServer.StartAsync(directory["primary"], Log);
-        CallInvoker calls = primary.Node.Channels.To(primary.Address);
-        var client = new Protocol.Following.FollowingClient(calls);
-        using AsyncServerStreamingCall<CopyPart> copy = client.Copy(new CopyRequest());
-        using AsyncDuplexStreamingCall<Followed, Step> follow = client.Follow();
-        await follow.RequestStream.WriteAsync(new Followed());
-        using AsyncUnaryCall<Node> probe = new Protocol.Nodes.NodesClient(calls).GreetAsync(new Node { Version = "0.3.0" });
-
-        foreach (Task call in (Task[])[copy.ResponseStream.MoveNext(), follow.ResponseStream.MoveNext(), probe.ResponseAsync])
-        {
-            await Assert.ThatAsync(() => call, Throws.TypeOf<RpcException>().With.Message.Contains("one release at a time"));
         }
     }
 }

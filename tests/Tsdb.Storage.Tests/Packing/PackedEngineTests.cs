@@ -82,23 +82,6 @@ public sealed class PackedEngineTests
     }
 
     [Test]
-    public async Task Compact_WhileANodeCannotReadPacks_WritesNone()
-    {
-        (var disk, bool mayWrite) = (new InMemoryFileSystem(), false);
-        StorageOptions options = Fleet.Packed with { Packing = Fleet.Packed.Packing with { MayWrite = () => mayWrite } };
-        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, options: options);
-        foreach ((bool allowed, int version) in ((bool, int)[])[(false, 7), (true, 8), (false, 7)])
-        {
-            mayWrite = allowed;
-            await harness.Tenant().WriteRowsAsync(Rows);
-            await harness.Engine.CompactAsync(None);
-
-            Assert.That(Fleet.Metas(disk).Single().FormatVersion, Is.EqualTo(version));
-            harness.Tenant().AssertRows(Rows);
-        }
-    }
-
-    [Test]
     public async Task Compact_AFieldWithHistograms_IsNotPacked()
     {
         var disk = new InMemoryFileSystem();
