@@ -9,7 +9,7 @@ namespace Tsdb.Embedded.Forwarding;
 internal sealed partial class TargetClient(ForwardOptions options, TimeProvider time, Random random) : IDisposable
 {
     /// <summary>The request header that makes a server refuse the write if its settings would change the data.</summary>
-    /// <remarks>It has the <see cref="Id"/>. The server repeats it in its response, except for release 0.5.0.</remarks>
+    /// <remarks>It has the <see cref="Id"/>. The server repeats it in its response.</remarks>
     public const string ExactHeader = "X-Tsdb-Exact";
 
     private const string WritePath = "write?precision=ns&durability=always";
@@ -25,7 +25,7 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         options.Handler ?? new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) },
         disposeHandler: options.Handler is null);
 
-    private bool _checksItself; // the last server that accepted a request has repeated the header
+    private bool _isConfirmed; // the last 204 has repeated the header
 
     /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
     public string Id { get; } = $"{random.NextInt64():x16}";
@@ -38,16 +38,18 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         using var body = new WatchedBody(lines.Body, stall);
         try
         {
-            bool isChecked = !_checksItself;
-            if (isChecked && await FindObstacleAsync(either.Token).ConfigureAwait(false) is { } obstacle)
+            if (!_isConfirmed)
             {
-                return obstacle;
+                using Reply empty = await SendAsync(body: null, either.Token).ConfigureAwait(false); // data goes only to a TsdbServer
+                TargetResponse check = empty.Status == HttpStatusCode.NoContent ? Confirm(empty) : Failure(empty);
+                if (check.Error is not null)
+                {
+                    return check;
+                }
             }
 
-            using Reply reply = await SendAsync(WritePath, body, either.Token).ConfigureAwait(false);
-            TargetResponse response = Interpret(lines, reply);
-            _checksItself = response.Error is null ? reply.HasHeader : _checksItself;
-            return isChecked || _checksItself ? response : await FindObstacleAsync(either.Token).ConfigureAwait(false) ?? response; // another one has answered
+            using Reply reply = await SendAsync(body, either.Token).ConfigureAwait(false);
+            return Interpret(lines, reply);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -96,9 +98,9 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         _ => "",
     };
 
-    private async Task<Reply> SendAsync(string path, HttpContent? body, CancellationToken cancellationToken)
+    private async Task<Reply> SendAsync(HttpContent? body, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}/{path}") { Content = body };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}/{WritePath}") { Content = body };
         request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
         request.Headers.Add(ExactHeader, Id);
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
@@ -106,45 +108,17 @@ internal sealed partial class TargetClient(ForwardOptions options, TimeProvider 
         return new Reply(response.StatusCode, response.Headers.Contains(ExactHeader), await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false));
     }
 
-    // Returns why the target must not get data; null if it may. Stores nothing there.
-    private async Task<TargetResponse?> FindObstacleAsync(CancellationToken cancellationToken)
+    private TargetResponse Confirm(Reply noContent)
     {
-        using Reply empty = await SendAsync(WritePath, body: null, cancellationToken).ConfigureAwait(false);
-        if (empty.Status != HttpStatusCode.NoContent || empty.HasHeader)
-        {
-            return empty.Status == HttpStatusCode.NoContent ? null : Failure(empty);
-        }
-
-        foreach (byte[] body in SettingsProbe.Bodies)
-        {
-            var content = new ByteArrayContent(body) { Headers = { ContentEncoding = { "gzip" } } };
-            using Reply probe = await SendAsync(SettingsProbe.Path, content, cancellationToken).ConfigureAwait(false);
-            if (probe is not { Status: HttpStatusCode.BadRequest, Error: { } error } || !SettingsProbe.ShowsRelease(error))
-            {
-                return probe.Status >= HttpStatusCode.TooManyRequests
-                    ? Failure(probe)
-                    : new TargetResponse("HTTP status 204, but not from a TsdbServer: check Forward:Url, and any proxy");
-            }
-
-            if (SettingsProbe.ShowsSharedDatabases(error))
-            {
-                return new TargetResponse("An exact copy needs Write:AddDatabaseLabel to be true on the target");
-            }
-
-            if (SettingsProbe.ShowsStoredStrings(error))
-            {
-                return null;
-            }
-        }
-
-        return new TargetResponse("An exact copy needs Write:StoreStrings to be true on the target; if it is, upgrade the target from 0.5.0");
+        _isConfirmed = noContent.HasHeader;
+        return new TargetResponse(_isConfirmed ? null : "HTTP status 204, but not from a TsdbServer of 0.6.0 or later: check Forward:Url, and any proxy");
     }
 
     private TargetResponse Interpret(ForwardRequest lines, Reply reply)
     {
         if (reply.Status == HttpStatusCode.NoContent)
         {
-            return new TargetResponse(Error: null);
+            return Confirm(reply);
         }
 
         // Only our own server says that it has stored the other lines.
