@@ -46,7 +46,7 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
     /// <inheritdoc/>
     public async Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken)
     {
-        await open.TryLearnTagsAsync(repeats: false, cancellationToken).ConfigureAwait(false);
+        await open.TryLearnTagsAsync(cancellationToken).ConfigureAwait(false);
         (string Label, DatabaseSchema Schema)[] all = ReadSchemas();
         IEnumerable<string> tags =
             from own in all

@@ -182,15 +182,13 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public OpenDatabase Over(ITenantData data) => new(Storage, data, Queries, Options, Telemetry);
 
     /// <summary>Records the tags of the rows that earlier releases wrote, unless that is done. Call only where writes are accepted.</summary>
-    /// <param name="repeats">True to do it again, since an earlier release may have written more after a rollback, or during a rolling upgrade.</param>
-    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if that failed for now, as on a full disk.</returns>
-    public async ValueTask<bool> TryLearnTagsAsync(bool repeats, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryLearnTagsAsync(CancellationToken cancellationToken)
     {
         try
         {
             await Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
-            string[] databases = [.. repeats ? Data.Schema.DatabasesWithTables : Data.Schema.DatabasesLackingTags];
+            string[] databases = [.. Data.Schema.DatabasesLackingTags];
             if (databases.Length > 0)
             {
                 await DedicatedThread.RunAsync(() => InfluxQL.LearnTags(databases, cancellationToken)).ConfigureAwait(false);
@@ -207,7 +205,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     /// <summary>Deletes samples of both namespaces. Their tables keep their tags, unless those cannot be recorded: a deletion must free a full disk.</summary>
     public async Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
     {
-        await TryLearnTagsAsync(repeats: false, cancellationToken).ConfigureAwait(false);
+        await TryLearnTagsAsync(cancellationToken).ConfigureAwait(false);
         await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
         string[]?[] metrics = [.. selectors.Select(MetricsOf)];
         Records.Release(new DeletionScope(range, metrics.Contains(null) ? null : [.. metrics.SelectMany(names => names!)]));

@@ -46,7 +46,7 @@ internal static class SqlApi
     private static async IAsyncEnumerable<RecordPart> StreamAsync(
         TimeSeriesDatabase database, string query, SqlRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
-        await database.Open.TryLearnTagsAsync(repeats: false, stop).ConfigureAwait(false);
+        await database.Open.TryLearnTagsAsync(stop).ConfigureAwait(false);
         using SqlCursor cursor = await TranslateErrorsAsync(Task.Run(() => database.Open.Sql.Open(query, request, stop), stop)).ConfigureAwait(false);
         string[] names = [.. cursor.Columns.Select(column => column.Name)];
         while (await TranslateErrorsAsync(Task.Run(cursor.MoveNext, stop)).ConfigureAwait(false))

@@ -146,18 +146,6 @@ public sealed class StoredValueTests
         Assert.That(catalog.DatabasesLackingTags, Is.Empty);
     }
 
-    [Test]
-    public async Task Tag_WrittenAfterARollback_IsLearnedByARepetition()
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync("alarms,machine=a code=7i 1");
-        await new TableStore(test.Database.Open).Schema.ChangeAsync([new("d", new TagEntry("alarms", "", "machine"), IsRemoval: true)], default);
-
-        await test.Database.Open.TryLearnTagsAsync(repeats: true, default);
-        await test.RunInfluxQLAsync("DELETE FROM alarms");
-
-        Assert.That(test.Query("SELECT machine FROM alarms").Rows, Is.Empty);
-    }
-
     [TestCase("SELECT count(*) FROM rpc", "the NaN samples of rpc")]
     [TestCase("SELECT value FROM rpc ORDER BY time DESC LIMIT 1", "the NaN samples of rpc")]
     [TestCase("SELECT sum(value) FROM calls", "the series of calls that have a label db, such as orders")]

@@ -19,9 +19,6 @@ internal interface ISchemaCatalog
     /// <summary>Those for which <see cref="DatabaseSchema.IsSeparate"/> holds, unordered. Never blocks.</summary>
     IReadOnlyCollection<string> SeparateDatabases => [];
 
-    /// <summary>Those that have a measurement, unordered. Never blocks.</summary>
-    IReadOnlyCollection<string> DatabasesWithTables => [];
-
     /// <summary>Those for which <see cref="DatabaseSchema.LacksTags"/> holds, unordered. Never blocks.</summary>
     IReadOnlyCollection<string> DatabasesLackingTags => [];
 

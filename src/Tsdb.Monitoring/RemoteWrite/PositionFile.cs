@@ -10,11 +10,11 @@ internal static class PositionFile
 {
     public const string Name = "REMOTE_WRITE";
 
-    private const int Version = 2; // with owed ranges; without them, earlier releases can read the file
+    private const int Version = 2; // version 1 has no owed ranges
 
     public static byte[] Encode(IReadOnlyDictionary<string, SendPosition> positions) => ChecksummedJson.Encode(json =>
     {
-        json.WriteNumber("version", positions.Values.All(position => position.Owed.IsEmpty) ? 1 : Version);
+        json.WriteNumber("version", Version);
         json.WriteStartArray("endpoints");
         foreach ((string name, SendPosition position) in positions.OrderBy(entry => entry.Key, StringComparer.Ordinal))
         {
@@ -22,7 +22,6 @@ internal static class PositionFile
             json.WriteString("name", name);
             json.WriteNumber("timeNs", position.TimeNs);
             json.WriteString("shards", position.Shards?.ToString());
-            json.WriteNumber("shardsSeenNs", position.TimeNs); // release 0.3.0 requires it
             PositionJson.Write(json, position);
             json.WriteEndObject();
         }

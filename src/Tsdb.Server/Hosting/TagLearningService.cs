@@ -25,7 +25,7 @@ internal sealed class TagLearningService(DatabaseHost host, TenantTable tenants,
         {
             foreach (Tenant tenant in tenants.All.Where(tenant => !tenant.IsBeingDeleted))
             {
-                if (!cluster.AcceptsWrites || !await host.For(tenant).Open.TryLearnTagsAsync(repeats: true, stop))
+                if (!cluster.AcceptsWrites || !await host.For(tenant).Open.TryLearnTagsAsync(stop))
                 {
                     return false;
                 }

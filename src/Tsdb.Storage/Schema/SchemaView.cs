@@ -27,9 +27,6 @@ internal abstract class SchemaView(TenantId tenant) : ISchemaCatalog
     public IReadOnlyCollection<string> SeparateDatabases => CachedWhere(schema => schema.IsSeparate);
 
     /// <inheritdoc/>
-    public IReadOnlyCollection<string> DatabasesWithTables => CachedWhere(schema => !schema.Measurements.IsEmpty);
-
-    /// <inheritdoc/>
     public IReadOnlyCollection<string> DatabasesLackingTags => CachedWhere(schema => schema.LacksTags);
 
     /// <summary>The state that writers use.</summary>

@@ -13,7 +13,6 @@ internal sealed class TombstoneCopy : IDisposable
 
     private readonly RecordLog _log;
     private ulong _recorded; // the last tombstone that is in the file
-    private uint _version; // in the file's header
 
     /// <summary>Reads the file if it exists. Call <see cref="Continue"/> next.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
@@ -39,7 +38,6 @@ internal sealed class TombstoneCopy : IDisposable
         _recorded = all.IsEmpty ? 0 : all[^1].Sequence.Value;
         if (Content is { Error: null } content && content.Tombstones.Count == all.Length)
         {
-            _version = content.Version;
             _log.OpenForAppend(content.LengthBytes, contentBytes: content.LengthBytes);
             return;
         }
@@ -54,7 +52,6 @@ internal sealed class TombstoneCopy : IDisposable
         try
         {
             _log.Rewrite(bytes);
-            _version = TombstoneFile.VersionFor(all);
         }
         catch (IOException)
         {
@@ -72,12 +69,9 @@ internal sealed class TombstoneCopy : IDisposable
             return;
         }
 
-        // Under a version 1 header, an older release would truncate a record with a shard set as torn, and the deleted samples would reappear.
-        if (_log.NeedsRewrite || TombstoneFile.VersionFor(unrecorded) > _version
-            || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
+        if (_log.NeedsRewrite || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
         {
             _log.Rewrite(TombstoneFile.Encode(all));
-            _version = TombstoneFile.VersionFor(all);
         }
 
         _recorded = unrecorded[^1].Sequence.Value;
@@ -85,11 +79,7 @@ internal sealed class TombstoneCopy : IDisposable
 
     /// <summary>Rewrites the file with only the given tombstones.</summary>
     /// <exception cref="IOException">The disk write failed; the file is unchanged.</exception>
-    public void Keep(ImmutableArray<Tombstone> kept)
-    {
-        _log.Rewrite(TombstoneFile.Encode(kept), isNeeded: false);
-        _version = TombstoneFile.VersionFor(kept);
-    }
+    public void Keep(ImmutableArray<Tombstone> kept) => _log.Rewrite(TombstoneFile.Encode(kept), isNeeded: false);
 
     /// <summary>Closes the file. All writes are already durable.</summary>
     public void Dispose() => _log.Dispose();

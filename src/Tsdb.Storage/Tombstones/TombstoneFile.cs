@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Tombstones;
 /// <code>
 ///  payload: sequence, tenant: varint each | min time, zig-zag varint | max time minus min time, varint
 ///           | matchers, varint; each: type u8 (0 =, 1 !=, 2 =~, 3 !~) | name, value: varint length and UTF-8 each
-///           | version 2, only with a shard set: its bitmap, 128 bytes
+///           | only with a shard set: its bitmap, 128 bytes
 /// </code>
 /// Authoritative: docs/formats/blocks.md#tombstones.
 /// </remarks>
@@ -29,15 +29,10 @@ internal static class TombstoneFile
     public const string CopyName = "TOMBSTONES.copy";
 
     private const ulong Magic = 0x424D4F54_42445354; // "TSDBTOMB"
-    private const uint FirstVersion = 1;
-    private const uint ShardsVersion = 2;
-
-    /// <summary>The lowest version that can encode the tombstones, so that older releases can open a directory without shard sets.</summary>
-    public static uint VersionFor(IEnumerable<Tombstone> tombstones) =>
-        tombstones.Any(tombstone => tombstone.Shards is not null) ? ShardsVersion : FirstVersion;
+    private const uint Version = 2; // version 1 has the same records
 
     public static byte[] Encode(IReadOnlyList<Tombstone> tombstones) =>
-        [.. RecordFormat.EncodeHeader(Magic, VersionFor(tombstones)), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
+        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
 
     /// <summary>Encodes tombstones as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<Tombstone> tombstones, long offsetBytes)
@@ -57,10 +52,9 @@ internal static class TombstoneFile
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static TombstoneFileContent Decode(ReadOnlySpan<byte> bytes, string path)
     {
-        CorruptionException? corruption = RecordFormat.HasHeader(bytes, Magic, ShardsVersion, path)
+        CorruptionException? corruption = RecordFormat.HasHeader(bytes, Magic, Version, path)
             ? null
             : new CorruptionException(path, 0, "the tombstone file header is missing or invalid");
-        uint version = corruption is null ? RecordFormat.VersionOf(bytes) : 0;
         var tombstones = new List<Tombstone>();
         var gaps = new List<TombstoneGap>();
         int end = RecordFormat.HeaderBytes; // of the last record that was read
@@ -85,7 +79,7 @@ internal static class TombstoneFile
         }
 
         bool hasUnreadEnd = bytes.Length < end || bytes[end..].ContainsAnyExcept((byte)0); // zeros are preallocated space
-        return new TombstoneFileContent(path, tombstones, gaps, corruption) { Version = version, LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
+        return new TombstoneFileContent(path, tombstones, gaps, corruption) { LengthBytes = end, HasUnreadEnd = hasUnreadEnd };
     }
 
     private static ReadOnlySpan<byte> PayloadOf(Tombstone tombstone)

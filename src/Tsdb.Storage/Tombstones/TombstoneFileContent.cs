@@ -10,9 +10,6 @@ namespace Tsdb.Storage.Tombstones;
 internal sealed record TombstoneFileContent(
     string Path, IReadOnlyList<Tombstone> Tombstones, IReadOnlyList<TombstoneGap> Gaps, CorruptionException? Error)
 {
-    /// <summary>The format version; 0 if the header is corrupt.</summary>
-    public uint Version { get; init; }
-
     /// <summary>The length up to the end of the last complete record.</summary>
     public int LengthBytes { get; init; }
 

@@ -17,20 +17,14 @@ public sealed class DashboardDocumentTests
         string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Dashboards", $"dashboard-{version}.json")).TrimEnd();
 
         Assert.That(DashboardDocument.OfStored("a", golden).ToJson(), Is.EqualTo(golden));
-        Assert.That(Parse(golden).ToJson(), Is.EqualTo(golden));
+        Assert.That(Parse(golden).ToJson(), Is.EqualTo($"{{\"formatVersion\":{Math.Max(version, 3)}{golden[golden.IndexOf(',')..]}"));
     }
 
-    [TestCase("'type': 'stat', 'unit': 'bytes', 'reduce': 'max'", 1)]
-    [TestCase("'type': 'gauge'", 2)]
-    [TestCase("'type': 'stat', 'unit': 'bits'", 2)]
-    [TestCase("'type': 'stat', 'reduce': 'sum'", 2)]
-    [TestCase("'type': 'stat', 'notes': []", 2)]
-    [TestCase("'type': 'stat', 'interval': '1m'", 2)]
-    [TestCase("'type': 'stat', 'reduce': 'last'", 3)]
+    [TestCase("'type': 'stat'", 3)]
     [TestCase("'type': 'stat', 'steps': 100", 3)]
     [TestCase("'type': 'timeseries', 'bars': true", 4)]
     [TestCase("'type': 'timeseries', 'overrides': [{'bars': true}]", 4)]
-    public void Parse_AnyVersion_StoresTheOldestThatHasAllMembers(string members, int stored) => Assert.That(
+    public void Parse_AnyVersion_StoresVersion4OnlyForBars(string members, int stored) => Assert.That(
         Enumerable.Range(1, 4).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
         Has.All.StartWith($"{{\"formatVersion\":{stored},"));
 
@@ -86,7 +80,7 @@ public sealed class DashboardDocumentTests
              'targets': [{'expr': 's', 'legendFormat': '{{a}}'}, {'expr': 'x', 'refId': 'B', 'hide': true}]}]}}
         """,
         """
-        {'formatVersion': 2, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
+        {'formatVersion': 3, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
          'variables': [
            {'name': 'job', 'label': 'job', 'match': 'up{a=`1,2`}', 'multiple': true}, {'name': 'top', 'default': ['x']},
            {'name': 'q', 'values': ['0.5', '0.9'], 'default': ['0.9']}],
@@ -124,7 +118,7 @@ public sealed class DashboardDocumentTests
            {'type': 'graph', 'title': 'L', 'datasource': '${DS_L}', 'targets': [{'expr': 'l'}]}]}]}
         """,
         """
-        {'formatVersion': 1, 'title': 'Old',
+        {'formatVersion': 3, 'title': 'Old',
          'variables': [
            {'name': 'VAR_PORT', 'default': ['9100'], 'hidden': true}, {'name': 'port', 'default': ['${VAR_PORT}'], 'hidden': true},
            {'name': 'i', 'values': ['$__rate_interval', '1m', '5m']}],

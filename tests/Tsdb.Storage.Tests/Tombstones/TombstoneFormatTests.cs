@@ -8,7 +8,7 @@ using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
 namespace Tsdb.Storage.Tests.Tombstones;
 
-/// <summary>The worked example in docs/formats/blocks.md#tombstones: these bytes must be written, and must always stay readable.</summary>
+/// <summary>The worked examples of TOMBSTONES in docs/formats/blocks.md: version 2 must be written, and both must always stay readable.</summary>
 public sealed partial class TombstoneFormatTests
 {
     private const string Folder = "/data";
@@ -26,21 +26,6 @@ public sealed partial class TombstoneFormatTests
     {
         Shards = ShardSet.Of(Enumerable.Range(0, 128).Append(300).Select(shard => new VirtualShard((ushort)shard))),
     };
-
-    [Test]
-    public void Record_Example_WritesTheDocumentedBytes()
-    {
-        InMemoryFileSystem files = NewDisk();
-        using var store = TombstoneStore.Open(files, Folder);
-        foreach (Tombstone tombstone in Written)
-        {
-            store.Add([tombstone]);
-            store.Record();
-        }
-
-        Assert.That(Convert.ToHexStringLower(files.ReadAllBytes(FilePath)), Is.EqualTo(Convert.ToHexStringLower(Example())));
-        Assert.That(files.ReadAllBytes(FilePath + ".copy"), Is.EqualTo(Example()));
-    }
 
     [Test]
     public void Open_Example_ReadsTheDocumentedTombstones()
@@ -80,7 +65,7 @@ public sealed partial class TombstoneFormatTests
     }
 
     [Test]
-    public void Record_FirstShardSet_RewritesBothFilesAsVersion2([Values] bool reopen)
+    public void Record_Example_WritesTheDocumentedBytes([Values] bool reopen)
     {
         InMemoryFileSystem files = NewDisk();
         using var first = TombstoneStore.Open(files, Folder);
@@ -104,18 +89,17 @@ public sealed partial class TombstoneFormatTests
     }
 
     [Test]
-    public void Remove_LastShardSet_WritesVersion1UntilTheNextOne()
+    public void Record_ShardSetInAFileOfVersion1_IsReadWithTheEarlierRecords()
     {
         InMemoryFileSystem files = NewDisk();
+        files.WriteAllBytes(FilePath, Example());
         using var store = TombstoneStore.Open(files, Folder);
-        store.Add([.. Written, OfShards]);
 
-        store.Remove([OfShards]);
-        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Example()));
-
-        store.Add([OfShards with { Sequence = new SequenceNumber(303) }]);
+        store.Add([OfShards]);
         store.Record();
-        Assert.That(TombstoneFile.Decode(files.ReadAllBytes(FilePath), FilePath).Version, Is.EqualTo(2));
+
+        TombstoneFileContent content = TombstoneFile.Decode(files.ReadAllBytes(FilePath), FilePath);
+        Assert.That(content.Tombstones.Select(Describe), Is.EqualTo(Written.Append(OfShards).Select(Describe)));
     }
 
     private static byte[] Golden2() => File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Tombstones", "tombstones-2.bin"));

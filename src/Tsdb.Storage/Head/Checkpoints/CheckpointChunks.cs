@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <remarks>
 /// Chunks are restored unchanged, lane by lane. If a series had deletions, its remaining samples are merged and re-encoded into the first lane: lanes depend on
 /// each other, and a lane that lost its newest samples would accept samples older than those in another lane. A lane's last chunk stays open, and
-/// earlier releases expect an open chunk within one time window, so that of a sparse series is re-encoded too.
+/// a restored open chunk must lie within one time window, so that of a sparse series is re-encoded too.
 /// </remarks>
 /// <param name="memtable">The memtable, held by the caller.</param>
 internal sealed unsafe class CheckpointChunks(ShardMemtable memtable) : IDisposable
