@@ -30,9 +30,6 @@ internal sealed class WebhookQueue(WebhookOptions options)
     /// <summary>The number of entries that were ever queued.</summary>
     public long Added { get; private set; }
 
-    /// <summary>The earliest end of a queued alert that is resolved; null if there is none.</summary>
-    public DateTimeOffset? OldestResolution => _queue.Min(entry => entry.Queued.Alert.IsResolved ? entry.Queued.Alert.EndsAt : (DateTimeOffset?)null);
-
     /// <summary>Returns true if one of the first entries that were ever queued is due.</summary>
     public bool HasAnyOfFirst(long count, DateTimeOffset now) => _queue.Find(entry => IsDue(entry, now))?.Number < count;
 

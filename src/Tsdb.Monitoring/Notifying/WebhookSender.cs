@@ -42,9 +42,6 @@ internal sealed class WebhookSender(MonitoringServices services, NotifierTelemet
 
     public int Queued => Locked(() => _queue.Count);
 
-    /// <inheritdoc cref="WebhookQueue.OldestResolution"/>
-    public DateTimeOffset? OldestResolution => Locked(() => _queue.OldestResolution);
-
     /// <summary>Why the last request failed; null if it did not.</summary>
     public string? Error => _error;
 

@@ -162,19 +162,6 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     private bool IsContinuedByOther(TrackedAlert alert) =>
         alert is { State: AlertState.Inactive, Series: { } series } && Output.IsHeldByOther(series.Alerts.Labels);
 
-    // Returns the alerts that fire, or whose resolution may not have been delivered; none unless the sink reports that.
-    private HashSet<TrackedAlert> FindOpen(EvaluationRun run)
-    {
-        if (run.Environment.OldestUndelivered is not { } oldest || _alerts.Count == 0)
-        {
-            return [];
-        }
-
-        long? oldestMs = oldest()?.ToUnixTimeMilliseconds();
-        return [.. _alerts.Values.Where(alert => alert is { FiredAtMs: not null, IsCandidate: false } && !IsContinuedByOther(alert)
-            && (alert.ResolvedAtMs is null || alert.LastSentMs is null || alert.ResolvedAtMs >= oldestMs))];
-    }
-
     private static bool SurvivesAbsence(TrackedAlert alert, Rule rule, EvaluationRun run, Lazy<InputRecovery> recovery)
     {
         // Until its inputs are complete again, the absence of a restored alert says nothing.
@@ -266,7 +253,6 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
             await InputPresence.CheckAsync(doubtful, rule, run, cancellationToken).ConfigureAwait(false);
         }
 
-        HashSet<TrackedAlert> open = FindOpen(run);
         foreach ((LabelSet labels, TrackedAlert alert) in _alerts)
         {
             if (present.ContainsKey(labels))
@@ -274,7 +260,7 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
                 continue;
             }
 
-            bool isKept = SurvivesAbsence(alert, rule, run, recovery) || open.Contains(alert);
+            bool isKept = SurvivesAbsence(alert, rule, run, recovery);
             if (!isKept || (isShortOfMemory && alert.LastSentMs >= alert.ResolvedAtMs))
             {
                 _alerts.Remove(labels);
@@ -299,13 +285,6 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
 
             Output.TrySet(series.Alerts, 1);
             Output.TrySet(series.ForState, Math.Floor(alert.ActiveAtMs / 1000.0));
-        }
-
-        foreach (TrackedAlert alert in FindOpen(run))
-        {
-            // The sign states the resolution. The other series may also be missing because their shard group is down.
-            double firedAt = alert.FiredAtMs!.Value / 1000.0;
-            Output.TrySet(Output.Find(AlertSeries.OpenOf(alert.Instance.Labels, rule, run)), alert.ResolvedAtMs is null ? firedAt : -firedAt);
         }
     }
 }

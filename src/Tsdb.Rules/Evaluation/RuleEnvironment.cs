@@ -13,8 +13,8 @@ internal sealed record RuleEnvironment(IRuleHost Host)
     /// <summary>True to resolve the alerts of a removed rule, for a sink that does not let them expire as an Alertmanager does.</summary>
     public bool ResolvesRemoved { get; init; }
 
-    /// <summary>Returns the time of the oldest resolution that the sink has yet to deliver. Null if a lost one does no harm, because alerts expire.</summary>
-    public Func<DateTimeOffset?>? OldestUndelivered { get; init; }
+    /// <summary>True if the sink has a webhook, which may be owed resolutions that an earlier release stored as series.</summary>
+    public bool HasWebhook { get; init; }
 
     /// <summary>Returns the alerts of a rule that were firing before this process took over, however long ago. Null if they are not kept.</summary>
     public Func<Files.Rule, IEnumerable<AlertNotification>>? Inherited { get; init; }

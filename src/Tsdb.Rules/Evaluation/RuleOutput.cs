@@ -70,6 +70,9 @@ internal sealed class RuleOutput(string name, RuleOutputs outputs)
         _current.ForEach(series => series.WrittenMs = timeMs);
     }
 
+    /// <summary>Takes over a series that an earlier process wrote, so that the next evaluation marks it as stale.</summary>
+    public void Retire(LabelSet labels, long writtenMs) => _series[labels] = new OutputSeries(labels) { WrittenMs = writtenMs };
+
     /// <summary>Writes the values of this evaluation, and staleness markers for the other series. Later queries see them.</summary>
     /// <returns>The reason if a series was rejected; otherwise null.</returns>
     public async ValueTask<string?> WriteAsync(EvaluationRun run, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ internal sealed class AlertRestorer(GroupEvaluator evaluator, Rule rule, Alertin
             $"{AlertSeries.ForState} of {rule.Name}", now.SampleMs, slot => StoredAlert.Read(rule, matcher, now, slot), cancellationToken)
             .ConfigureAwait(false);
         int count = await RestoreProducedAsync(stored, loggedMs, cancellationToken).ConfigureAwait(false);
-        if (now.Environment.OldestUndelivered is not null)
+        if (now.Environment.HasWebhook)
         {
             count += await new OpenAlertRestorer(evaluator, rule, state, now).RestoreAsync(stored, matcher, cancellationToken).ConfigureAwait(false);
         }

@@ -5,8 +5,11 @@ using Tsdb.Rules.Files;
 
 namespace Tsdb.Rules.Scheduling;
 
-/// <summary>Gives a rule the alerts whose resolution it still owes to a webhook, although its expression no longer produces them.</summary>
-/// <remarks>Either the resolution was not delivered, or a late sample has changed the result of the last evaluation.</remarks>
+/// <summary>Reads the series of <c>tsdb_alert_open</c> that releases up to 0.6.0 wrote, and has the rule end them.</summary>
+/// <remarks>
+/// The rule gets the alerts whose resolution it still owes to a webhook, although its expression no longer produces them. Either the resolution was not
+/// delivered, or a late sample has changed the result of the last evaluation.
+/// </remarks>
 internal sealed class OpenAlertRestorer(GroupEvaluator evaluator, Rule rule, AlertingState state, EvaluationRun now)
 {
     // Bounds the queries for annotations. The other alerts are sent without.
@@ -23,6 +26,7 @@ internal sealed class OpenAlertRestorer(GroupEvaluator evaluator, Rule rule, Ale
         foreach ((LabelSet labels, long firedAtMs, bool isResolved, long sampleMs) in
             await now.RunAsync($"{AlertSeries.Open} of {rule.Name}", now.SampleMs, slot => Read(matcher, slot), cancellationToken).ConfigureAwait(false))
         {
+            state.Output.Retire(AlertSeries.OpenOf(labels, rule, now), sampleMs);
             long timeMs = sampleMs + now.Group.QueryOffsetMs;
             bool isActive = active.TryGetValue(labels, out StoredAlert stored);
             var alert = new TrackedAlert(new AlertInstance(labels, ReadOnlyDictionary<string, string>.Empty, 0), isActive ? stored.ActiveAtMs : firedAtMs)

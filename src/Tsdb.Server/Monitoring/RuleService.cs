@@ -130,7 +130,7 @@ internal sealed partial class RuleService(
     {
         Sink = new FencedAlertSink(ledger, cluster),
         Inherited = ledger.Inherited,
-        OldestUndelivered = alerting.Notifier.WebhooksOf(LabelOf(tenant)) is [_, ..] webhooks ? () => webhooks.Min(webhook => webhook.OldestResolution) : null,
+        HasWebhook = alerting.Notifier.WebhooksOf(LabelOf(tenant)).Length > 0,
         Memory = _memory.Share(
             () => tenants.Find(tenant)?.QueryMemory?.MaxBytes, LabelOf(tenant) is null ? null : $"limit {TenantLimit.QueryBytes.Name}, {_memory.Setting}"),
         ExternalUrl = externalUrl.Text,

@@ -127,7 +127,7 @@ public sealed class WebhookTests : IDisposable
         Assert.That(Resolved(), Has.Length.EqualTo(2));
         await ReportAsync(server, ("after", -18, 0), ("quiet", -18, 0));
         await UntilHeardAsync("Warm after resolved", "Silent quiet resolved");
-        await server.Client.UntilAsync("count(tsdb_alert_open) == 2");
+        await server.Client.UntilAsync("count(ALERTS) == 2");
 
         Assert.That(Resolved(), Has.Length.EqualTo(4));
         Assert.That(

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Monitoring.Ledger;
 using Tsdb.Monitoring.Notifying;
@@ -107,6 +108,59 @@ public sealed class AlertLedgerTests : IDisposable
         for (int step = 0; step < 60; step++)
         {
             await node.StepAsync(new("a", 3), new("b", 3));
+        }
+
+        Assert.That(_receiver.Alerts, Has.All.EqualTo("Warm a firing"));
+        Assert.That(node.State.List(StateKind.AnnouncedAlert), Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Restart_LongAfterAnUndeliveredResolution_SendsIt()
+    {
+        AlertingNode first = await StartFiringAsync(Plain, _receiver.Url);
+        _receiver.StatusFor = _ => 503;
+        for (int step = 0; step < 120; step++)
+        {
+            await first.StepAsync(new KeyValuePair<string, int>("a", 0));
+        }
+
+        InMemoryFileSystem files = await first.StopAsync(isCrash: true);
+        using var receiver = new WebhookReceiver();
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, receiver.Url);
+        await node.LoadAsync(("f", Plain));
+        await UntilClosedAsync(node, value: 0);
+
+        Assert.That(receiver.Alerts, Is.EqualTo(["Warm a resolved"]));
+        Assert.That(receiver.Bodies[^1], Does.Contain("at 3").And.Not.Contain(EndReasons.Annotation));
+    }
+
+    [Test]
+    public async Task Restart_RecoveryIsDatedBeforeTheLastEvaluation_Resolves()
+    {
+        AlertingNode first = await StartFiringAsync(Plain, _receiver.Url);
+        await first.StepAsync();
+        first.Database.Write(LabelSet.OfMetric("m", ("id", "a")), _time.GetUtcNow(), 0);
+        InMemoryFileSystem files = await first.StopAsync(isCrash: false);
+
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
+        await node.LoadAsync(("f", Plain));
+        await UntilClosedAsync(node, value: 0);
+
+        Assert.That(_receiver.Bodies[^1], Does.Contain("resolved").And.Not.Contain(EndReasons.Annotation));
+    }
+
+    [Test]
+    public async Task Restart_StoredStateOfAFiringAlertIsMissing_DoesNotResolve()
+    {
+        AlertingNode first = await StartFiringAsync(Plain, _receiver.Url);
+        await first.Database.DeleteAsync("ALERTS_FOR_STATE");
+        InMemoryFileSystem files = await first.StopAsync(isCrash: false);
+
+        await using AlertingNode node = await AlertingNode.StartAsync(files, _time, _receiver.Url);
+        await node.LoadAsync(("f", Plain));
+        for (int step = 0; step < 60; step++)
+        {
+            await node.StepAsync(new KeyValuePair<string, int>("a", 3));
         }
 
         Assert.That(_receiver.Alerts, Has.All.EqualTo("Warm a firing"));

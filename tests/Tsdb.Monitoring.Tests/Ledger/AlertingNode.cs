@@ -55,7 +55,7 @@ internal sealed class AlertingNode : IAsyncDisposable
             Time = time,
             Sink = ledger,
             Inherited = ledger.Inherited,
-            OldestUndelivered = _notifier.WebhooksOf(null) is [var webhook] ? () => webhook.OldestResolution : null,
+            HasWebhook = url is not null,
             CatchUp = TimeSpan.Zero,
         });
         _reviewing = ledger.RunAsync(_scheduler, _stop.Token);

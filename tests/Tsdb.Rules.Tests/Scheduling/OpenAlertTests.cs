@@ -8,25 +8,23 @@ public sealed class OpenAlertTests
 {
     private const string Warm = "{alert: Warm, expr: 'last_over_time(m[7d]) > 0', annotations: {summary: 'at {{ $value }}'}}";
 
-    [Test]
-    public async Task Restart_AfterAResolution_SendsItAgainUntilItIsDelivered()
-    {
-        DateTimeOffset? undelivered = null;
-        await using RuleHarness rules = await StartFiringAsync(() => undelivered);
-        DateTimeOffset firedAt = rules.Now;
-        undelivered = firedAt.AddMinutes(1);
-        for (int minute = 0; minute < 20; minute++)
-        {
-            await rules.StepAsync(("a", -18));
-        }
+    // As releases up to 0.6.0 stored the alert of that rule.
+    private static readonly LabelSet Open = LabelSet.OfMetric("tsdb_alert_open", ("alertname", "Warm"), ("id", "a"), ("tsdb_owner", "4c285563d851e273"));
 
-        await rules.SentAsync();
-        await rules.RestartAsync(10);
+    [Test]
+    public async Task Restart_StoredResolution_IsSentAndItsSeriesEnded([Values(10, 30)] int minutes)
+    {
+        await using RuleHarness rules = await StartFiringAsync();
+        DateTimeOffset firedAt = rules.Now;
+        await rules.StepAsync(("a", -18));
+        await rules.SentAsync(1);
+        rules.Write(Open, -firedAt.ToUnixTimeMilliseconds() / 1000.0);
+
+        await rules.RestartAsync(minutes);
         AlertNotification sent = (await rules.SentAsync()).Single();
         Assert.That((sent.IsResolved, sent.StartsAt, sent.Annotations["summary"]), Is.EqualTo((true, firedAt, "at 3")));
         Assert.That(rules.Alerts, Is.Empty);
 
-        undelivered = null;
         await rules.StepAsync();
         await rules.SentAsync();
         await rules.RestartAsync(1);
@@ -34,10 +32,27 @@ public sealed class OpenAlertTests
     }
 
     [Test]
+    public async Task Restart_StoredSeriesOfAFiringAlert_IsEndedWhileTheAlertContinues()
+    {
+        await using RuleHarness rules = await StartFiringAsync();
+        Assert.That(rules.Query("tsdb_alert_open"), Is.Empty);
+        rules.Write(Open, rules.Now.ToUnixTimeMilliseconds() / 1000.0);
+
+        await rules.RestartAsync(0);
+        await rules.StepAsync();
+
+        Assert.That(rules.Query("tsdb_alert_open", minutesAgo: 1), Is.Not.Empty);
+        Assert.That(rules.Query("tsdb_alert_open"), Is.Empty);
+        Assert.That(rules.Alerts.Select(alert => alert.State), Is.EqualTo([AlertState.Firing]));
+    }
+
+    [Test]
     public async Task Restart_RecoveryIsDatedBeforeTheLastEvaluation_Resolves()
     {
-        await using RuleHarness rules = await StartFiringAsync(() => null);
+        await using RuleHarness rules = await StartFiringAsync();
+        double firedAt = rules.Now.ToUnixTimeMilliseconds() / 1000.0;
         await rules.StepAsync();
+        rules.Write(Open, firedAt);
         rules.Write(LabelSet.OfMetric("m", ("id", "a")), -18);
 
         await rules.RestartAsync(0);
@@ -49,7 +64,8 @@ public sealed class OpenAlertTests
     [Test]
     public async Task Restart_OtherStateIsMissing_DoesNotResolve()
     {
-        await using RuleHarness rules = await StartFiringAsync(() => null);
+        await using RuleHarness rules = await StartFiringAsync();
+        rules.Write(Open, rules.Now.ToUnixTimeMilliseconds() / 1000.0);
         await rules.StopAsync();
         rules.Advance();
         rules.Write(LabelSet.OfMetric("ALERTS_FOR_STATE", ("alertname", "Warm"), ("id", "a")), StalenessMarker.Value);
@@ -63,8 +79,7 @@ public sealed class OpenAlertTests
     [Test]
     public async Task Restart_ResolutionOfAnotherOwner_IsNotSent()
     {
-        await using RuleHarness rules = await StartFiringAsync(() => null);
-        Assert.That(rules.Query("tsdb_alert_open"), Does.Contain("4c285563d851e273"), "The hash is a stored format.");
+        await using RuleHarness rules = await StartFiringAsync();
         rules.Write(LabelSet.OfMetric("tsdb_alert_open", ("alertname", "Warm"), ("id", "a"), ("site", "b"), ("tsdb_owner", "4c285563d851e273")), -1);
 
         await rules.RestartAsync(1);
@@ -105,10 +120,10 @@ public sealed class OpenAlertTests
         Assert.That((await rules.SentAsync()).Select(alert => alert.IsResolved), Is.Not.Empty.And.All.False);
     }
 
-    private static async Task<RuleHarness> StartFiringAsync(Func<DateTimeOffset?> oldestUndelivered)
+    private static async Task<RuleHarness> StartFiringAsync()
     {
         RuleHarness rules = await RuleHarness.StartAsync(Warm);
-        rules.OldestUndelivered = oldestUndelivered;
+        rules.HasWebhook = true;
         await rules.RestartAsync(0);
         await rules.StepAsync(("a", 3));
         await rules.SentAsync(1);

@@ -41,7 +41,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
 
     public bool ResolvesRemoved { get; set; }
 
-    public Func<DateTimeOffset?>? OldestUndelivered { get; set; }
+    public bool HasWebhook { get; set; }
 
     public AlertMemory Memory { get; set; } = new(long.MaxValue, "");
 
@@ -91,7 +91,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
             Sink = this,
             CatchUpDelay = CatchUpDelay,
             ResolvesRemoved = ResolvesRemoved,
-            OldestUndelivered = OldestUndelivered,
+            HasWebhook = HasWebhook,
             Memory = Memory,
         });
         _scheduler.Replace(_groups, ExternalLabels);

@@ -72,7 +72,7 @@ public sealed class ReleasedAlertTests
 
             receiver.StatusFor = _ => 503;
             await server.WriteAsync("temp,id=before value=-18");
-            const string DurableEvaluations = "count_over_time((tsdb_alert_open < 0)[1m:250ms])";
+            const string DurableEvaluations = "count_over_time((ALERTS{id='after'} unless on () ALERTS{id='before'})[1m:250ms])";
             await Eventually.HoldsAsync(
                 async () => await server.QueryNumberAsync(DurableEvaluations, TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()) > 8,
                 Eventually.MaxWait,
