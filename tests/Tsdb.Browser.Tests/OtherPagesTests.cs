@@ -11,7 +11,7 @@ public sealed class OtherPagesTests : WebPageTest
     [Test]
     public async Task Cardinality_DrillDown_OpensLabelsThenGraph()
     {
-        await OpenAsync("?page=storage" + HalfHour);
+        await OpenAsync("?page=cardinality" + HalfHour);
         await Field("Series count by metric name").GetByText("node_cpu_seconds_total").ClickAsync();
         await Field("mode").GetByText("user").ClickAsync();
         await ExpectTextAsync("2 series (all time)");

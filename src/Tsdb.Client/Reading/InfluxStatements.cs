@@ -68,13 +68,14 @@ internal static partial class InfluxStatements
             : statements;
     }
 
-    // The prefix decides, because a server of 0.5.0 gives its hints the level of warnings.
-    private static string[] Hints(Map[] statements) => [.. Messages(statements).Where(QueryHint.Is)];
+    private static string[] Hints(Map[] statements) => [.. Messages(statements)[true]];
 
-    private static string[] Warnings(Map[] statements) => [.. Messages(statements).Where(message => !QueryHint.Is(message))];
+    private static string[] Warnings(Map[] statements) => [.. Messages(statements)[false]];
 
-    private static IEnumerable<string> Messages(Map[] statements) =>
-        statements.SelectMany(statement => Items<Map>(statement, "messages")).Select(message => $"{message["text"]}");
+    // By whether they are hints.
+    private static ILookup<bool, string> Messages(Map[] statements) => statements
+        .SelectMany(statement => Items<Map>(statement, "messages"))
+        .ToLookup(message => message["level"] is "info", message => $"{message["text"]}");
 
     private static IEnumerable<Label> Tags(Map series) => (series.GetValueOrDefault("tags") as Map ?? []).Select(tag => new Label(tag.Key, $"{tag.Value}"));
 

@@ -48,7 +48,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
         }
 
         line.EndFields(Subject);
-        line.End(time is { } own ? Timestamps.FromDateTimeOffset(own) : clock.NextNs(), Subject);
+        line.MoveTo(time is { } own ? Timestamps.FromDateTimeOffset(own) : clock.NextNs());
         return line;
     }
 

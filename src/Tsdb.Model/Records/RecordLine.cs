@@ -13,7 +13,6 @@ internal sealed class RecordLine : IDisposable
     public const string TagRule = "a tag cannot contain a line break or an unpaired surrogate, or end with a backslash";
     public const string FieldRule = "a number must be finite, and a string cannot contain an unpaired surrogate";
 
-    private const int MaxMultilineBytes = 1 << 20; // the default limit of a line
     private const int MaxKeptBytes = 64 << 10;
 
     private static readonly SearchValues<char> TagSpecials = SearchValues.Create(",= \\\r\n");
@@ -150,19 +149,7 @@ internal sealed class RecordLine : IDisposable
 
     public bool Field(byte[] key, bool? value) => value is not { } flag || Add(key, FieldType.Bool, flag ? 1UL : 0);
 
-    /// <exception cref="ArgumentException">The line is too long. The message names the <paramref name="subject"/>.</exception>
-    public void End(long timestampNs, string subject)
-    {
-        MoveTo(timestampNs);
-
-        // A server up to 0.4.0 resumes at the next line feed when it rejects a line for its length, and would take the rest of a string for lines.
-        if (_length > MaxMultilineBytes / RecordRow.MaxLineGrowth && Text is { Length: > MaxMultilineBytes } text && text[..^1].Contains((byte)'\n'))
-        {
-            throw Invalid($"The {subject} has a string with a line break, and is longer than the limit of {MaxMultilineBytes} bytes.");
-        }
-    }
-
-    /// <summary>Replaces the time of a complete line.</summary>
+    /// <summary>Completes a line with its time, or replaces that.</summary>
     public void MoveTo(long timestampNs)
     {
         TimestampNs = timestampNs;

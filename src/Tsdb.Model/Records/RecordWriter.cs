@@ -80,7 +80,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
             _unchecked = null;
         }
 
-        line.End(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock), Name);
+        line.MoveTo(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock));
         return line;
     }
 

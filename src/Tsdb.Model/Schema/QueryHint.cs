@@ -10,6 +10,4 @@ internal static class QueryHint
 
     /// <summary>The HTTP header of formats that have no place for hints.</summary>
     public const string Header = "Tsdb-Hint";
-
-    public static bool Is(string message) => message.StartsWith(Prefix, StringComparison.Ordinal);
 }

@@ -20,9 +20,6 @@ internal static partial class SnapshotNames
     public static string Of(BlockId id, DateTimeOffset time) =>
         string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-{(ulong)id.Value:x16}");
 
-    /// <summary>Returns true if a path ends in a result of <see cref="Of"/>.</summary>
-    public static bool IsGenerated(string path) => Generated().IsMatch(path);
-
     /// <summary>The name of an incomplete snapshot.</summary>
     public static string TemporaryOf(string name) => TemporaryPrefix + name;
 
@@ -47,9 +44,6 @@ internal static partial class SnapshotNames
             }
         }
     }
-
-    [GeneratedRegex($"{Pattern}$")]
-    private static partial Regex Generated();
 
     [GeneratedRegex($"^{TemporaryPrefix}{Pattern}$")]
     private static partial Regex Unfinished();

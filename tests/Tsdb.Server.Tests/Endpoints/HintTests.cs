@@ -33,11 +33,8 @@ public sealed class HintTests
     }
 
     [Test]
-    public async Task Query_MessagePack_HasAMessageOnlyOnRequest()
-    {
-        Assert.That((await GetAsync($"/query?{Parameters}", "application/x-msgpack")).Text, Does.Contain("series").And.Not.Contain("messages"));
-        Assert.That((await GetAsync($"/query?{Parameters}&hints=true", "application/x-msgpack")).Text, Does.Contain(Hint));
-    }
+    public async Task Query_MessagePack_HasAMessage() =>
+        Assert.That((await GetAsync($"/query?{Parameters}", "application/x-msgpack")).Text, Does.Contain(Hint));
 
     [Test]
     public async Task Query_FormatWithoutMessages_HasItsOwnHeader([Values("/query", "/api/v3/query_influxql", "/api/v3/query_sql")] string path)

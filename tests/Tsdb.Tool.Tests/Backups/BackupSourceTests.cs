@@ -65,11 +65,9 @@ public sealed class BackupSourceTests
     }
 
     [Test]
-    public async Task OpenAsync_SnapshotOfKilledBackup_DeletesOnlyThatSnapshot()
+    public async Task OpenAsync_BesideOtherSnapshots_DeletesOnlyItsOwn()
     {
         string own = await _database.SnapshotAsync();
-        string killed = await _database.SnapshotAsync();
-        File.WriteAllText(Path.Combine(killed, "BACKUP"), "");
         using (BackupSource inProgress = await OpenAsync(new Server(_database)))
         using (BackupSource source = await OpenAsync(new Server(_database)))
         {
@@ -129,7 +127,7 @@ public sealed class BackupSourceTests
             Assert.That((request.Method, request.RequestUri!.AbsolutePath), Is.EqualTo((HttpMethod.Post, "/api/v1/admin/tsdb/snapshot")));
             string directory = database is null
                 ? throw new HttpRequestException("Connection refused")
-                : await database.SnapshotAsync(cancellationToken: cancellationToken);
+                : await database.Storage.SnapshotAsync(withMemory: true, isForTransfer: true, cancellationToken);
             string body = """{"status":"success","data":{"name":"NAME"}}""".Replace("NAME", Path.GetFileName(directory), StringComparison.Ordinal);
             return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(body) };
         }

@@ -79,11 +79,12 @@ public sealed class SeriesExportTests
     }
 
     [Test]
-    public async Task RunAsync_ServerWithoutReport_WarnsThatItMayHaveOmittedSamples()
+    public async Task RunAsync_ResponseWithoutReport_Fails()
     {
         using var directory = new TemporaryDirectory();
-        OmittedSamples omitted = await ExportAsync(new FakeServer(), new FileInfo(directory["out.jsonl"]), Everything);
-        Assert.That(omitted.Describe().Single(), Does.Contain("omits native histograms"));
+        await Assert.ThatAsync(
+            () => ExportAsync(new FakeServer { Omitted = null }, new FileInfo(directory["out.jsonl"]), Everything),
+            Throws.TypeOf<HttpRequestException>().With.Message.Contains("X-Tsdb-Omitted"));
     }
 
     private static async Task<OmittedSamples> ExportAsync(FakeServer server, FileInfo file, ExportRequest request)
@@ -105,7 +106,7 @@ public sealed class SeriesExportTests
     {
         public int FailingRequest { get; set; }
 
-        public string? Omitted { get; init; }
+        public string? Omitted { get; init; } = """{"histogramMetrics":[]}""";
 
         public ConcurrentQueue<string> Selectors { get; } = [];
 

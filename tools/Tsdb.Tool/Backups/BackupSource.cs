@@ -58,7 +58,6 @@ internal sealed class BackupSource : IDisposable
         }
 
         var snapshots = new ServerSnapshots(files, directory, server);
-        snapshots.DeleteLeftovers();
         (string snapshot, IDisposable snapshotLock) = await snapshots.CreateAsync(cancellationToken);
         return new BackupSource(files, path, snapshot, snapshotLock);
     }

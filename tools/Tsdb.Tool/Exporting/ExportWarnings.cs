@@ -13,11 +13,7 @@ internal sealed partial record ExportWarnings(IReadOnlyList<string> Sentences, O
     {
         using HttpResponseMessage response =
             await download.PostAsync("api/v1/export", [.. form, new("count_omitted", "true"), new("dry_run", "true")], cancellationToken);
-        return new ExportWarnings(
-            response.Content.Headers.ContentType is null // up to release 0.3.0, the server starts the export
-                ? [.. response.Headers.Warning.Select(warning => ForTool(warning.Text))]
-                : ["This server is too old to report all omissions. Only --format lp keeps strings and field types, and it omits histograms and NaN."],
-            OmittedSamples.Of(response));
+        return new ExportWarnings([.. response.Headers.Warning.Select(warning => ForTool(warning.Text))], OmittedSamples.Of(response));
     }
 
     private static string ForTool(string quoted) => NonAscii().Replace(QuotedPair().Replace(quoted[1..^1], "$1"), bytes => Uri.UnescapeDataString(bytes.Value))

@@ -8,16 +8,12 @@ namespace Tsdb.Tool.Exporting;
 /// <param name="HistogramMetrics">Some of their metrics.</param>
 /// <param name="TruncatedTimestamps">Samples whose timestamps are finer than the format's.</param>
 /// <param name="StalenessMarkers">Staleness markers that are missing.</param>
-/// <param name="Exact">False if the server did not count.</param>
-internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics, long TruncatedTimestamps, long StalenessMarkers, bool Exact)
+internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics, long TruncatedTimestamps, long StalenessMarkers)
 {
     private const int MaxMetrics = 10;
 
     /// <summary>Nothing is omitted.</summary>
-    public static OmittedSamples None { get; } = new(0, [], 0, 0, Exact: true);
-
-    /// <summary>NaN and infinite values that are missing from the line protocol of release 0.4.0.</summary>
-    public long NonFiniteValues { get; init; }
+    public static OmittedSamples None { get; } = new(0, [], 0, 0);
 
     /// <summary>Series that are missing, or that an import would give other labels.</summary>
     public long InexpressibleSeries { get; init; }
@@ -38,22 +34,20 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
     public bool ChangesTables() => StringFields + RoundedFields + FieldSchemas > 0;
 
     /// <summary>Returns true if PromQL would miss values after an import.</summary>
-    public bool LosesValues() => Histograms + NonFiniteValues + InexpressibleSeries > 0;
+    public bool LosesValues() => Histograms + InexpressibleSeries > 0;
 
     /// <summary>Reads the report of a response.</summary>
     public static OmittedSamples Of(HttpResponseMessage response) => response.Headers.TryGetValues("X-Tsdb-Omitted", out IEnumerable<string>? values)
         ? JsonSerializer.Deserialize<OmittedSamples>(values.First(), JsonSerializerOptions.Web)!
-        : None with { Exact = false };
+        : throw new HttpRequestException("The response lacks X-Tsdb-Omitted, so a loss would go unnoticed: check the server and any proxy.");
 
     /// <summary>The sum of two reports.</summary>
     public OmittedSamples Plus(OmittedSamples other) => new(
         Histograms + other.Histograms,
         [.. HistogramMetrics.Union(other.HistogramMetrics).Take(MaxMetrics)],
         TruncatedTimestamps + other.TruncatedTimestamps,
-        StalenessMarkers + other.StalenessMarkers,
-        Exact && other.Exact)
+        StalenessMarkers + other.StalenessMarkers)
     {
-        NonFiniteValues = NonFiniteValues + other.NonFiniteValues,
         InexpressibleSeries = InexpressibleSeries + other.InexpressibleSeries,
     };
 
@@ -80,12 +74,7 @@ internal sealed record OmittedSamples(long Histograms, string[] HistogramMetrics
             yield return $"Series with CRLF in a label value, or a label name that cannot be a column: {Text(InexpressibleSeries)}";
         }
 
-        if (!Exact)
-        {
-            yield return "The server did not report what it omitted. Up to release 0.2.0 it omits native histograms and truncates timestamps to milliseconds: "
-                + "upgrade it, or use tsdb backup.";
-        }
-        else if (Histograms + TruncatedTimestamps + StalenessMarkers + InexpressibleSeries > 0)
+        if (Histograms + TruncatedTimestamps + StalenessMarkers + InexpressibleSeries > 0)
         {
             yield return "For a lossless export, use --format json.";
         }

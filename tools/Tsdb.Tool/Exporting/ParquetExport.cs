@@ -23,18 +23,13 @@ internal sealed class ParquetExport(HttpClient client, ExportRequest request, Fi
     /// <summary>Samples received.</summary>
     public long Samples => Interlocked.Read(ref _samples);
 
-    /// <summary>What the server omitted; only releases up to 0.2.0 do.</summary>
-    public OmittedSamples Omitted { get; private set; } = OmittedSamples.None;
-
     /// <summary>Exports everything.</summary>
     /// <exception cref="IOException">A network or disk error.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var download = new ExportDownload(client, file);
         using HttpResponseMessage response = await download.PostAsync(
-            "api/v1/export", [.. request.Parameters([]), new("lossless", "true"), new("stale", "true"), new("typed", request.HasTyped ? "true" : "")],
-            cancellationToken);
-        Omitted = OmittedSamples.Of(response);
+            "api/v1/export", [.. request.Parameters([]), new("lossless", "true"), new("typed", request.HasTyped ? "true" : "")], cancellationToken);
         try
         {
             await using (FileStream output = download.Part.Create())

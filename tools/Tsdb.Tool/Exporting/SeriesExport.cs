@@ -77,7 +77,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     {
         KeyValuePair<string, string>[] options = request.Format switch
         {
-            ExportFormat.Lossless => [new("lossless", "true"), new("stale", "true")], // stale: for servers up to release 0.2.0
+            ExportFormat.Lossless => [new("lossless", "true")],
             ExportFormat.Csv =>
             [
                 new("count_omitted", "true"), new("spreadsheet", "true"), new("format", progress.Columns!),

@@ -45,7 +45,7 @@ internal static class ClusterVerb
         ShowSentences(status, "risks", console);
     }
 
-    // An older server omits some lists.
+    // Only a member of a cluster reports these lists.
     private static void ShowSentences(JsonElement response, string list, IAnsiConsole console)
     {
         if (!response.TryGetProperty(list, out JsonElement sentences))

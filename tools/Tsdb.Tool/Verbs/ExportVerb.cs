@@ -177,7 +177,7 @@ internal static class ExportVerb
         TimeSpan took = await WorkProgress.RunAsync(
             "Exporting", () => 0, () => 0, _ => $"{export.Samples:N0} samples", () => export.RunAsync(cancellationToken));
         LoadProgress.Console.WriteLine($"{export.Samples:N0} samples, {new FileInfo(file.FullName).Length / Megabyte:N1} MB in {took.TotalSeconds:F1} s");
-        return export.Omitted;
+        return OmittedSamples.None;
     }
 
     private static async Task ExportLinesAsync(ExportDownload download, KeyValuePair<string, string>[] form, CancellationToken cancellationToken)

@@ -112,10 +112,9 @@ internal static class TierVerb
 
     private static string FlagOf(ParseResult parsed, Option<bool> option) => parsed.GetValue(option) ? "true" : "false";
 
-    // A server of release 0.3.0 has no such member in its status.
     private static void Print(JsonElement response, string member, TextWriter output)
     {
-        foreach (JsonElement line in response.TryGetProperty(member, out JsonElement lines) ? lines.EnumerateArray().ToArray() : [])
+        foreach (JsonElement line in response.GetProperty(member).EnumerateArray())
         {
             output.WriteLine(line.GetString());
         }

@@ -38,8 +38,7 @@ internal sealed class InfluxQueryEndpoint(
                 new("epoch", "Returns times as integers in this unit: ns, u, ms, s, m or h. Default: RFC 3339."),
                 new("chunked", "true for one document per series, or per chunk_size rows of it. Raw rows are then streamed."),
                 new("chunk_size", $"The most rows of a chunk. Default: {ResultFormat.DefaultChunkRows}."),
-                new("hints", "true for messages that suggest why a SELECT has no rows, such as a name that differs only in case. " +
-                    "MessagePack has no hints without it."),
+                new("hints", "true for messages that suggest why a SELECT has no rows, such as a name that differs only in case."),
                 new("pretty", "true to indent JSON."),
                 new(StatementGuard.ReadOnlyName, "true to reject the request with 403 if a statement would change something."),
                 DocumentedParameters.Timeout,

@@ -174,7 +174,6 @@ public sealed class RecordContractTests(string implementation)
         Array.ForEach(["a\nb", "a\rb", "a\\", "\ud800"], room => Rejects(valid with { Room = room }, "DoorEvent.Room"));
         Array.ForEach([double.NaN, double.NegativeInfinity], angle => Rejects(valid with { Angle = angle }, "DoorEvent.Angle"));
         Rejects(valid with { Note = "\udc00" }, "DoorEvent.Note");
-        Rejects(valid with { Note = $"{new string('n', 3_000_000)}\nstray value=1\n" }, "longer than the limit");
         Rejects(new Position(Time.DateTime, 1, 1, 1), "Position.Time");
         Rejects(new LevelName(Time, null!), "no field with a value");
         Rejects(new One<double>(1), "[TsdbMeasurement]");
@@ -191,6 +190,7 @@ public sealed class RecordContractTests(string implementation)
 
     [TestCase(100_000, 0, "label value")]
     [TestCase(1, 1_048_000, "longer than")]
+    [TestCase(1, 3_000_000, "longer than")]
     public async Task Write_BeyondALimit_IsReportedAndItsStringIsNotReadAsLines(int tagLength, int noteLength, string reason)
     {
         var valid = new DoorEvent("hall", Time, 1, null, true, "a\nb");

@@ -18,23 +18,16 @@ internal sealed record ResultFormat(string ContentType, bool IsIndented, long? E
     public const string MessagePack = "application/x-msgpack";
     public const int DefaultChunkRows = 10_000;
 
-    /// <summary>False for MessagePack without <c>hints=true</c>, as the client of 0.4.0 requests it. That client throws for any message.</summary>
-    public bool HasHints { get; private init; }
-
     public static ResultFormat Of(HttpContext context)
     {
         var parameters = RequestParameters.Of(context);
         bool hasChunkSize = int.TryParse(parameters.Find("chunk_size"), NumberStyles.None, CultureInfo.InvariantCulture, out int rows) && rows > 0;
         int chunkRows = hasChunkSize ? rows : DefaultChunkRows;
-        string contentType = ContentTypeOf(context.Request);
         return new ResultFormat(
-            contentType,
+            ContentTypeOf(context.Request),
             parameters.Find("pretty") == "true",
             UnitNsOf(parameters.Find("epoch")),
-            parameters.Find("chunked") == "true" ? chunkRows : null)
-        {
-            HasHints = contentType != MessagePack || parameters.Find("hints") == "true",
-        };
+            parameters.Find("chunked") == "true" ? chunkRows : null);
     }
 
     public ResultEncoder CreateEncoder(JsonText output) => ContentType switch

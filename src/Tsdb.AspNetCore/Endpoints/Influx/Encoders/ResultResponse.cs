@@ -153,8 +153,7 @@ internal sealed class ResultResponse
     private StatementMessage[] MessagesOf(InfluxStatementResult statement)
     {
         IEnumerable<string> warnings = StaleData.WarningsOf(_output.Context).Concat(statement.Warnings);
-        IEnumerable<string> hints = _format.HasHints ? statement.Hints : [];
-        return [.. warnings.Select(StatementMessage.Warning), .. hints.Select(StatementMessage.Hint)];
+        return [.. warnings.Select(StatementMessage.Warning), .. statement.Hints.Select(StatementMessage.Hint)];
     }
 
     private StatementPart Whole(int id, InfluxStatementResult statement) => new(

@@ -11,6 +11,3 @@ test("links from the minimal page use seconds and local time", () =>
   expect(parseView("?query=up&range=300&end=2026-11-24T10:55")).toMatchObject({ range: 300_000, end: new Date(2026, 10, 24, 10, 55).getTime() }));
 
 test("invalid parameters fall back to defaults", () => expect(parseView("?page=x&view=x&range=-1&end=x&step=0")).toEqual(parseView("")));
-
-test("links to pages that have moved keep working", () =>
-  expect(["?page=storage&match=up", "?page=server&tab=queries"].map(parseView)).toMatchObject([{ page: "cardinality", match: "up" }, { page: "activity" }]));

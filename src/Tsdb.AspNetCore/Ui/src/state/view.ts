@@ -30,15 +30,12 @@ export interface View
 const each = <Name extends string, T>(names: readonly Name[], read: (name: Name) => T) =>
   Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, T>;
 
-/** Links from earlier releases name pages that have moved. */
-const currentPage = (page: string, tab: string) => (page === "storage" ? "cardinality" : page === "server" && tab === "queries" ? "activity" : page);
-
 /** Invalid parameters keep their defaults. */
 export function parseView(search: string): View {
   const parameters = new URLSearchParams(search);
   const text = (name: string) => parameters.get(name) ?? "";
   return {
-    page: offeredPages.find((page) => page === currentPage(text("page"), text("tab"))) ?? "query",
+    page: offeredPages.find((page) => page === text("page")) ?? "query",
     display: displays.find((display) => display === text("view")) ?? "chart",
     queries: parameters.has("query")
       ? parameters
