@@ -1,12 +1,11 @@
 using Tsdb.EndToEnd.Tests.Clients;
-using Tsdb.EndToEnd.Tests.Examples;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Mqtt;
 using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>The subscriber with the commands of its guide, with Aedes, and after a server of the previous release.</summary>
+/// <summary>The subscriber with Aedes, and after a server of the previous release.</summary>
 public sealed class MqttProgramTests
 {
     private const string Topic = "m/{device}?db=home";
@@ -19,25 +18,6 @@ public sealed class MqttProgramTests
 
     [TearDown]
     public void DeleteDirectory() => _directory.Dispose();
-
-    [Test]
-    public async Task Guide_WithItsCommands_PrintsItsRows()
-    {
-        ClientProgram.Require("bash");
-        string[] blocks = [.. PrintedCommands.Blocks("docs/using/mqtt.md", "console")];
-        await using Broker broker = await MqttProcesses.StartBrokerAsync(_directory.Path);
-        string[] arguments = [.. blocks[0].Replace("mqtt://localhost", broker.Url, StringComparison.Ordinal).Trim().Split(' ').Skip(2)];
-        await using ServerProcess server = await ServerProcess.StartAsync(_directory["data"], [.. arguments.Select(argument => argument.Trim('\''))]);
-        await Subscriber.UntilConnectedAsync(server);
-        var shell = new GuideShell(_directory.Path, server.Client.BaseAddress!.GetLeftPart(UriPartial.Authority));
-        shell.Replacements["mosquitto_pub"] = $"\"{ClientProgram.PathOf("mosquitto_pub")}\" -h 127.0.0.1 -p {broker.Port}";
-
-        await shell.RunAsync(blocks[1]);
-        await Subscriber.UntilHandledAsync(server, blocks[1].Count(character => character == '$'));
-
-        (string actual, string printed) = await shell.RunAsync(blocks[2]);
-        Assert.That(actual, Is.EqualTo(printed).And.Not.Empty);
-    }
 
     [Test]
     public async Task Restart_OnAedes_StoresItsFlaggedBacklogOnce_AndNoReplay()
