@@ -10,15 +10,11 @@ internal sealed class GuideShell(string directory, string serverUrl)
 {
     private readonly string _variables = Path.Combine(directory, "variables");
 
-    /// <summary>Further texts of the guide, each with its replacement.</summary>
-    public Dictionary<string, string> Replacements { get; } = new() { ["http://127.0.0.1:9201"] = serverUrl };
-
     /// <summary>Returns the output of a block's commands, and the output that the guide prints.</summary>
     public async Task<(string Actual, string Printed)> RunAsync(string block)
     {
         ILookup<bool, string> lines = block.Split('\n', StringSplitOptions.RemoveEmptyEntries).ToLookup(line => line is ['$', ' ', ..]);
-        string commands = Replacements.Aggregate(
-            string.Join('\n', lines[true].Select(line => line[2..])), (text, pair) => text.Replace(pair.Key, pair.Value, StringComparison.Ordinal));
+        string commands = string.Join('\n', lines[true].Select(line => line[2..])).Replace("http://127.0.0.1:9201", serverUrl, StringComparison.Ordinal);
         return (await ExecuteAsync(commands), string.Join('\n', lines[false]));
     }
 

@@ -23,6 +23,7 @@ public sealed class ManualPageTests
     public void Pages_WithTheMarker_AreFound() => Assert.That(Pages, Has.Member("docs/using/writing.md"));
 
     [TestCase("a\n…\nc", 0, "a\nb\nb\nc\n", true)]
+    [TestCase("Sent.", 0, "Importing: 0%\nSent.", true)]
     [TestCase("a 1", 0, "a 12", false)]
     [TestCase("", 0, "a", false)]
     [TestCase("", 1, "", false)]

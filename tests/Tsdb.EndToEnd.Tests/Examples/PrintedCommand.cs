@@ -26,7 +26,8 @@ internal sealed partial record PrintedCommand(string Text, string Output)
     public bool Fits(int exitCode, string actual)
     {
         string pattern = string.Join(".*", Normalize(Output).Split('…').Select(part => Regex.Escape(part)));
-        return (exitCode == 0 || Normalize(Output) != "") && Regex.IsMatch(Normalize(actual), $@"\A{pattern}\z", RegexOptions.Singleline);
+        bool isAsPrinted = Regex.IsMatch(Normalize(ProgressLine().Replace(actual, "")), $@"\A{pattern}\z", RegexOptions.Singleline);
+        return isAsPrinted && (exitCode == 0 || Normalize(Output) != "");
     }
 
     private static string Normalize(string text) => string.Join('\n', text.ReplaceLineEndings("\n").Split('\n').Select(line => line.TrimEnd())).Trim();
@@ -39,6 +40,10 @@ internal sealed partial record PrintedCommand(string Text, string Output)
 
     [GeneratedRegex(@"\b(curl|tsdb|influx|promtool) ")]
     private static partial Regex ClientCall();
+
+    // Outside a terminal, tsdb prints these instead of a bar. Their number depends on the speed of the machine.
+    [GeneratedRegex(@"^[A-Z][a-z]+ing[^:\n]*: \d+%\n", RegexOptions.Multiline)]
+    private static partial Regex ProgressLine();
 
     [GeneratedRegex(@"--listen (http://[\w.:]+)")]
     private static partial Regex Listen();

@@ -25,7 +25,7 @@ internal sealed record InfluxDialect
         [
             new("precision", $"The timestamp unit: n, ns, u, us, µ, ms, s, m or h. {DetectedByDefault}"),
             new("db", $"The database. {StoredAsLabel}"),
-            new("rp", "The retention policy. Default, also for an undeclared one: the default policy of the database."),
+            new("rp", "The retention policy, which need not exist yet. Default: the default policy of the database."),
             new("separate", "true to give the database its own series, in an application whose older data directory shares them."),
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
