@@ -50,10 +50,9 @@ public sealed partial class QueryResultTests : OpenDatabaseFixture
     [Test]
     public void Serialize_AnyResult_HasEveryPublicProperty()
     {
-        using QueryResult result = Db.Query("sum(temperature)", Now, new QueryParameters { Explain = ExplainMode.Measure });
+        using QueryResult result = Db.Query("sum(temperature)", Now);
         JsonObject json = JsonSerializer.SerializeToNode(result)!.AsObject();
         Assert.That(json.Select(member => member.Key), Is.EquivalentTo(typeof(QueryResult).GetProperties().Select(property => property.Name)));
-        Assert.That((string?)json["Plan"]!["Children"]![0]!["Expression"], Is.EqualTo("temperature"));
     }
 
     [TestCase("1.5", "\"scalar\":1.5,\"text\":null")]

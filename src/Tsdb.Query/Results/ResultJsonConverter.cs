@@ -38,9 +38,7 @@ public sealed partial class ResultJsonConverter : JsonConverterFactory
         result.Series.Select(Project),
         result.IsTruncated,
         result.Warnings,
-        result.Infos,
-        result.Statistics,
-        result.Plan);
+        result.Infos);
 
     private sealed record SeriesJson(LabelSet Labels, IEnumerable<ResultPoint> Points);
 
@@ -52,9 +50,7 @@ public sealed partial class ResultJsonConverter : JsonConverterFactory
         IEnumerable<SeriesJson> Series,
         bool IsTruncated,
         IReadOnlyList<string> Warnings,
-        IReadOnlyList<string> Infos,
-        QueryStatistics Statistics,
-        PlanNode? Plan);
+        IReadOnlyList<string> Infos);
 
     [JsonSerializable(typeof(ResultJson))]
     [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
