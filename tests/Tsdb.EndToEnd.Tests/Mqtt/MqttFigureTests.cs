@@ -6,7 +6,7 @@ using Tsdb.Testing.Processes;
 
 namespace Tsdb.EndToEnd.Tests.Mqtt;
 
-/// <summary>Measures the figures of MQTT in docs/operating/performance.md.</summary>
+/// <summary>Measures the cost and the delay of MQTT messages.</summary>
 public sealed class MqttFigureTests
 {
     private const string Topic = "m/{device}?db=home";

@@ -8,7 +8,7 @@ using Tsdb.Testing.Samples;
 
 namespace Tsdb.EndToEnd.Tests.Tiering;
 
-/// <summary>Measures the figures of docs/operating/performance.md#storage-tier, beside a server that has the same blocks on its disk.</summary>
+/// <summary>Measures queries over a storage tier, beside a server that has the same blocks on its disk.</summary>
 [NonParallelizable]
 [Category(DrawnMachines.Off)]
 public sealed class TierFigureTests
