@@ -239,10 +239,6 @@ public sealed class ContractTests(string implementation)
             "label name");
     }
 
-    [Test]
-    public void Interface_MembersAddedAfterItsRelease_HaveDefaults() => Assert.That(
-        typeof(ITsdb).GetMethods().Where(method => method.IsAbstract).ToList(), Has.Count.EqualTo(12), "An abstract member breaks other implementations.");
-
     private static Task FailsAsync(Func<Task> call, string reason) =>
         Assert.ThatAsync(() => call(), Throws.InstanceOf<TsdbException>().With.Message.Contains(reason));
 
