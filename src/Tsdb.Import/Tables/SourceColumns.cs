@@ -67,7 +67,7 @@ internal sealed class SourceColumns
         /// <summary>A state or a message. Needs another change in most rows.</summary>
         Remark,
 
-        /// <summary>A constant integer in the first field of a file. Shows another source if the stored rows have another constant there.</summary>
+        /// <summary>A constant integer in the first field of a file. Counts like <see cref="Number"/>, but is the likelier name of a source.</summary>
         FirstInteger,
 
         /// <summary>Needs a row with another change. Most readings of two sources may be equal, as those of rain gauges are.</summary>
@@ -97,7 +97,7 @@ internal sealed class SourceColumns
 
     /// <summary>Returns a question if only a number differs that is constant in both the rows and the stored ones; otherwise null.</summary>
     public TableQuestion? AskAbout(StoredOverlap stored) =>
-        _candidates.Find(candidate => candidate.Kind == Kind.Number && ChangesConstant(candidate, stored)) is not { } doubtful ? null : new(
+        _candidates.Find(candidate => candidate.MayBeAsked && ChangesConstant(candidate, stored)) is not { } doubtful ? null : new(
             ImportParameters.Duplicates,
             $"{Counted.Of(stored.Fields[doubtful.Name].Rows, "stored row differs", "stored rows differ")} only in {doubtful.Name}, which is the same " +
             "throughout. Keep both if it names another source, and overwrite if this is a correction.",
@@ -141,8 +141,7 @@ internal sealed class SourceColumns
         bool countsAlone = candidate.Kind switch
         {
             Kind.Name => true,
-            Kind.FirstInteger => changes.IsStoredConstant,
-            Kind.Number => changes.IsStoredConstant && _keepsInDoubt,
+            Kind.FirstInteger or Kind.Number => changes.IsStoredConstant && _keepsInDoubt,
             _ => false,
         };
         bool countsAll = countsAlone || (candidate.IsNumber && changes.RowsWithOtherChanges > 0);
@@ -170,5 +169,7 @@ internal sealed class SourceColumns
     private sealed record Candidate(string Name, bool IsConstant, Kind Kind, bool TellsRowsApart = false)
     {
         public bool IsNumber => Kind is Kind.FirstInteger or Kind.Number or Kind.Fraction;
+
+        public bool MayBeAsked => Kind is Kind.FirstInteger or Kind.Number;
     }
 }

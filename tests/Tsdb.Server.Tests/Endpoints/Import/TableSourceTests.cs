@@ -37,9 +37,7 @@ public sealed class TableSourceTests
     [TestCase("'v':1.5,'k':1 'v':1.5,'k':2", "1,1.5 2,1.5")]
     [TestCase("'state':'Ohio','k':1.5,'v':1.5 'state':'Utah','k':1.5,'v':1.5", "1.5,1.5 1.5,1.5")]
     [TestCase("ts,k,v/@,1,0/#,1,2 ts,k,v/@,2,0/#,2,3", "1,0 2,0 1,2 2,3")]
-    [TestCase("ts,k,v/@,1,0/#,1,0 ts,k,v/@,2,0/#,2,0", "1,0 2,0 1,0 2,0")]
     [TestCase("ts,k,v/@,0.5,1/#,0.5,2 ts,k,v/@,1.5,3/#,1.5,4", "0.5,1 1.5,3 0.5,2 1.5,4")]
-    [TestCase("ts,k,v/@,1,1/#,1,2 ts,k,v/@,2,1/#,2,2", "1,1 2,1 1,2 2,2")]
     [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,0/#,s,5 ts,k,v/@,s,0/#,s,0", "n,1 s,0 n,2 s,0")]
     [TestCase("ts,k,v/@,n,1/#,n,2 ts,k,v/@,s,3/#,s,5 ts,k,v/@,n,0/#,n,0", "n,0 s,3 n,0 s,5")]
     [TestCase("ts,k,v/@,1,1/#,1,2 ts,k,v/@,2,0/#,2,5 ts,k,v/@,2,0/#,2,0", "1,1 2,0 1,2 2,0")]
@@ -68,6 +66,9 @@ public sealed class TableSourceTests
     [TestCase("ts,v,k/@,1,1/#,2,1", "ts,v,k/@,1,2/#,2,2", "keep", "1,1 2,1 1,2 2,2")]
     [TestCase("ts,v,k/@,1,1/#,2,1", "ts,v,k/@,1,2/#,2,2", "overwrite", "2,1 2,2")]
     [TestCase("ts,k,v/@,0.5,1/#,0.5,2", "ts,k,v/@,1.5,1/#,1.5,2", "keep", "0.5,1 1.5,1 0.5,2 1.5,2")]
+    [TestCase("ts,k,v/@,1,0/#,1,0", "ts,k,v/@,2,0/#,2,0", "keep", "1,0 2,0 1,0 2,0")]
+    [TestCase("ts,k,v/@,1,1/#,1,2", "ts,k,v/@,2,1/#,2,2", "keep", "1,1 2,1 1,2 2,2")]
+    [TestCase("ts,k,v/@,5,1.5/#,5,2.5", "ts,k,v/@,0,1.5/#,0,2.5", "overwrite", "0,1.5 0,2.5")]
     [TestCase("ts,k,v/@,1,1", "ts,k,v/@,2,1", "keep", "1,1 2,1")]
     public async Task Import_OnlyAConstantNumberDiffers_ChangesNothingUntilItIsAnswered(string first, string second, string answer, string rows)
     {
