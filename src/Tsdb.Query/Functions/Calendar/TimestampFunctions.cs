@@ -30,7 +30,7 @@ internal static class TimestampFunctions
             DependsOnTime = false,
             IsShardLocal = true,
 
-            // Start timestamps are not stored. Prometheus also returns nothing unless it is told to use them.
+            // Start timestamps are not stored. Prometheus also returns nothing unless its feature flag is set.
             Plan = static call => new EmptyOperator(call.Context, call.Grid),
         },
     ];
