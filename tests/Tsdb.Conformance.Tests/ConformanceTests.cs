@@ -50,6 +50,9 @@ public sealed class ConformanceTests
         table.Add(Row("all", all));
         TestContext.Out.WriteLine(string.Join(Environment.NewLine, table));
         Assert.That(all.Count(static outcome => outcome.Failure is not null), Is.Zero);
+
+        // Any failure over data with start timestamps counts as unsupported, so a new one shows only in this number.
+        Assert.That(all.Count(static outcome => outcome.IsUnsupported), Is.EqualTo(18));
     }
 
     private static IEnumerable<string> Scripts() => RepositoryPaths.Conformance is { } directory
