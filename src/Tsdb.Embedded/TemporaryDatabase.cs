@@ -7,7 +7,7 @@ internal static class TemporaryDatabase
 {
     public static async Task<TimeSeriesDatabase> OpenAsync(TimeSeriesDatabaseOptions? options, CancellationToken cancellationToken)
     {
-        options ??= new() { Storage = new() { ShardCount = 1 } }; // parallel tests would each start a thread per CPU
+        options ??= new();
         options = options with { DataDirectory = Path.Combine(Path.GetTempPath(), $"tsdb-{RandomNumberGenerator.GetHexString(32, lowercase: true)}") };
         options.Validate();
         var database = new TimeSeriesDatabase(options);

@@ -17,7 +17,8 @@ public sealed record StorageOptions
     private readonly long? _maxReplayBytes;
 
     /// <summary>
-    /// The number of shards, which write concurrently. 1 to 64. Default: the CPU count, reduced so that all memtables use at most 1/8 of the memory.
+    /// The number of shards, which write concurrently. 1 to 64. Default 1. If it is not set, an existing directory keeps its count, unless the memory is far
+    /// too small for that.
     /// </summary>
     /// <remarks>May change between runs: the next startup then flushes the WAL to blocks and continues with the new count.</remarks>
     public int ShardCount
@@ -182,17 +183,14 @@ public sealed record StorageOptions
     internal PolicyEnforcement PolicyEnforcement { get; private init; } = PolicyEnforcement.Confirmed;
 
     /// <summary>The resources that determine the defaults of <see cref="ShardCount"/> and <see cref="MemtableBytes"/>.</summary>
-    internal MemtableBudget Budget { get; init; } = MemtableBudget.Of(MemoryBudget.Guest);
+    internal MemtableBudget Budget { get; init; } = MemtableBudget.Guest;
 
-    /// <summary>
-    /// The settings for an existing data directory. If the default shard count is limited by memory and within a factor of 2 of the existing count, the
-    /// existing count is kept: memory limits change more often than CPU counts, and resharding flushes the whole WAL.
-    /// </summary>
-    /// <remarks>A cluster node always keeps its count unless one is set, because the other nodes refer to positions in its WAL.</remarks>
+    /// <summary>The settings for an existing data directory, which keeps its shard count unless one is set: resharding flushes the whole WAL.</summary>
+    /// <remarks>A cluster node keeps it even if memory is scarce, because the other nodes refer to positions in its WAL.</remarks>
     internal StorageOptions ForExistingShards(int shardCount, bool isNode = false)
     {
-        bool isSimilar = ShardCount < Budget.MaxShards && shardCount <= Budget.MaxShards && shardCount >= ShardCount / 2 && shardCount <= ShardCount * 2;
-        return _shardCount is null && (isNode || isSimilar) ? this with { ShardCount = shardCount } : this;
+        bool canKeep = isNode || Budget.CanKeep(shardCount, _memtableBytes);
+        return _shardCount is null && canKeep ? this with { ShardCount = shardCount } : this;
     }
 
     /// <summary>Returns these settings with <see cref="EnforceRetentionPolicies"/> set; for null, not set.</summary>

@@ -1,4 +1,3 @@
-using Tsdb.Model.Placement;
 using Tsdb.Storage;
 using Tsdb.Storage.Head.Shards;
 
@@ -11,7 +10,7 @@ internal static class StorageSettings
 
     public static readonly TimeSpan MinRetention = TimeSpan.FromHours(1);
 
-    private static readonly StorageOptions Defaults = new() { Budget = MemtableBudget.Of(MemoryBudget.Server) };
+    private static readonly StorageOptions Defaults = new() { Budget = MemtableBudget.Server };
 
     public static Setting<string> DataDirectory { get; } = SettingTypes.Text(
         nameof(DataDirectory), "PATH", "a directory path", "data", "Data directory. Created if missing; only one process may use it at a time.");
@@ -22,9 +21,10 @@ internal static class StorageSettings
 
     public static Setting<long> ShardCount { get; } = SettingTypes.Count(
         "Storage:ShardCount", "shards", Defaults.ShardCount, 1, 64,
-        "Concurrent writers, each with its own memtables. The default keeps all memtables within 1/4 of memory.") with
+        "Concurrent writers, each with its own WAL and memtables. The default applies to a new directory, and is lower if memory is scarce. An existing " +
+        "directory keeps its count.") with
     {
-        DefaultRule = "CPUs, or fewer",
+        DefaultRule = "CPUs / 4, from 2 to 8",
     };
 
     public static Setting<long> MemtableBytes { get; } = SettingTypes.Size(

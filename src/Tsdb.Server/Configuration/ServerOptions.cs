@@ -158,7 +158,7 @@ internal sealed record ServerOptions : EndpointOptions
             },
             Storage = new()
             {
-                Budget = MemtableBudget.Of(MemoryBudget.Server),
+                Budget = MemtableBudget.Server,
                 NewSeriesHeapLimit = MemorySettings.NewSeriesHeapLimit.Default,
                 CollectGarbage = true,
                 ScrubBytesPerSecond = StorageSettings.ScrubRate.Default,

@@ -11,22 +11,38 @@ namespace Tsdb.Storage.Tests.Engine;
 public sealed class ChangedMachineTests
 {
     [Test]
-    public async Task Open_MoreCpus_KeepsForeignFilesAndTheShardsOfANode([Values] bool isNode)
+    public async Task Open_MoreCpus_KeepsForeignFilesAndTheShards([Values] bool isNode)
     {
         var disk = new InMemoryFileSystem();
         string[] foreign = ["/data/wal/lost+found", "/data/blocks/lost+found", "/data/wal/2024", "/data/blocks/notes", "/data/blocks/tmp-notes"];
         Array.ForEach(foreign, disk.CreateDirectory);
         await (await EngineHarness.OpenAsync(disk, shards: 2)).DisposeAsync();
         Array.ForEach(isNode ? [.. foreign, "/data/cluster"] : foreign, disk.CreateDirectory);
-        foreach (int cpus in (int[])[2, 4])
+        foreach (int newShards in (int[])[2, 4])
         {
-            await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: null, new() { Budget = new MemtableBudget(1L << 30, cpus) });
-            await harness.WriteAsync((LabelSet.OfMetric($"m{cpus}"), 1, 1));
-            Assert.That(harness.ReadAll(), Has.Count.EqualTo(cpus / 2));
+            await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: null, new() { Budget = new MemtableBudget(1L << 30, newShards) });
+            await harness.WriteAsync((LabelSet.OfMetric($"m{newShards}"), 1, 1));
+            Assert.That(harness.ReadAll(), Has.Count.EqualTo(newShards / 2));
         }
 
-        Assert.That(Manifest.Read(disk, "/data").ShardCount, Is.EqualTo(isNode ? 2 : 4));
+        Assert.That(Manifest.Read(disk, "/data").ShardCount, Is.EqualTo(2));
         Assert.That(foreign.Where(disk.DirectoryExists), Is.EqualTo(foreign));
+    }
+
+    [Test]
+    public async Task Open_FarLessMemory_ReducesTheShardsExceptOfANode([Values] bool isNode)
+    {
+        var disk = new InMemoryFileSystem();
+        await using (EngineHarness before = await EngineHarness.OpenAsync(disk, shards: 4))
+        {
+            await before.WriteAsync((LabelSet.OfMetric("m"), 1, 1));
+        }
+
+        disk.CreateDirectory(isNode ? "/data/cluster" : "/data/notes");
+        await using EngineHarness after = await EngineHarness.OpenAsync(disk, shards: null, new() { Budget = new MemtableBudget(256L << 20, 2) });
+
+        Assert.That(after.Engine.Appender.ShardCount, Is.EqualTo(isNode ? 4 : 1));
+        Assert.That(after.ReadAll(), Has.Count.EqualTo(1));
     }
 
     [Test]

@@ -33,6 +33,17 @@ public sealed class BackupTests(bool isS3)
     }
 
     [Test]
+    public async Task Restore_OpenedWithoutAShardCount_KeepsThatOfTheBackup()
+    {
+        await _harness.BackUpAsync(_store);
+        await _harness.RestoreAsync(_store, "/restored");
+
+        await using TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync("/restored", new() { FileSystem = _harness.Disk });
+
+        Assert.That(database.Appender.ShardCount, Is.EqualTo(2));
+    }
+
+    [Test]
     public async Task Restore_NewDirectory_RestoresEverySampleBitForBit()
     {
         await _harness.BackUpAsync(_store);

@@ -78,6 +78,17 @@ public sealed class ImportVerbTests
             found.Select(series => $"{series.Labels} {series.Samples.Count}"), Is.EquivalentTo(new[] { "m{__rp__=\"year\",db=\"d\"} 3", "m{db=\"d\"} 1" }));
     }
 
+    [Test]
+    public async Task Import_IntoANewDirectory_CreatesTheShardsOfAServer()
+    {
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory["lines"], "m value=1 1\n");
+
+        Assert.That(await ImportVerb.Create().Parse([directory["lines"], "--data-dir", directory["data"]]).InvokeAsync(), Is.Zero);
+
+        Assert.That(Directory.GetDirectories(directory["data/wal"]), Has.Length.InRange(2, 8));
+    }
+
     [TestCase("member", "")]
     [TestCase("role.json", """{"version":2,"follows":"first.example.org:9202"}""")]
     public void Import_IntoTheDirectoryOfAReplica_IsRefused(string file, string content)

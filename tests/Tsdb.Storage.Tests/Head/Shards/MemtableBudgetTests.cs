@@ -8,10 +8,15 @@ public sealed class MemtableBudgetTests
     private const long GiB = 1L << 30;
     private const int MemtablesOfShard = 3; // one active, two being flushed
 
-    [TestCase(24, 2, ExpectedResult = 2)]
-    [TestCase(64, 48, ExpectedResult = 48)]
-    [TestCase(512, 128, ExpectedResult = 64)]
-    public int ShardCount_EnoughMemory_EqualsTheCpuCountWithLargeMemtables(long memoryGiB, int processors)
+    [Test]
+    public void ShardCount_Library_IsOne() => Assert.That(new StorageOptions().ShardCount, Is.EqualTo(1));
+
+    [TestCase(24, 1, ExpectedResult = 2)]
+    [TestCase(24, 11, ExpectedResult = 2)]
+    [TestCase(24, 16, ExpectedResult = 4)]
+    [TestCase(64, 32, ExpectedResult = 8)]
+    [TestCase(512, 128, ExpectedResult = 8)]
+    public int ShardCount_ServerWithEnoughMemory_IsAQuarterOfTheCpusWithLargeMemtables(long memoryGiB, int processors)
     {
         StorageOptions options = On(memoryGiB * GiB, processors);
         Assert.That(options.MemtableBytes, Is.EqualTo(96L << 20));
@@ -26,7 +31,7 @@ public sealed class MemtableBudgetTests
         options.Validate();
         Assert.That(options.ShardCount * options.MemtableBytes * MemtablesOfShard, Is.LessThanOrEqualTo(memoryBytes / 4));
         Assert.That(options.ShardCount * options.MemtableLimit.For(int.MaxValue) * MemtablesOfShard, Is.LessThanOrEqualTo(memoryBytes / 4));
-        Assert.That(options.ShardCount, Is.LessThanOrEqualTo(processors));
+        Assert.That(options.ShardCount, Is.LessThanOrEqualTo(MemtableBudget.ShardsOfServer(processors)));
     }
 
     [Test]
@@ -76,15 +81,24 @@ public sealed class MemtableBudgetTests
     [TestCase(4, ExpectedResult = 4, Description = "was written with a little less memory")]
     [TestCase(10, ExpectedResult = 10, Description = "was written with twice the memory")]
     [TestCase(48, ExpectedResult = 5, Description = "was written with plenty of memory")]
-    [TestCase(1, ExpectedResult = 5, Description = "was written on one CPU")]
-    public int ForExistingShards_MemoryLimited_KeepsASimilarCount(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
+    [TestCase(1, ExpectedResult = 1, Description = "was written by the library")]
+    public int ForExistingShards_MemoryLimited_KeepsUpToTwiceTheCountThatFits(int shardCount) => On(GiB, 48).ForExistingShards(shardCount).ShardCount;
 
     [Test]
-    public void ForExistingShards_CpuLimitedOrConfigured_UsesThatCount()
+    public void ForExistingShards_EnoughMemory_KeepsTheCountWithinAQuarterOfTheMemory([Values(1, 3, 16, 64)] int shardCount, [Values(2, 16)] int processors)
     {
-        Assert.That(On(24 * GiB, 4).ForExistingShards(2).ShardCount, Is.EqualTo(4));
-        Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForExistingShards(5).ShardCount, Is.EqualTo(6));
+        StorageOptions options = On(8 * GiB, processors).ForExistingShards(shardCount);
+        Assert.That(options.ShardCount, Is.EqualTo(shardCount));
+        Assert.That(shardCount * options.MemtableLimit.For(int.MaxValue) * MemtablesOfShard, Is.LessThanOrEqualTo(2 * GiB));
     }
 
-    private static StorageOptions On(long memoryBytes, int processors) => new() { Budget = new MemtableBudget(memoryBytes, processors) };
+    [Test]
+    public void ForExistingShards_NodeWithLittleMemory_KeepsTheCount() =>
+        Assert.That(On(GiB, 48).ForExistingShards(48, isNode: true).ShardCount, Is.EqualTo(48));
+
+    [Test]
+    public void ForExistingShards_Configured_UsesThatCount() =>
+        Assert.That((On(GiB, 48) with { ShardCount = 6 }).ForExistingShards(5).ShardCount, Is.EqualTo(6));
+
+    private static StorageOptions On(long memoryBytes, int processors) => new() { Budget = new(memoryBytes, MemtableBudget.ShardsOfServer(processors)) };
 }
