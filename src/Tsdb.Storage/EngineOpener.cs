@@ -144,8 +144,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         var unlimited = new RetentionPolicy(null, [], clock);
         var stored = new EngineSeriesSource(shards, published.Samples, new SampleMasks([deleted]), unlimited, published.Rollups);
         var retained = new EngineSeriesSource(shards, published.Samples, removable, unlimited, published.Rollups);
-        (var epochs, var joint) = (new WriteEpochs(), new JointWrites(shards, sequence));
-        var wide = new WideWrites(shards, joint);
+        var epochs = new WriteEpochs();
         var series = new EngineSeriesSource(shards, published.Samples, masks, retention, published.Rollups)
         {
             Changes = changes,
@@ -167,16 +166,17 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         metrics.ObserveLostFiles(() => losses.Count);
         metrics.ObserveDisks(() => DiskSpace.Of(services.Files, directory));
         metrics.TombstonesRepaired(tombstones.Corruptions.Count);
-        var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, wide, services.Time, walMetrics, _log);
+        var checkpointer = new Checkpointer(directory, files, tombstones, stateFiles, services.Time, walMetrics, _log);
         var flusher = new ShardFlusher(published, tombstones, checkpointer, services.Time, metrics, _log);
         var obsolete = new ObsoleteTombstones(tombstones, deleted, shards, published, directory);
-        var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, wide, services.Time, _log);
+        var snapshots = new SnapshotWriter(directory, published, shards, stateFiles, sequence, services.Time, _log);
         SeriesAdmission? admission = options.NewSeriesHeapLimit is not { } limit ? null : new SeriesAdmission(limit, services.Time, _log)
         {
             Guest = options.IsHeapLimitSet ? null : (MemoryBudget.Guest.ProcessBytes, () => shards.Sum(shard => (long)shard.Series.Count)),
         };
         var synthetic = new SyntheticFilter(published.Samples, new SampleMasks([deleted]));
-        var appender = new EngineAppender(shards, epochs, joint, wide, () => retention.OldestKeptTimestampNs, manifest.Admit, _changes, synthetic.Apply)
+        var appender = new EngineAppender(
+            shards, epochs, () => _state.EndOf(StateKind.Schema), () => retention.OldestKeptTimestampNs, manifest.Require, _changes, synthetic.Apply)
         {
             Admission = admission,
         };
@@ -228,7 +228,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             tiering,
             deleter,
             snapshots,
-            new WalSource(files, directory, shards, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered, Joint = joint, OpeningHolds = _holds },
+            new WalSource(files, directory, shards, sequence, tombstones, deleter, snapshots, stateFiles) { Recovered = recovered, OpeningHolds = _holds },
             new RepairTools(published, shards, removable, flushing, compaction, digester, tombstones, detector => options.ScrubBytesPerSecond > 0
                 ? new BackgroundScrub(published, compaction, detector, options.ScrubBytesPerSecond, options.ScrubInterval, services.Time, metrics, _log)
                 : null),

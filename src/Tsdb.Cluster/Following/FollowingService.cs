@@ -9,6 +9,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Storage;
+using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;
@@ -66,6 +67,11 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         ReplicationSource source = RequirePrimary();
         NodeId replicaId = NodeOf(context);
         RejectOldCaller(context);
+        if (source.Wal.SnapshotVersion > (ManifestVersion)Math.Max(request.NewestManifest, (uint)ManifestVersion.TypedValues))
+        {
+            throw new ClusterException($"The node {replicaId} needs a full resync, but its release cannot read the primary's files. Upgrade that node.");
+        }
+
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, source.InSync?.Ended ?? default);
         var last = new CopyPart { Log = replica.Role.OwnWalId(identity.Id) };
         StateLineage.Ensure(source.Database.Storage.Stored.State);

@@ -5,6 +5,7 @@ using Tsdb.Cluster.Security;
 using Tsdb.Cluster.Transport;
 using Tsdb.Model.Files;
 using Tsdb.Storage.Files;
+using Tsdb.Storage.Manifests;
 
 namespace Tsdb.Cluster.Following;
 
@@ -128,7 +129,8 @@ internal sealed partial class ReplicaBootstrap(
 
     private async Task<CopyPart> CopyAsync(Protocol.Following.FollowingClient client, long sourceBytes, CancellationToken cancellationToken)
     {
-        using AsyncServerStreamingCall<CopyPart> call = client.Copy(new CopyRequest { LogsState = true }, cancellationToken: cancellationToken);
+        var request = new CopyRequest { LogsState = true, NewestManifest = (uint)ManifestFile.Newest };
+        using AsyncServerStreamingCall<CopyPart> call = client.Copy(request, cancellationToken: cancellationToken);
         var receiver = new SnapshotReceiver(files, directory);
         try
         {

@@ -28,7 +28,7 @@ internal sealed class WalSender(
     /// <exception cref="WalGoneException">The WAL no longer contains the start position.</exception>
     public async Task RunAsync(IReadOnlyList<WalPosition> from, CancellationToken cancellationToken)
     {
-        using WalFeed feed = database.Storage.Log.ReadWholeRows(from);
+        using WalFeed feed = database.Storage.Log.Read(from);
         _sent = [.. from];
         (long lastHeartbeat, long heartbeats) = (0, 0);
         while (true)

@@ -55,7 +55,7 @@ internal sealed class GroupWriter(GroupContext context)
             {
                 colocated.Add((uint)handles.Count);
                 handles.Add(ResolveCopy(storage.Stored.Appender, tenant, stored));
-                reply.Slots.Add(handles[^1]?.Series.Value + 1 ?? 0);
+                Report(reply, stored, handles[^1]);
                 continue;
             }
 
@@ -71,10 +71,24 @@ internal sealed class GroupWriter(GroupContext context)
                 reply.Errors.Add(new RejectedSeries { Series = text.Length <= MaxSeriesText ? text : $"{text[..MaxSeriesText]}…}}", Reason = reason });
             }
 
-            reply.Slots.Add(handles[^1]?.Series.Value + 1 ?? 0);
+            Report(reply, stored, handles[^1]);
         }
 
         return [.. handles];
+    }
+
+    // A sender derives the WAL shard of a plain slot from the virtual shard.
+    private static void Report(ShardWriteReply reply, ReadOnlySpan<byte> stored, SeriesHandle? handle)
+    {
+        if (handle is { } series && SeriesPlacement.FollowsRow(stored))
+        {
+            reply.RowSlots.Add(new RowSlot { Series = (uint)reply.Slots.Count, Writer = series.Shard, Slot = series.Series.Value });
+            reply.Slots.Add(0);
+        }
+        else
+        {
+            reply.Slots.Add(handle?.Series.Value + 1 ?? 0);
+        }
     }
 
     // A colocated copy follows its float in a message, and is admitted if that was.

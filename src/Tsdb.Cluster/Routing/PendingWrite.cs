@@ -136,10 +136,10 @@ internal sealed class PendingWrite : RoutedWrite
     }
 
     /// <summary>Records the slot that an owner has reported for a pending series.</summary>
-    public void Remember(uint series, KnownOwner owner, uint slot)
+    public void Remember(uint series, KnownOwner owner, int? writer, uint slot)
     {
         RouteGeneration generation = GenerationOf(series);
-        generation[series] = generation[series].At(owner, slot);
+        generation[series] = generation[series].At(owner, writer, slot);
     }
 
     /// <summary>Counts the pending samples of some virtual shards as rejected.</summary>

@@ -138,8 +138,13 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
             {
                 if (reply.Slots[i] > 0)
                 {
-                    pending.Remember(labeled[i], current, reply.Slots[i] - 1);
+                    pending.Remember(labeled[i], current, writer: null, reply.Slots[i] - 1);
                 }
+            }
+
+            foreach (RowSlot row in reply.RowSlots)
+            {
+                pending.Remember(labeled[row.Series], current, (int)row.Writer, row.Slot);
             }
 
             report.Add(ReportOf(reply));

@@ -6,7 +6,6 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
@@ -133,7 +132,7 @@ internal sealed class WriteSplitter
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private SeriesHandle HandleOf(PendingWrite pending, uint series, Route route, KnownOwner? owner) =>
         route.Owner == owner?.Tag && (_labeled.Count == 0 || !_labeled.ContainsKey(series))
-            ? new SeriesHandle((ushort)(1 + SeriesPlacement.ShardOf(route.Shard, owner.Writers)), new SeriesRef(route.Slot))
+            ? new SeriesHandle((ushort)(1 + route.Writer), new SeriesRef(route.Slot))
             : LabeledHandleOf(pending, series);
 
     private SeriesHandle LabeledHandleOf(PendingWrite pending, uint series)

@@ -197,7 +197,6 @@ internal sealed class HeldRows(IAppender engine, Action<long>? reserveMemory = n
             }
         }
 
-        batch.MaySplitRows = true;
         engine.Append(batch);
     }
 

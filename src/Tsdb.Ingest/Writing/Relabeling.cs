@@ -22,7 +22,6 @@ internal sealed class Relabeling(Func<LabelSet, LabelSet?> rules, MergeDetector 
         }
 
         int before = batch.Count;
-        batch.MaySplitRows = true;
         for (int i = 0; i < series.Length; i++)
         {
             if (series[i].IsStored())

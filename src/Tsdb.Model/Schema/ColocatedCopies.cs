@@ -29,6 +29,9 @@ internal static class ColocatedCopies
     /// <summary>Returns true for the name of one of the two labels.</summary>
     public static bool IsOwn(string name) => name is Label or SaltLabel;
 
+    /// <inheritdoc cref="IsOwn(string)"/>
+    public static bool IsOwn(ReadOnlySpan<byte> name) => name.SequenceEqual("\U0010FFFEcopy"u8) || name.SequenceEqual("\U0010FFFEsalt"u8);
+
     /// <summary>Returns the labels of a copy's float, both as written.</summary>
     public static LabelSet FloatOf(ReadOnlySpan<byte> copy) =>
         LabelSet.Of([.. from label in LabelSet.FromTrusted(copy) where !IsOwn(label.Name) select (label.Name, label.Value)]);

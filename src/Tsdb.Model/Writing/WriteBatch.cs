@@ -32,12 +32,6 @@ internal sealed class WriteBatch
     /// <summary>True if the samples are copies from another shard group, which has received them from clients.</summary>
     internal bool IsMoved { get; set; }
 
-    /// <summary>True if the fields of a row may be in several shards or columns, as strings are. The engine then takes care to apply all or none.</summary>
-    internal bool MaySplitRows { get; set; }
-
-    /// <summary>True if the batch has the exact copy of an integer.</summary>
-    internal bool HasWideIntegers { get; private set; }
-
     /// <summary>Adds one float sample.</summary>
     /// <param name="series">A handle from <see cref="IAppender.Resolve"/> of the appender this batch goes to.</param>
     /// <param name="timestampNs">Nanoseconds since the Unix epoch.</param>
@@ -71,7 +65,6 @@ internal sealed class WriteBatch
             }
 
             _shards[shard].Add(series[start..end], timestampNs, values[start..end]);
-            MaySplitRows |= start > 0;
             start = end;
         }
 
@@ -112,8 +105,6 @@ internal sealed class WriteBatch
         }
 
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
-        MaySplitRows = true;
-        HasWideIntegers |= OpaqueValue.IsInteger(encoded);
         Count++;
     }
 
@@ -154,7 +145,7 @@ internal sealed class WriteBatch
             shard.Clear();
         }
 
-        (Count, MaySplitRows, HasWideIntegers) = (0, false, false);
+        Count = 0;
     }
 
     /// <summary>Empties the columns and releases those that have grown large.</summary>

@@ -32,7 +32,7 @@ internal sealed class ShardFlusher(
         long started = time.GetTimestamp();
         SequenceNumber deletionsThrough = tombstones.Last; // read first: a deletion is applied to the memtable before it is added to the store
         IReadOnlyList<Block> blocks = _uncommitted.GetOrWrite(frozen, () => _flusher.Flush(frozen, shard.Series, deletionsThrough, cancellationToken));
-        checkpointer.PrepareToSkipWal(shard, cancellationToken);
+        checkpointer.PrepareToSkipWal(shard);
         published.Manifest.CommitFlush(shard.Index, frozen.FirstSegmentKept, shard.Series.NextSlot, blocks);
         _uncommitted.Remove(frozen);
 

@@ -90,7 +90,7 @@ internal sealed class Manifest : IDisposable
     public void Append(ManifestEdit edit)
     {
         ManifestState next = State.With(edit);
-        if (_log.NeedsRewrite || next.Namespaces != State.Namespaces || !_log.TryAppend(ManifestRecord.Encode(edit, _log.LengthBytes)))
+        if (_log.NeedsRewrite || next.Version != State.Version || !_log.TryAppend(ManifestRecord.Encode(edit, _log.LengthBytes)))
         {
             _log.Rewrite(ManifestFile.Encode(next.ToEdit()));
         }

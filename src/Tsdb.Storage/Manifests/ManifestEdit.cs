@@ -1,6 +1,5 @@
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Manifests;
 
@@ -22,6 +21,6 @@ internal sealed record ManifestEdit
     /// <summary>The new shard count; 0 leaves it unchanged. The state of shards beyond it is dropped.</summary>
     public int ShardCount { get; init; }
 
-    /// <summary>The newest kind of namespace that the directory may contain from now on. Stored as the file version, not in a record.</summary>
-    public NamespaceKind Namespaces { get; init; }
+    /// <summary>The file's version from now on, if higher than before. Stored in its header, not in a record.</summary>
+    public ManifestVersion Version { get; init; }
 }

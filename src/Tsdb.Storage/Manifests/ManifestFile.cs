@@ -1,5 +1,4 @@
 using Tsdb.Model.Errors;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;
@@ -10,15 +9,14 @@ internal static class ManifestFile
     /// <summary>The file name in the data directory.</summary>
     public const string Name = "MANIFEST";
 
-    private const ulong Magic = 0x494E414D_42445354; // "TSDBMANI"
+    /// <summary>The newest version that this release reads.</summary>
+    public const ManifestVersion Newest = ManifestVersion.Rows;
 
-    // Each kind of namespace raises the version: a release that does not know it would expose its series, or repair them away as corrupt histograms.
-    private const uint FirstVersion = 1;
-    private const uint Version = 3;
+    private const ulong Magic = 0x494E414D_42445354; // "TSDBMANI"
 
     /// <summary>Encodes a MANIFEST with a single edit.</summary>
     public static byte[] Encode(ManifestEdit edit) =>
-        [.. RecordFormat.EncodeHeader(Magic, FirstVersion + (uint)edit.Namespaces), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
+        [.. RecordFormat.EncodeHeader(Magic, Math.Max(1, (uint)edit.Version)), .. ManifestRecord.Encode(edit, RecordFormat.HeaderBytes)];
 
     /// <summary>Reads a MANIFEST's bytes.</summary>
     /// <param name="bytes">The whole file.</param>
@@ -30,7 +28,7 @@ internal static class ManifestFile
     {
         ManifestState state = ManifestState.Empty with
         {
-            Namespaces = ReadNamespaces(bytes, path) ?? throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid"),
+            Version = ReadVersion(bytes, path) ?? throw new CorruptionException(path, 0, "the MANIFEST header is missing or invalid"),
         };
         lengthBytes = RecordFormat.HeaderBytes;
         while (RecordFormat.TryGetPayload(bytes, lengthBytes, out ReadOnlySpan<byte> payload))
@@ -48,10 +46,10 @@ internal static class ManifestFile
         return state;
     }
 
-    /// <summary>Returns the newest kind of namespace that the version admits; null if the header is invalid.</summary>
+    /// <summary>Returns the version of a file; null if the header is invalid.</summary>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
-    public static NamespaceKind? ReadNamespaces(ReadOnlySpan<byte> bytes, string path) =>
-        RecordFormat.HasHeader(bytes, Magic, Version, path) ? (NamespaceKind)(Math.Max(FirstVersion, RecordFormat.VersionOf(bytes)) - FirstVersion) : null;
+    public static ManifestVersion? ReadVersion(ReadOnlySpan<byte> bytes, string path) =>
+        RecordFormat.HasHeader(bytes, Magic, (uint)Newest, path) ? (ManifestVersion)Math.Max(1, RecordFormat.VersionOf(bytes)) : null;
 
     private static ManifestState Apply(ManifestState state, ReadOnlySpan<byte> payload, string path, int offset)
     {

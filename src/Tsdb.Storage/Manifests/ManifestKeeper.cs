@@ -1,7 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Manifests;
@@ -13,7 +12,7 @@ namespace Tsdb.Storage.Manifests;
 internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstones, PendingBlocks pending) : IDisposable
 {
     private readonly Lock _gate = new();
-    private volatile NamespaceKind _admitted = manifest.State.Namespaces;
+    private volatile ManifestVersion _version = manifest.State.Version;
 
     /// <summary>The current state.</summary>
     public ManifestState State
@@ -53,16 +52,16 @@ internal sealed class ManifestKeeper(Manifest manifest, TombstoneStore tombstone
         pending.Unmark(edit.Added);
     }
 
-    /// <summary>Records that the data directory has a kind of namespace, unless already recorded.</summary>
+    /// <summary>Raises the version, unless it is already as high.</summary>
     /// <exception cref="UnavailableException">The disk write failed.</exception>
-    public void Admit(NamespaceKind kind)
+    public void Require(ManifestVersion version)
     {
         try
         {
-            if (kind > _admitted)
+            if (version > _version)
             {
-                Commit(new ManifestEdit { Namespaces = kind });
-                _admitted = State.Namespaces;
+                Commit(new ManifestEdit { Version = version });
+                _version = State.Version;
             }
         }
         catch (IOException failure)

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Manifests;
 
@@ -23,8 +22,8 @@ internal sealed record ManifestState
     /// <summary>The shard count; 0 until one is recorded.</summary>
     public int ShardCount { get; private init; }
 
-    /// <summary>The newest kind of namespace that the directory may contain.</summary>
-    public NamespaceKind Namespaces { get; init; }
+    /// <summary>The file's version, which tells what the directory may contain.</summary>
+    public ManifestVersion Version { get; init; } = ManifestVersion.First;
 
     /// <summary>The first WAL segment that a shard still needs.</summary>
     public long FirstSegmentOf(int shard) => Shards.GetValueOrDefault(shard).FirstSegmentKept;
@@ -59,7 +58,7 @@ internal sealed record ManifestState
             Shards = ShardsWith(edit),
             LastSequence = edit.LastSequence > LastSequence ? edit.LastSequence : LastSequence,
             ShardCount = edit.ShardCount > 0 ? edit.ShardCount : ShardCount,
-            Namespaces = edit.Namespaces > Namespaces ? edit.Namespaces : Namespaces,
+            Version = edit.Version > Version ? edit.Version : Version,
         };
     }
 
@@ -70,7 +69,7 @@ internal sealed record ManifestState
         Shards = [.. Shards.Values],
         LastSequence = LastSequence,
         ShardCount = ShardCount,
-        Namespaces = Namespaces,
+        Version = Version,
     };
 
     private ImmutableSortedDictionary<int, ShardEdit> ShardsWith(ManifestEdit edit)

@@ -1,6 +1,6 @@
 namespace Tsdb.Storage.Postings;
 
-/// <summary>The kinds of <see cref="SeriesNamespace"/>, in the order in which releases introduced them.</summary>
+/// <summary>The kinds of <see cref="SeriesNamespace"/>.</summary>
 internal enum NamespaceKind
 {
     /// <summary>The main namespace of the default tenant.</summary>

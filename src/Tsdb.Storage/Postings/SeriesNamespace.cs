@@ -114,6 +114,40 @@ internal sealed class SeriesNamespace
         return written[..length];
     }
 
+    /// <summary>Copies some labels of a stored series as the main namespace of its tenant would store them, and returns their length.</summary>
+    /// <param name="stored">The stored labels.</param>
+    /// <param name="destination">At least as long as they are.</param>
+    /// <param name="isWanted">Chooses the labels by their names as written.</param>
+    public static int CopyToMain(ReadOnlySpan<byte> stored, Span<byte> destination, Func<ReadOnlySpan<byte>, bool> isWanted)
+    {
+        int prefixBytes = HaveOwner(stored) ? PrefixBytes : 0;
+        int length = 0;
+        bool isDefault = OwnerOf(stored) == TenantId.Default;
+        byte firstDigit = (byte)FirstDigits[(int)(OwnerOf(stored).Value >> 28)];
+        if (!isDefault)
+        {
+            Append(stored[..OwnerBytes], destination, ref length);
+            destination[MarkerBytes + 1] = firstDigit;
+        }
+
+        for (ReadOnlySpan<byte> rest = prefixBytes > 0 ? stored[OwnerBytes..] : stored; !rest.IsEmpty;)
+        {
+            ReadOnlySpan<byte> label = TakeLabel(ref rest);
+            if (!isWanted(label[prefixBytes..label.IndexOf(CanonicalLabels.Terminator)]))
+            {
+                continue;
+            }
+
+            Append(isDefault ? label[prefixBytes..] : label, destination, ref length);
+            if (!isDefault)
+            {
+                destination[length - label.Length + MarkerBytes] = firstDigit;
+            }
+        }
+
+        return length;
+    }
+
     /// <summary>Returns the namespaces that have series in an index, except <see cref="Default"/>, unordered.</summary>
     public static List<SeriesNamespace> In(ILabelIndex index)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Hashing;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Storage.Postings;
 
@@ -9,6 +10,8 @@ namespace Tsdb.Storage.Postings;
 internal static class SeriesPlacement
 {
     private const int StackBytes = 1024;
+
+    private static ReadOnlySpan<byte> FieldLabel => "__field__"u8;
 
     /// <summary>
     /// The virtual shard of a label set: XxHash3 (64 bits, seed 0) of its canonical bytes without the <c>__name__</c> label, modulo
@@ -26,8 +29,26 @@ internal static class SeriesPlacement
         return new VirtualShard((ushort)(hash % VirtualShard.Count));
     }
 
-    /// <summary>The shard of this process that writes a virtual shard.</summary>
+    /// <summary>The writer shard of a series, which is the same for all fields of a row.</summary>
+    public static int ShardOf(ReadOnlySpan<byte> canonicalLabels, int shardCount) =>
+        shardCount == 1 ? 0 : ShardOf(FollowsRow(canonicalLabels) ? VirtualShardOfRow(canonicalLabels) : VirtualShardOf(canonicalLabels), shardCount);
+
+    /// <summary>The writer shard of the series of a virtual shard that do not follow their row. Up to release 0.6.0, none did.</summary>
     public static int ShardOf(VirtualShard virtualShard, int shardCount) => virtualShard.Value % shardCount;
+
+    /// <summary>Returns true if a series differs from the other fields of its row in more than its name, and so has a virtual shard of its own.</summary>
+    public static bool FollowsRow(ReadOnlySpan<byte> canonicalLabels) => SeriesNamespace.KindOf(canonicalLabels) == NamespaceKind.Typed
+        || (canonicalLabels.IndexOf(FieldLabel) >= 0 && !CanonicalLabels.ValueOf(SeriesNamespace.AsWritten(canonicalLabels), FieldLabel).IsEmpty);
+
+    // That of the labels that all fields of the row share, as the tenant's main namespace would store them.
+    private static VirtualShard VirtualShardOfRow(ReadOnlySpan<byte> canonicalLabels)
+    {
+        Span<byte> shared = canonicalLabels.Length <= StackBytes ? stackalloc byte[canonicalLabels.Length] : new byte[canonicalLabels.Length];
+        int length = SeriesNamespace.CopyToMain(canonicalLabels, shared, static name => !IsOfField(name));
+        return VirtualShardOf(shared[..length]);
+    }
+
+    private static bool IsOfField(ReadOnlySpan<byte> name) => name.SequenceEqual(FieldLabel) || ColocatedCopies.IsOwn(name);
 
     // Returns the offset of the metric name label, or -1. It is almost always first, because only uppercase letters and digits sort before it.
     private static int FindMetricName(ReadOnlySpan<byte> canonicalLabels, out int end)

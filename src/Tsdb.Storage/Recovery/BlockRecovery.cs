@@ -16,7 +16,12 @@ internal static class BlockRecovery
     /// <exception cref="DataFolderException">A block has a newer format version.</exception>
     public static BlockSet Open(DataDirectory directory, IReadOnlyCollection<BlockId> listed, BlockFiles blockFiles, ILogger log)
     {
-        blockFiles.Files.CreateDirectory(directory.Blocks);
+        if (!blockFiles.Files.DirectoryExists(directory.Blocks))
+        {
+            blockFiles.Files.CreateDirectory(directory.Blocks);
+            blockFiles.Files.SyncDirectory(directory.Path); // recovery may flush before anything else syncs it
+        }
+
         DeleteTemporary(directory, listed, blockFiles, log);
         BlockId[] ids = [.. listed];
         var opened = new Block?[ids.Length];

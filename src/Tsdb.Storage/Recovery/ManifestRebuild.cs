@@ -4,7 +4,6 @@ using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Format;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Manifests;
-using Tsdb.Storage.Postings;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Schema;
 using Tsdb.Storage.Wal.Format;
@@ -59,10 +58,17 @@ internal sealed class ManifestRebuild(IFileSystem files, DataDirectory directory
             // A missing block that no lost edit can have removed is data loss. Keep it listed, so that queries for its samples report it.
             Added = [.. blocks.Keys.Except(replaced).Except(unfinished.Select(block => block.Id)).Concat(areEditsMissing ? [] : missing).Order()],
             LastSequence = known.Select(block => block.MaxSequence).Append(_state.LastSequence).Max(),
-            Namespaces = ManifestFile.ReadNamespaces(bytes, directory.Path)
-                ?? (files.FileExists(Path.Combine(directory.Path, SchemaFile.Name)) ? NamespaceKind.Typed : NamespaceKind.Default),
+            Version = VersionOf(bytes),
         };
     }
+
+    // Flushed segments that are replayed again may have series outside the shard of their row. Recovery looks for those only below that version.
+    private ManifestVersion VersionOf(ReadOnlySpan<byte> bytes) => ManifestFile.ReadVersion(bytes, directory.Path) switch
+    {
+        ManifestVersion.Rows => ManifestVersion.TypedValues,
+        { } version => version,
+        null => files.FileExists(Path.Combine(directory.Path, SchemaFile.Name)) ? ManifestVersion.TypedValues : ManifestVersion.First,
+    };
 
     private void ReadEdits(ReadOnlySpan<byte> bytes)
     {

@@ -51,7 +51,10 @@ internal sealed class ShardReplayer(Func<ShardMemtable> newMemtable, Action<Froz
     /// <summary>The last write guaranteed to be in the checkpoint; 0 without one.</summary>
     public SequenceNumber CheckpointSequence { get; private set; }
 
-    /// <summary>The writes that may be incomplete.</summary>
+    /// <summary>A slot above all that have been replayed.</summary>
+    public uint NextSlot => _series.NextSlot;
+
+    /// <summary>The writes of release 0.6.0 that may be incomplete.</summary>
     public ReplayedIntents Intents { get; } = new();
 
     /// <inheritdoc/>

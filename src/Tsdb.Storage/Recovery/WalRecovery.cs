@@ -18,7 +18,7 @@ using Tsdb.Storage.Wal.Writing;
 
 namespace Tsdb.Storage.Recovery;
 
-/// <summary>Replays the WALs of a data directory in parallel and starts the shards, resharding if the shard count changed. Single use.</summary>
+/// <summary>Replays the WALs of a data directory in parallel and starts the shards. Flushes first if series must change their shard. Single use.</summary>
 /// <param name="directory">The data directory.</param>
 /// <param name="shardCount">The target shard count.</param>
 /// <param name="published">The live blocks.</param>
@@ -69,49 +69,54 @@ internal sealed class WalRecovery(
     /// <returns>The shards, ready for writes.</returns>
     public Shard[] Recover(CancellationToken cancellationToken)
     {
-        RecoveredShard[] recovered = Replay(out WalReplayResult[] logs, out InterruptedWrites interrupted, cancellationToken);
-        Replayed = logs;
-        Losses.Add(logs.SelectMany(replayed => replayed.Quarantined));
-        foreach (int shard in Enumerable.Range(0, logs.Length).Where(shard => logs[shard].Quarantined.Count > 0 || logs.Length != shardCount))
+        ManifestState state = published.Manifest.State;
+        ReplayedShard[] replayed = Replay(state, cancellationToken);
+        Replayed = Array.ConvertAll(replayed, shard => shard.Log);
+        LastWrite = replayed.SelectMany(shard => new[] { shard.Log.HighestSequence, shard.Replayer.CheckpointSequence }).Append(state.LastSequence).Max();
+        sequence.Observe(LastWrite);
+        Losses.Add(Replayed.SelectMany(result => result.Quarantined));
+        bool keepsCount = state.ShardCount == shardCount;
+        foreach (int shard in Enumerable.Range(0, state.ShardCount).Where(shard => Replayed[shard].Quarantined.Count > 0 || !keepsCount))
         {
             CheckFile.Delete(_files, directory.WalEndOf(shard)); // its position may be written again
         }
 
-        bool keepsShards = recovered.Length == shardCount;
-        Shard[] shards = keepsShards ? StartAll(shardCount, shard => StartShard(shard, recovered[shard], logs[shard])) : Reshard(recovered, logs);
-        interrupted.Complete(shards, keepsSequences: keepsShards);
-        if (keepsShards)
+        CompleteWrites(replayed, state.LastSequence, cancellationToken);
+        SampleCount = replayed.Sum(shard => shard.Replayer.SampleCount);
+        RecoveredShard[] recovered = Finish(replayed, cancellationToken);
+        WalReplayResult[] logs = Array.ConvertAll(replayed, shard => shard.Log);
+        if (!keepsCount)
         {
-            CompleteMarks(shards, logs);
+            return Reshard(recovered, logs);
         }
 
+        bool isMisplaced = state.Version < ManifestVersion.Rows && recovered.Index().Any(one => MisplacedSeries.AreIn(one.Item.Series, one.Index, shardCount));
+        recovered = isMisplaced ? Relocate(recovered, logs) : recovered;
+        Shard[] shards = StartAll(shardCount, shard => StartShard(shard, recovered[shard], logs[shard]));
+        CompleteMarks(shards, needsBarrier: isMisplaced || Replayed.Any(result => result.HasDeletions));
         return shards;
     }
 
-    // A crash may have lost the markers of the last deletions from some or all WALs, and replicas need them.
-    private void CompleteMarks(Shard[] shards, WalReplayResult[] logs)
+    // A crash may have lost the markers of the last deletions from some or all WALs, and replicas need them. The barrier also keeps a reader of the WAL from
+    // taking a series' records in its new shard before those in the former one.
+    private void CompleteMarks(Shard[] shards, bool needsBarrier)
     {
         foreach (Tombstone deletion in tombstones.All.Where(deletion => deletion.Sequence > LastWrite))
         {
             Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(deletion.Sequence, MarkPayload.Plain)));
         }
 
-        if (shards.Length > 1 && Array.Exists(logs, log => log.HasDeletions))
+        if (shards.Length > 1 && needsBarrier)
         {
             SequenceNumber start = sequence.Next();
             Array.ForEach(shards, shard => shard.Exclusively(() => shard.Mark(start, MarkPayload.Reopened)));
         }
     }
 
-    private RecoveredShard[] Replay(out WalReplayResult[] logs, out InterruptedWrites interrupted, CancellationToken cancellationToken)
+    private ReplayedShard[] Replay(ManifestState state, CancellationToken cancellationToken)
     {
         var checkpoints = new CheckpointLoader(_files, walMetrics, log);
-        ManifestState state = published.Manifest.State;
-        var recovered = new RecoveredShard[state.ShardCount];
-        var results = new WalReplayResult[state.ShardCount];
-        var written = new SequenceNumber[state.ShardCount]; // the last write in each checkpoint
-        var intents = new ReplayedIntents[state.ShardCount];
-        long sampleCount = 0;
+        var replayed = new ReplayedShard[state.ShardCount];
         RecoveryWorkers.ForEach(state.ShardCount, shard =>
         {
             (ShardReplayer replayer, long tailSegment) = checkpoints.Load(
@@ -121,19 +126,38 @@ internal sealed class WalRecovery(
                 () => new ShardReplayer(services.NewMemtable, (full, series) => Spill(shard, full, series)) { Deletions = tombstones.All, State = State },
                 cancellationToken);
             view.Expect(Measure(shard, tailSegment).TailBytes);
-            results[shard] = ReplayLog(shard, tailSegment, replayer, cancellationToken);
-            WalExtent extent = Measure(shard, tailSegment); // measured again: replay truncated the bytes after the last record
-            recovered[shard] = replayer.Finish(published.Manifest.State.NextSlotOf(shard), extent);
-            Interlocked.Add(ref sampleCount, replayer.SampleCount);
-            sequence.Observe(replayer.CheckpointSequence);
-            written[shard] = replayer.CheckpointSequence;
-            intents[shard] = replayer.Intents;
-            sequence.Observe(results[shard].HighestSequence);
+            replayed[shard] = new ReplayedShard(replayer, tailSegment, ReplayLog(shard, tailSegment, replayer, cancellationToken));
         }, cancellationToken);
-        SampleCount = sampleCount;
-        logs = results;
-        interrupted = new InterruptedWrites(intents, state.LastSequence, tombstones.All);
-        LastWrite = results.Select(result => result.HighestSequence).Concat(written).Append(state.LastSequence).Max();
+        return replayed;
+    }
+
+    // The missing samples get a segment of their own, which is replayed like the others.
+    private void CompleteWrites(ReplayedShard[] replayed, SequenceNumber flushedThrough, CancellationToken cancellationToken)
+    {
+        ReplayedIntents[] intents = Array.ConvertAll(replayed, shard => shard.Replayer.Intents);
+        foreach (var missing in InterruptedWrites.FindMissing(intents, flushedThrough, tombstones.All))
+        {
+            (int shard, (ShardReplayer replayer, _, WalReplayResult before)) = (missing.Key, replayed[missing.Key]);
+            WalWriter wal = WalWriter.Open(_files, directory.WalOf(shard), shard, before, walOptions, services.Time, log, walMetrics);
+            InterruptedWrites.Log(missing, wal, Math.Max(replayer.NextSlot, published.Manifest.State.NextSlotOf(shard)));
+            wal.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            if (wal.Error is { } outage)
+            {
+                throw outage.ToException();
+            }
+
+            replayed[shard] = replayed[shard] with { Log = ReplayLog(shard, before.LastSegment + 1, replayer, cancellationToken) };
+        }
+    }
+
+    private RecoveredShard[] Finish(ReplayedShard[] replayed, CancellationToken cancellationToken)
+    {
+        var recovered = new RecoveredShard[replayed.Length];
+        RecoveryWorkers.ForEach(replayed.Length, shard =>
+        {
+            WalExtent extent = Measure(shard, replayed[shard].TailSegment); // measured again: replay truncated the bytes after the last record
+            recovered[shard] = replayed[shard].Replayer.Finish(published.Manifest.State.NextSlotOf(shard), extent);
+        }, cancellationToken);
         return recovered;
     }
 
@@ -181,25 +205,35 @@ internal sealed class WalRecovery(
         }
     }
 
-    // Flush everything under the old shard count; then one edit commits the new count and releases all old WALs.
-    private Shard[] Reshard(RecoveredShard[] recovered, WalReplayResult[] logs)
+    private void SpillAll(RecoveredShard[] recovered)
     {
-        ManifestState old = published.Manifest.State;
-        StorageLog.Resharding(log, old.ShardCount, shardCount);
-        uint nextSlot = 0;
-        for (int i = 0; i < recovered.Length; i++)
+        foreach ((int index, RecoveredShard shard) in recovered.Index())
         {
-            RecoveredShard shard = recovered[i];
-            var last = new FrozenMemtable(shard.Memtable, shard.MinSequence, shard.MaxSequence, old.FirstSegmentOf(i));
-            foreach (FrozenMemtable full in shard.Frozen.Append(last))
+            foreach (FrozenMemtable full in shard.Frozen.Append(new FrozenMemtable(shard.Memtable, shard.MinSequence, shard.MaxSequence, FirstSegmentKept: 0)))
             {
-                Spill(i, full, shard.Series);
+                Spill(index, full, shard.Series);
             }
-
-            nextSlot = Math.Max(nextSlot, shard.Series.NextSlot);
         }
 
         StateFiles.Write();
+    }
+
+    // Empties the heads, so that each series starts anew in its own shard. The WALs continue, because replicas and senders have positions in them.
+    private RecoveredShard[] Relocate(RecoveredShard[] recovered, WalReplayResult[] logs)
+    {
+        StorageLog.Relocating(log);
+        SpillAll(recovered);
+        ShardEdit[] edits = [.. recovered.Select((shard, index) => new ShardEdit(index, logs[index].LastSegment + 1, shard.Series.NextSlot))];
+        published.Manifest.Commit(new ManifestEdit { Shards = edits });
+        return Array.ConvertAll(edits, edit => Empty(edit.FirstSegmentKept, edit.NextSlot));
+    }
+
+    // Flush everything under the old shard count; then one edit commits the new count and releases all old WALs.
+    private Shard[] Reshard(RecoveredShard[] recovered, WalReplayResult[] logs)
+    {
+        StorageLog.Resharding(log, recovered.Length, shardCount);
+        SpillAll(recovered);
+        uint nextSlot = recovered.Max(shard => shard.Series.NextSlot);
         long firstSegment = logs.Max(replayed => replayed.LastSegment) + 1;
         published.Manifest.Commit(new ManifestEdit
         {
@@ -211,13 +245,11 @@ internal sealed class WalRecovery(
             _files.DeleteDirectory(Path.Combine(directory.Wal, name));
         }
 
-        return StartAll(shardCount, shard =>
-        {
-            var empty = new ShardReplayer(services.NewMemtable, (_, _) => { });
-            WalReplayResult replayed = ReplayLog(shard, firstSegment, empty, CancellationToken.None);
-            return StartShard(shard, empty.Finish(nextSlot, new WalExtent(firstSegment, firstSegment, 0, 0)), replayed);
-        });
+        return StartAll(shardCount, shard => StartShard(shard, Empty(firstSegment, nextSlot), WalReplayResult.Empty(firstSegment)));
     }
+
+    private RecoveredShard Empty(long firstSegment, uint nextSlot) =>
+        new ShardReplayer(services.NewMemtable, (_, _) => { }).Finish(nextSlot, new WalExtent(firstSegment, firstSegment, 0, 0));
 
     private Shard StartShard(int index, RecoveredShard recovered, WalReplayResult replayed)
     {
@@ -243,4 +275,6 @@ internal sealed class WalRecovery(
     }
 
     private long FirstSegmentOf(int shard) => Math.Max(1, published.Manifest.State.FirstSegmentOf(shard));
+
+    private sealed record ReplayedShard(ShardReplayer Replayer, long TailSegment, WalReplayResult Log);
 }

@@ -52,8 +52,8 @@ internal sealed class ShardTail : IDisposable
     /// <summary>True if the marker is a restart marker.</summary>
     public bool IsRestart { get; private set; }
 
-    /// <summary>True if the last read stopped at a durable record because of its sequence number.</summary>
-    public bool IsAtLimit => _nextSequence > 0;
+    // True if the last read stopped at a durable record because of its sequence number.
+    private bool IsAtLimit => _nextSequence > 0;
 
     // Only a marker or a limit stops the reader before the first record of a segment.
     private WalPosition Boundary => (Marker is not null || IsAtLimit) && _position.OffsetBytes == WalFormat.SegmentHeaderBytes && _previousBytes > 0

@@ -15,7 +15,7 @@ namespace Tsdb.Storage.Replication;
 /// The writes of one shard keep their order. A deletion is a barrier across shards: each shard's WAL has a marker for it, and the feed emits it once every
 /// shard has reached a marker. A crash may leave the marker in only some shards, so the next startup appends a restart marker to all. The start position must
 /// be on the same side of each marker in every shard.
-/// <para>A part ends at the same sequence number in all shards, so the records that share a number are in one part.</para>
+/// <para>A part ends at the same sequence number in all shards, so the records of a write, and thus the fields of a row, are in one part.</para>
 /// </remarks>
 internal sealed class WalFeed : IDisposable
 {
@@ -44,29 +44,23 @@ internal sealed class WalFeed : IDisposable
     /// <summary>The size of a part, which is exceeded to complete a write.</summary>
     public int PartBytes { private get; init; } = 1 << 20;
 
-    /// <summary>Set to withhold the records of a joint write, and all later ones, until it is durable in every shard.</summary>
-    public JointWrites? Joint { private get; init; }
-
     /// <summary>Completes when there may be more to read.</summary>
-    public Task WaitAsync() => Joint is not null && Array.Exists(_tails, tail => tail.IsAtLimit)
-        ? Joint.SyncFirstAsync()
-        : Task.WhenAny(_tails.Where(tail => tail.Marker is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
+    public Task WaitAsync() => Task.WhenAny(_tails.Where(tail => tail.Marker is null).Select(tail => tail.WaitAsync())); // shards at a marker wait for these
 
     /// <summary>Reads the next part; null at the durable end.</summary>
     /// <exception cref="WalGoneException">The WAL no longer contains the next part.</exception>
     /// <exception cref="IOException">The next deletion could not be made durable.</exception>
     public WalPart? TryRead()
     {
-        ulong durable = Joint?.DurableThrough.Value ?? ulong.MaxValue;
         while (true)
         {
-            ulong limit = Math.Min(durable, _tails.Min(tail => tail.SequenceAhead(PartBytes / _tails.Length)));
+            ulong limit = _tails.Min(tail => tail.SequenceAhead(PartBytes / _tails.Length));
             if (ReadThrough(limit) is [_, ..] records)
             {
                 return new WalPart(records, Deletion: null, Positions);
             }
 
-            if (limit == durable)
+            if (limit == ulong.MaxValue)
             {
                 return Array.TrueForAll(_tails, tail => tail.Marker is not null) ? SkipMarker() : null;
             }

@@ -5,6 +5,7 @@ using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
+using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;
@@ -18,13 +19,14 @@ namespace Tsdb.Storage.Replication;
 /// <param name="files">The file system.</param>
 /// <param name="directory">The open data directory.</param>
 /// <param name="shards">Its shards.</param>
+/// <param name="sequence">The counter of their writes.</param>
 /// <param name="tombstones">Its deletions.</param>
 /// <param name="deleter">Deletes its samples.</param>
 /// <param name="snapshots">Creates its snapshots.</param>
 /// <param name="stateFiles">The checkpoints of its state.</param>
 internal sealed class WalSource(
-    IFileSystem files, DataDirectory directory, Shard[] shards, TombstoneStore tombstones, SampleDeleter deleter, SnapshotWriter snapshots,
-    StateCheckpoints stateFiles)
+    IFileSystem files, DataDirectory directory, Shard[] shards, SequenceCounter sequence, TombstoneStore tombstones, SampleDeleter deleter,
+    SnapshotWriter snapshots, StateCheckpoints stateFiles)
 {
     /// <summary>The durable end of each shard's WAL.</summary>
     public WalPosition[] Ends => Array.ConvertAll(shards, shard => shard.LogReaders.Durable);
@@ -32,14 +34,14 @@ internal sealed class WalSource(
     /// <summary>The result of WAL recovery at startup.</summary>
     public required RecoveredWal Recovered { get; init; }
 
-    /// <summary>The writes whose records a replica must get together.</summary>
-    public required JointWrites Joint { private get; init; }
-
     /// <summary>For each sender, the holds that recovery took before it could release any WAL.</summary>
     public required ConcurrentQueue<List<IDisposable>> OpeningHolds { private get; init; }
 
     /// <summary>The number of the last write that has begun.</summary>
-    public SequenceNumber LastSequence => Joint.LastSequence;
+    public SequenceNumber LastSequence => sequence.Last;
+
+    /// <inheritdoc cref="SnapshotWriter.Version"/>
+    public ManifestVersion SnapshotVersion => snapshots.Version;
 
     /// <summary>The deletions that a block or the WAL still needs.</summary>
     public IReadOnlyList<Tombstone> Deletions => tombstones.All;
@@ -74,15 +76,8 @@ internal sealed class WalSource(
     /// <exception cref="ArgumentException">The number of positions differs from the shard count.</exception>
     public WalFeed Read(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from);
 
-    /// <summary>Like <see cref="Read"/>, for a replica that serves queries: from now on, no row is spread over several parts.</summary>
-    public WalFeed ReadWholeRows(IReadOnlyList<WalPosition> from)
-    {
-        Joint.Enable();
-        return new WalFeed(files, directory, shards, tombstones, from) { Joint = Joint };
-    }
-
-    /// <summary>Like <see cref="Read"/>, for a sender that holds the samples of a part in memory. Both samples of a wide integer are in one part.</summary>
-    public WalFeed ReadSmallParts(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from) { Joint = Joint, PartBytes = 64 << 10 };
+    /// <summary>Like <see cref="Read"/>, for a sender that holds the samples of a part in memory.</summary>
+    public WalFeed ReadSmallParts(IReadOnlyList<WalPosition> from) => new(files, directory, shards, tombstones, from) { PartBytes = 64 << 10 };
 
     /// <summary>Ends one of the <see cref="OpeningHolds"/>, once its sender holds the WAL itself.</summary>
     public void EndOpeningHold()

@@ -168,7 +168,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         using SeriesCursor cursor = OpenForLabels(selection with { Notes = new ReadingNotes() }, cancellationToken);
         while (cursor.MoveNext())
         {
-            int shard = SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(cursor.Labels), shards.Length);
+            int shard = SeriesPlacement.ShardOf(cursor.Labels, shards.Length);
             if (shards[shard].Series.TryFind(cursor.Labels, out uint slot))
             {
                 slots[shard].Remove(slot);

@@ -32,16 +32,18 @@ namespace Tsdb.Storage.Snapshots;
 /// <param name="shards">Its shards.</param>
 /// <param name="stateFiles">The checkpoints of its state.</param>
 /// <param name="sequence">Provides the last sequence number.</param>
-/// <param name="wide">The writes that must not be divided.</param>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs each snapshot.</param>
 internal sealed class SnapshotWriter(
-    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, StateCheckpoints stateFiles, SequenceCounter sequence, WideWrites wide,
-    TimeProvider time, ILogger log)
+    DataDirectory dataDirectory, PublishedBlocks published, Shard[] shards, StateCheckpoints stateFiles, SequenceCounter sequence, TimeProvider time,
+    ILogger log)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(5);
 
     private readonly IFileSystem _files = published.Files.Files;
+
+    /// <summary>The version that the MANIFEST of a snapshot would have now.</summary>
+    public ManifestVersion Version => published.Manifest.State.Version;
 
     /// <summary>The snapshots for backups and full resyncs.</summary>
     public TransferSnapshots Transfers { get; } = new(published.Files.Files, dataDirectory, time, log);
@@ -54,7 +56,7 @@ internal sealed class SnapshotWriter(
     public async Task<Snapshot> CreateAsync(bool withMemory, bool isForTransfer, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        Task<long>[] seals = wide.Exclusively(() => Array.ConvertAll(shards, shard => shard.SealWalAsync(cancellationToken)));
+        Task<long>[] seals = Array.ConvertAll(shards, shard => shard.SealWalAsync(cancellationToken));
         long[] endSegments = await Task.WhenAll(seals).ConfigureAwait(false);
         string name = SnapshotNames.Of(published.Files.NewId(), time.GetUtcNow());
         string finished = isForTransfer ? Transfers.PathOf(name) : Path.Combine(dataDirectory.Snapshots, name);

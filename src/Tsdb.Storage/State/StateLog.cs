@@ -105,6 +105,9 @@ internal sealed class StateLog
             : WaitAsync(tracked, new Saved(position, term), cancellationToken);
     }
 
+    /// <summary>Returns the position in the WAL after the last change of a kind; 0 if there was none since the start.</summary>
+    public long EndOf(StateKind kind) => _kinds.TryGetValue(kind, out Tracked? tracked) ? Volatile.Read(ref tracked.Position) : 0;
+
     /// <summary>Completes when all earlier changes are on this node's disk.</summary>
     public Task SyncAsync(CancellationToken cancellationToken) =>
         _wal?.WaitForStateAsync(Volatile.Read(ref _position), onReplicas: false, cancellationToken) ?? Task.CompletedTask;

@@ -45,6 +45,9 @@ internal static partial class StorageLog
         6, LogLevel.Information, "The shard count changed from {Old} to {New}; flushing the contents of the WAL to blocks first.")]
     public static partial void Resharding(ILogger log, int old, int @new);
 
+    [LoggerMessage(117, LogLevel.Information, "An earlier release spread the fields of rows over shards; flushing the contents of the WAL to blocks first.")]
+    public static partial void Relocating(ILogger log);
+
     [LoggerMessage(12, LogLevel.Information, "Opening {Path}: {Progress}, at {MebibytesPerSecond:F1} MiB/s.")]
     public static partial void Replaying(ILogger log, string path, object progress, double mebibytesPerSecond);
 

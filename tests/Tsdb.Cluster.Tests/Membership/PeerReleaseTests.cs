@@ -4,6 +4,8 @@ using Tsdb.Cluster.Joining;
 using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Tests.Following;
+using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Processes;
 
@@ -67,6 +69,26 @@ public sealed class PeerReleaseTests
         async Task<bool> CopyAsync()
         {
             using AsyncServerStreamingCall<CopyPart> copy = new Protocol.Following.FollowingClient(calls).Copy(new CopyRequest { LogsState = true });
+            return await copy.ResponseStream.MoveNext();
+        }
+    }
+
+    [Test]
+    public async Task Copy_ForANodeThatCannotReadTheManifest_IsRefusedByName()
+    {
+        using var directory = new TemporaryDirectory();
+        await using TestServer primary = await TestServer.StartAsync(directory["primary"], Log);
+        var client = new Protocol.Following.FollowingClient(primary.Node.Channels.To(primary.Address));
+        primary.Database.Storage.Tenant(TenantId.Default).TypedAppender.Resolve(LabelSet.OfMetric("m_state", ("__field__", "state")).Canonical);
+
+        await Assert.ThatAsync(
+            () => CopyAsync(new CopyRequest { LogsState = true }),
+            Throws.TypeOf<RpcException>().With.Message.Contains($"{primary.Node.Identity.Id} needs a full resync").And.Message.Contains("Upgrade that node"));
+        Assert.That(await CopyAsync(new CopyRequest { LogsState = true, NewestManifest = 4 }));
+
+        async Task<bool> CopyAsync(CopyRequest request)
+        {
+            using AsyncServerStreamingCall<CopyPart> copy = client.Copy(request);
             return await copy.ResponseStream.MoveNext();
         }
     }

@@ -1,5 +1,6 @@
 using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tests.Postings;
@@ -47,6 +48,29 @@ public sealed class SeriesPlacementTests
     [Test]
     public void ShardOf_AnyVirtualShard_IsItsNumberModuloTheCount() =>
         Assert.That(SeriesPlacement.ShardOf(new VirtualShard(1023), 10), Is.EqualTo(3));
+
+    [Test]
+    public void ShardOf_AnyFieldOfARow_IsThatOfItsPlainFloat([Values(0u, 7u, 0xF000_0001u)] uint tenant, [Values(1, 2000)] int valueLength)
+    {
+        const int Shards = 64;
+        (SeriesNamespace main, SeriesNamespace typed) = (SeriesNamespace.Of(new TenantId(tenant)), SeriesNamespace.Of(new TenantId(tenant), isTyped: true));
+        for (int i = 0; i < 20; i++)
+        {
+            string tags = $"Zone=__field__,host={new string('h', valueLength)}{i}";
+            int plain = SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(main.Stored(Parse($"__name__=m_v,{tags}").Canonical, [])), Shards);
+            int[] fields =
+            [
+                ShardOf(main, $"__name__=m_v,{tags}"),
+                ShardOf(main, $"__name__=m_a_b,__field__=a_b,{tags}"),
+                ShardOf(typed, $"__name__=m_state,__field__=state,{tags}"),
+                ShardOf(typed, $"__name__=m_v,{tags},{ColocatedCopies.Label}=1,{ColocatedCopies.SaltLabel}=0000001f"),
+            ];
+
+            Assert.That(fields, Is.All.EqualTo(plain));
+        }
+
+        static int ShardOf(SeriesNamespace space, string labels) => SeriesPlacement.ShardOf(space.Stored(Parse(labels).Canonical, []), Shards);
+    }
 
     private static LabelSet Parse(string labels) => LabelSet.Of(
         [.. labels.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(label => label.Split('=')).Select(parts => (parts[0], parts[1]))]);

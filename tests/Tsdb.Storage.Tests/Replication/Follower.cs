@@ -41,7 +41,7 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     public void Connect(EngineHarness source)
     {
         _feed?.Dispose();
-        _feed = source.Engine.Log.ReadWholeRows(Positions);
+        _feed = source.Engine.Log.Read(Positions);
         _applier = new WalApplier(Bed.Engine.UnreplicatedAppender, source.Engine.Appender.ShardCount);
     }
 

@@ -158,7 +158,7 @@ public sealed class TypedSeriesTests
     public async Task Manifest_WithTypedSeries_HasVersion3AlsoAfterARebuild(int corruptByte)
     {
         var disk = new InMemoryFileSystem();
-        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk))
+        await using (EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 1))
         {
             TenantStore tenant = harness.Engine.Tenant(TenantId.Default);
             tenant.Schema.Register("db", "m", "status", FieldType.Text);
@@ -171,8 +171,21 @@ public sealed class TypedSeriesTests
         Assert.That(manifest[..16], Is.EqualTo(FormatDocument.Bytes("hex MANIFEST 3")));
         manifest[corruptByte] ^= 1;
         disk.WriteAllBytes("/data/MANIFEST", manifest);
-        await (await EngineHarness.OpenAsync(disk)).DisposeAsync();
+        await (await EngineHarness.OpenAsync(disk, shards: 1)).DisposeAsync();
 
         Assert.That(disk.ReadAllBytes("/data/MANIFEST")[..16], Is.EqualTo(FormatDocument.Bytes("hex MANIFEST 3")));
+    }
+
+    [Test]
+    public async Task Manifest_WithSeveralShards_HasVersion4BeforeASeriesFollowsItsRow()
+    {
+        var disk = new InMemoryFileSystem();
+        await using EngineHarness harness = await EngineHarness.OpenAsync(disk, shards: 2);
+        await harness.WriteAsync((Float, 1, 1));
+        Assert.That(disk.ReadAllBytes("/data/MANIFEST")[8], Is.EqualTo(1));
+
+        harness.Engine.Tenant(TenantId.Default).TypedAppender.Resolve(Status().Canonical);
+
+        Assert.That(disk.Crash().ReadAllBytes("/data/MANIFEST")[..16], Is.EqualTo(FormatDocument.Bytes("hex MANIFEST 4")));
     }
 }

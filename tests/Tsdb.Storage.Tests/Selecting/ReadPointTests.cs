@@ -2,6 +2,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Tests.Engine;
@@ -76,35 +77,56 @@ public sealed class ReadPointTests
     }
 
     [Test]
-    public async Task Replica_RowsThatSpanShards_GetsEachInOnePart()
+    public async Task Replica_RowsWithStrings_GetsEachInOnePart()
     {
         var disk = new InMemoryFileSystem();
         await using EngineHarness source = await EngineHarness.OpenAsync(disk, shards: 8);
         await using Follower replica = await Follower.CreateAsync(disk, source, shards: 2);
-        Task writing = Task.WhenAll(Enumerable.Range(0, 3).Select(writer => Task.Run(() => WriteRowsAsync(source.Engine.Appender, firstNs: writer * 1000))));
+        Task writing = Task.WhenAll(Enumerable.Range(0, 3).Select(writer => Task.Run(() => WriteRowsAsync(source.Engine.Tenant(TenantId.Default), writer))));
 
         for (bool isLast = false; !isLast;)
         {
             isLast = writing.IsCompleted;
             await replica.CatchUpAsync(maxParts: isLast ? int.MaxValue : 1);
-            var stored = replica.Bed.ReadAll();
-            Assert.That(Series.Select(series => stored.GetValueOrDefault(series)?.Length ?? 0).Distinct().Count(), Is.EqualTo(1));
+            Assert.That(CountSamples(replica.Bed).CountBy(series => (series.Id, series.Count)).Select(row => row.Value), Is.All.EqualTo(3));
         }
 
         await writing;
-        Assert.That(replica.Bed.ReadAll()[Series[0]], Has.Length.EqualTo(900));
+        Assert.That(CountSamples(replica.Bed).Select(series => series.Count), Is.EqualTo(Enumerable.Repeat(300, 9)));
     }
 
-    private static async Task WriteRowsAsync(IAppender appender, long firstNs)
+    private static async Task WriteRowsAsync(TenantStore tenant, int id)
     {
-        SeriesHandle[] handles = Array.ConvertAll(Series, series => appender.Resolve(series.Canonical));
-        var batch = new WriteBatch(appender.ShardCount);
-        for (long timeNs = firstNs; timeNs < firstNs + 300; timeNs++)
+        var batch = new WriteBatch(tenant.Appender.ShardCount);
+        for (long timeNs = 0; timeNs < 300; timeNs++)
         {
-            batch.Add(handles, timeNs, new double[handles.Length]);
-            appender.Append(batch);
-            await appender.WaitAsync(batch, Durability.Always, CancellationToken.None);
+            batch.Add(tenant.Appender.Resolve(Series[id].Canonical), timeNs, 1);
+            foreach (string field in (string[])["a", "b"])
+            {
+                batch.AddOpaque(tenant.TypedAppender.Resolve(SchemaNames.WithField(Series[id], field).Canonical), timeNs, [OpaqueValue.TextTag, 1]);
+            }
+
+            tenant.Appender.Append(batch);
+            await tenant.Appender.WaitAsync(batch, Durability.Always, CancellationToken.None);
         }
+    }
+
+    private static List<(string Id, int Count)> CountSamples(EngineHarness bed)
+    {
+        List<(string, int)> counts = [.. bed.ReadAll().Select(series => (series.Key["id"], series.Value.Length))];
+        using ISeriesCursor strings = bed.Engine.Tenant(TenantId.Default).TypedSeries.Select(new SeriesSelection([], TimeRange.All), CancellationToken.None);
+        while (strings.MoveNext())
+        {
+            int count = 0;
+            while (strings.Histograms.MoveNext())
+            {
+                count++;
+            }
+
+            counts.Add((LabelSet.FromTrusted(strings.Labels)["id"], count));
+        }
+
+        return counts;
     }
 
     private static string Print(EngineHarness bed, IReadPoint? point) => string.Join(

@@ -19,13 +19,11 @@ namespace Tsdb.Storage.Head.Checkpoints;
 /// <param name="files">The file system.</param>
 /// <param name="tombstones">Persisted before a checkpoint is published, because the checkpoint may omit deleted samples.</param>
 /// <param name="state">The checkpoints of the state.</param>
-/// <param name="wide">The writes that other shards may need this shard's WAL for.</param>
 /// <param name="time">The clock.</param>
 /// <param name="metrics">Counts checkpoints and failures.</param>
 /// <param name="log">Logs each checkpoint.</param>
 internal sealed class Checkpointer(
-    DataDirectory dataDirectory, IFileSystem files, TombstoneStore tombstones, StateCheckpoints state, WideWrites wide, TimeProvider time,
-    WalMetrics metrics, ILogger log)
+    DataDirectory dataDirectory, IFileSystem files, TombstoneStore tombstones, StateCheckpoints state, TimeProvider time, WalMetrics metrics, ILogger log)
 {
     private readonly LogThrottle _notDeleted = new(time);
 
@@ -54,7 +52,7 @@ internal sealed class Checkpointer(
             // The checkpoint may include series created meanwhile, which later WAL records do not define again. Make their series records durable before
             // publishing, or losing the checkpoint would leave their samples without labels.
             await shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).ConfigureAwait(false);
-            await DedicatedThread.RunAsync(() => Publish(shard, path, cancellationToken)).ConfigureAwait(false);
+            await DedicatedThread.RunAsync(() => Publish(shard, path)).ConfigureAwait(false);
             metrics.Checkpointed(lengthBytes);
             StorageLog.Checkpointed(log, shard.Index, source.Memtable.SampleCount, lengthBytes, time.GetElapsedTime(started).TotalMilliseconds);
         }
@@ -77,10 +75,9 @@ internal sealed class Checkpointer(
         }
     }
 
-    /// <summary>Call before a shard's replay starts later in its WAL, which holds intents and, for the first shard, the state records.</summary>
-    public void PrepareToSkipWal(Shard shard, CancellationToken cancellationToken)
+    /// <summary>Call before a shard's replay starts later in its WAL, which in the first shard holds the state records.</summary>
+    public void PrepareToSkipWal(Shard shard)
     {
-        wide.Sync(cancellationToken);
         if (shard.Index == 0)
         {
             state.Write();
@@ -117,11 +114,11 @@ internal sealed class Checkpointer(
         return lengthBytes;
     }
 
-    private void Publish(Shard shard, string path, CancellationToken cancellationToken)
+    private void Publish(Shard shard, string path)
     {
         string directory = Path.GetDirectoryName(path)!;
         tombstones.Record();
-        PrepareToSkipWal(shard, cancellationToken);
+        PrepareToSkipWal(shard);
         files.Rename(CheckpointName.TemporaryOf(path), path);
         files.SyncDirectory(directory);
         List<long> all = CheckpointName.List(files, directory);

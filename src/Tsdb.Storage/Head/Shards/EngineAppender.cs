@@ -3,6 +3,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
+using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;
@@ -14,14 +15,13 @@ namespace Tsdb.Storage.Head.Shards;
 /// <remarks>Accepts the series of all tenants, with their labels in stored form (<see cref="SeriesNamespace"/>).</remarks>
 /// <param name="shards">All shards.</param>
 /// <param name="epochs">Orders the batches for readers.</param>
-/// <param name="joint">Keeps the records of a batch together for replicas.</param>
-/// <param name="wide">Orders the batches with wide integers.</param>
+/// <param name="catalogEnd">Returns the position after the last change of the schema catalog, in the WAL of the first shard.</param>
 /// <param name="oldestAcceptedNs">Returns the oldest accepted timestamp.</param>
-/// <param name="admit">Called before each series outside the default namespace.</param>
+/// <param name="require">Called before each series that the first version of a data directory cannot hold.</param>
 /// <param name="changes">Records the time range of each batch.</param>
 /// <param name="filterSynthetic">Removes the synthetic samples that conflict with others. Called with the shard's lock held.</param>
 internal sealed class EngineAppender(
-    Shard[] shards, WriteEpochs epochs, JointWrites joint, WideWrites wide, Func<long> oldestAcceptedNs, Action<NamespaceKind> admit,
+    Shard[] shards, WriteEpochs epochs, Func<long> catalogEnd, Func<long> oldestAcceptedNs, Action<ManifestVersion> require,
     ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic) : IAppender, IStateWal
 {
     private int _writesInFlight;
@@ -48,7 +48,7 @@ internal sealed class EngineAppender(
     public AppendGate Gate { get; } = new();
 
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, epochs, joint, wide, oldestAcceptedNs, admit, changes, filterSynthetic);
+    public EngineAppender Unreplicated => new(shards, epochs, catalogEnd, oldestAcceptedNs, require, changes, filterSynthetic);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -101,9 +101,9 @@ internal sealed class EngineAppender(
     /// <inheritdoc/>
     public SeriesHandle Resolve(ReadOnlySpan<byte> canonicalLabels)
     {
-        if (SeriesNamespace.HaveOwner(canonicalLabels))
+        if (VersionFor(canonicalLabels) is > ManifestVersion.First and var version)
         {
-            admit(SeriesNamespace.KindOf(canonicalLabels));
+            require(version);
         }
 
         int shard = ShardOf(canonicalLabels);
@@ -148,7 +148,7 @@ internal sealed class EngineAppender(
         Gate.Enter();
         try
         {
-            Admit(batch);
+            WaitForDisk(batch);
             Apply(batch);
         }
         finally
@@ -239,42 +239,46 @@ internal sealed class EngineAppender(
     /// <summary>An admitted write or deletion is in the WAL, or has failed.</summary>
     public void EndWrite() => Interlocked.Decrement(ref _writesInFlight);
 
-    // True if a row may be spread over several WAL records.
-    private static bool NeedsJointWrite(WriteBatch batch) => batch.MaySplitRows || batch.Count > WalFormat.MaxSamplesPerRecord;
+    private ManifestVersion VersionFor(ReadOnlySpan<byte> canonicalLabels) =>
+        shards.Length > 1 && SeriesPlacement.FollowsRow(canonicalLabels) ? ManifestVersion.Rows
+        : SeriesNamespace.KindOf(canonicalLabels) switch
+        {
+            NamespaceKind.Typed => ManifestVersion.TypedValues,
+            NamespaceKind.Tenant => ManifestVersion.Tenants,
+            _ => ManifestVersion.First,
+        };
 
-    private void Admit(WriteBatch batch)
+    // Before the batch enters its epoch, for which readers wait.
+    private void WaitForDisk(WriteBatch batch)
     {
         foreach (Shard shard in shards)
         {
-            if (batch.Shards[shard.Index] is { IsEmpty: false } columns)
+            if (batch.Shards[shard.Index].IsEmpty)
             {
-                shard.WaitForRoom();
-                if (batch.MaySplitRows)
-                {
-                    shard.Admit(columns);
-                }
+                continue;
+            }
+
+            shard.WaitForRoom();
+            if (shard.Index > 0 && catalogEnd() is var end && end > shards[0].SyncedPosition)
+            {
+                // A row that outlived the registration of a new field would be read without that field.
+                shards[0].WaitAsync(end, Durability.Always, CancellationToken.None).AsTask().GetAwaiter().GetResult();
             }
         }
     }
 
     private void Apply(WriteBatch batch)
     {
-        WriteIntents? intents = batch.HasWideIntegers ? WriteIntents.Of(batch, shards) : null;
+        TenantId tenant = batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant;
         WriteEpochs.Epoch epoch = epochs.Enter();
         try
         {
-            var terms = new BatchTerms(batch.IsMoved ? new TenantId(WalFormat.MovedTenant) : Tenant, epoch.Number, IsAdmitted: batch.MaySplitRows);
-            if (intents is not null)
+            foreach (Shard shard in shards)
             {
-                AppendWithIntents(batch, terms, intents);
-            }
-            else if (joint.IsEnabled && NeedsJointWrite(batch))
-            {
-                AppendJointly(batch, terms);
-            }
-            else
-            {
-                AppendParts(batch, terms);
+                if (batch.Shards[shard.Index] is { IsEmpty: false } columns)
+                {
+                    shard.Append(tenant, epoch.Number, columns, filterSynthetic);
+                }
             }
         }
         finally
@@ -283,23 +287,7 @@ internal sealed class EngineAppender(
         }
     }
 
-    private void AppendJointly(WriteBatch batch, BatchTerms terms) => joint.Run(batch, sequence => AppendParts(batch, terms with { Sequence = sequence }));
-
-    private void AppendWithIntents(WriteBatch batch, BatchTerms terms, WriteIntents intents) =>
-        wide.Run(batch, intents, (sequence, logged) => AppendParts(batch, terms with { Sequence = sequence, Intents = logged }));
-
-    private void AppendParts(WriteBatch batch, in BatchTerms terms)
-    {
-        foreach (Shard shard in shards)
-        {
-            if (batch.Shards[shard.Index] is { IsEmpty: false } columns)
-            {
-                shard.Append(terms, columns, filterSynthetic);
-            }
-        }
-    }
-
-    private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(SeriesPlacement.VirtualShardOf(canonicalLabels), shards.Length);
+    private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(canonicalLabels, shards.Length);
 
     // Each wait that completes while it has a continuation wakes a thread. The one that started last usually ends last, so it is awaited first.
     private static async Task WaitAllAsync(List<Task> waits)

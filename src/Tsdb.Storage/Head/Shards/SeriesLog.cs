@@ -54,17 +54,6 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         }
     }
 
-    /// <summary>Keeps the series of the given slots from being evicted before they are logged.</summary>
-    /// <exception cref="UnavailableException">A slot's series was evicted.</exception>
-    public void Keep(SeriesTable series, ReadOnlySpan<uint> slots)
-    {
-        for (int i = marks.CountLogged(slots); i < slots.Length; i += 1 + marks.CountLogged(slots[(i + 1)..]))
-        {
-            ThrowIfEvicted(slots[i], series);
-            marks.Touch(slots[i]);
-        }
-    }
-
     private void Repeat(TenantId tenant, SequenceNumber sequence, SeriesTable series)
     {
         foreach (uint slot in _repeated.Where(series.Contains)) // evicted series need no copy
@@ -95,19 +84,14 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         return written;
     }
 
-    private void ThrowIfEvicted(uint slot, SeriesTable series)
+    private void Add(uint slot, SeriesTable series)
     {
         if (slot < series.NextSlot && !series.Contains(slot))
         {
             onEvicted();
-            throw new UnavailableException(
-                "A series was evicted during the write. Retry the write.", RetryAfterEviction);
+            throw new UnavailableException("A series was evicted during the write. Retry the write.", RetryAfterEviction);
         }
-    }
 
-    private void Add(uint slot, SeriesTable series)
-    {
-        ThrowIfEvicted(slot, series);
         _labels.ResetWrittenCount();
         series.CopyLabels(slot, _labels);
         _batch.Add(slot, _labels.WrittenSpan);

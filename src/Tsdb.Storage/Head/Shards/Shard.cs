@@ -41,7 +41,6 @@ internal sealed class Shard : IAsyncDisposable
     private SequenceNumber _oldestLogged; // guarded by _gate; 0 while the WAL has nothing to replay
     private long _activeSince; // TimeProvider timestamp, guarded by _gate
     private long _firstSegment; // of the oldest memtable, guarded by _gate
-    private bool _isClosed; // guarded by _gate
 
     /// <summary>Creates a shard from its recovered state.</summary>
     public Shard(int index, RecoveredShard recovered, WalWriter wal, SequenceCounter sequence, ShardServices services)
@@ -68,9 +67,6 @@ internal sealed class Shard : IAsyncDisposable
 
     /// <summary>The float and the other samples that were appended since opening. Written under the lock.</summary>
     public (long Floats, long Others) Appended { get; private set; }
-
-    /// <summary>The <see cref="LogPosition"/> after the last write with an intent. Guarded by the lock of <see cref="WideWrites"/>.</summary>
-    public long IntentEnd { get; private set; }
 
     /// <summary>The shard's current head series.</summary>
     public SeriesTable Series => _series;
@@ -156,64 +152,46 @@ internal sealed class Shard : IAsyncDisposable
         _wal.ThrowIfUnavailable();
     }
 
-    /// <summary>Makes the checks of <see cref="Append"/> in advance, so that no shard rejects its part of a batch after another has applied one.</summary>
-    /// <exception cref="UnavailableException">As for <see cref="Append"/>.</exception>
-    public void Admit(ShardColumns columns)
-    {
-        lock (_gate)
-        {
-            ThrowIfNoRoom();
-            _seriesLog.Keep(_series, columns.Series);
-            _seriesLog.Keep(_series, columns.Histograms is { } opaque ? opaque.Series : []);
-        }
-    }
-
     /// <summary>Logs and applies the samples, and stores the WAL position to wait for in the columns.</summary>
     /// <exception cref="UnavailableException">
     /// Nothing was applied: too many memtables await a flush, the WAL is not writable, or a handle refers to an evicted series.
     /// </exception>
     /// <exception cref="ArgumentException">Nothing was applied: a handle does not belong to this shard.</exception>
-    public void Append(in BatchTerms terms, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
+    public void Append(TenantId tenant, long epoch, ShardColumns columns, Action<Shard, ShardColumns> filterSynthetic)
     {
         lock (_gate)
         {
-            if (!terms.IsAdmitted || _isClosed)
-            {
-                ThrowIfNoRoom();
-            }
-
+            ThrowIfNoRoom();
             RotateIfDue();
             if (columns.Synthetic.Count > 0)
             {
                 filterSynthetic(this, columns);
             }
 
-            (TenantId tenant, SequenceNumber sequence) = (terms.Tenant, terms.Sequence ?? _sequence.Next());
-            IReadOnlyList<byte[]> intent = terms.Intents?.Bodies[Index] ?? [];
-            for (int i = 0; i < intent.Count; i++)
-            {
-                _wal.AppendIntent(new IntentPayload(sequence, terms.Intents!.DurableThrough, columns.Count + (columns.Histograms?.Count ?? 0), intent[i]));
-            }
-
+            SequenceNumber sequence = _sequence.Next();
             long seriesStart = _wal.Position;
             int loggedSeries = _seriesLog.Write(tenant, sequence, _series, columns.Series);
-            if (columns.Histograms is { } opaque)
+            HistogramColumns? opaque = columns.Histograms;
+            if (opaque is not null)
             {
                 loggedSeries += _seriesLog.Write(tenant, sequence, _series, opaque.Series);
             }
 
             _generation.AddSeries(_wal.Position - seriesStart);
-            _wal.AppendSamples(sequence, tenant, columns.Series, columns.TimestampsNs, columns.Values);
+            _wal.AppendSamples(sequence, tenant, columns.Series, columns.TimestampsNs, columns.Values, opaque);
             _activeMin = _activeMin.Value == 0 ? sequence : _activeMin;
             _activeMax = sequence;
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
-            _memtables.Active.Additions.Begin(terms.Epoch);
+            _memtables.Active.Additions.Begin(epoch);
             _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
-            AppendOpaque(tenant, sequence, columns.Histograms);
-            Appended = (Appended.Floats + columns.Count, Appended.Others + (columns.Histograms?.Count ?? 0));
+            if (opaque is { Count: > 0 })
+            {
+                _memtables.Active.Append(opaque);
+            }
+
+            Appended = (Appended.Floats + columns.Count, Appended.Others + (opaque?.Count ?? 0));
             _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = EndWrite();
-            IntentEnd = intent.Count > 0 ? columns.LogPosition : IntentEnd;
         }
     }
 
@@ -380,7 +358,6 @@ internal sealed class Shard : IAsyncDisposable
         await _wal.DisposeAsync().ConfigureAwait(false);
         lock (_gate)
         {
-            _isClosed = true;
             foreach (ShardMemtable memtable in _memtables.OldestFirst)
             {
                 memtable.Release();
@@ -420,15 +397,6 @@ internal sealed class Shard : IAsyncDisposable
     {
         _generation.OnWritten(_wal.Position, _memtables);
         return _wal.Position;
-    }
-
-    private void AppendOpaque(TenantId tenant, SequenceNumber sequence, HistogramColumns? opaque)
-    {
-        if (opaque is { Count: > 0 })
-        {
-            _wal.AppendOpaque(sequence, tenant, opaque);
-            _memtables.Active.Append(opaque);
-        }
     }
 
     private SequenceNumber OldestInMemory => _memtables.Frozen.IsEmpty ? _activeMin : _memtables.Frozen[0].MinSequence;

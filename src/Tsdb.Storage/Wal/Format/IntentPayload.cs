@@ -7,7 +7,7 @@ using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Wal.Format;
 
-/// <summary>An intent marker: the wide integers of a write, as floats and exact copies, from which recovery completes that write in other shards.</summary>
+/// <summary>An intent of release 0.6.0: the wide integers of a write, as floats and exact copies, which were in different shards.</summary>
 /// <param name="Sequence">The write.</param>
 /// <param name="DurableThrough">All writes with an intent up to this one were durable in all shards.</param>
 /// <param name="PartCount">The number of all samples of the write in this shard, which follow the marker.</param>
@@ -18,40 +18,6 @@ internal sealed record IntentPayload(SequenceNumber Sequence, SequenceNumber Dur
     public const byte Version = 1;
 
     private const int HeaderBytes = 2 + (2 * sizeof(ulong)) + sizeof(int);
-    private const int BodyBytes = 1 << 20; // a longer intent continues in another marker
-
-    /// <summary>Encodes samples as one or more bodies. A series has one array of labels, which is written once for each body.</summary>
-    public static List<byte[]> Encode(IEnumerable<WideSample> samples)
-    {
-        var bodies = new List<byte[]>();
-        var body = new PayloadBuilder();
-        var numbers = new Dictionary<byte[], int>(ReferenceEqualityComparer.Instance);
-        long previousNs = 0;
-        foreach (WideSample sample in samples)
-        {
-            if (body.LengthBytes >= BodyBytes)
-            {
-                bodies.Add(body.Payload.ToArray());
-                body.Clear();
-                numbers.Clear();
-                previousNs = 0;
-            }
-
-            bool isNew = numbers.TryAdd(sample.Labels, numbers.Count);
-            body.WriteVarint((uint)numbers[sample.Labels]);
-            if (isNew)
-            {
-                body.WriteSized(sample.Labels);
-            }
-
-            body.WriteZigZag(unchecked(sample.TimestampNs - previousNs));
-            body.WriteByte(sample.Tag);
-            body.WriteUInt64(sample.Bits);
-            previousNs = sample.TimestampNs;
-        }
-
-        return body.LengthBytes == 0 ? bodies : [.. bodies, body.Payload.ToArray()];
-    }
 
     /// <summary>Reads a marker's payload; null if it has another kind or version.</summary>
     public static IntentPayload? TryRead(ReadOnlySpan<byte> payload) => payload is not [MarkPayload.Intent, Version, ..] || payload.Length < HeaderBytes
@@ -61,17 +27,6 @@ internal sealed record IntentPayload(SequenceNumber Sequence, SequenceNumber Dur
             new SequenceNumber(BinaryPrimitives.ReadUInt64LittleEndian(payload[10..])),
             BinaryPrimitives.ReadInt32LittleEndian(payload[18..]),
             payload[HeaderBytes..].ToArray());
-
-    public MarkPayload ToMark()
-    {
-        byte[] bytes = new byte[HeaderBytes + Body.Length];
-        (bytes[0], bytes[1]) = (MarkPayload.Intent, Version);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(2), Sequence.Value);
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(10), DurableThrough.Value);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(18), PartCount);
-        Body.Span.CopyTo(bytes.AsSpan(HeaderBytes));
-        return new MarkPayload(bytes);
-    }
 
     /// <summary>Returns null if the body is malformed.</summary>
     public List<WideSample>? TryDecode()

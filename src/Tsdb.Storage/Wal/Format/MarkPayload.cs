@@ -16,6 +16,9 @@ internal readonly struct MarkPayload(ReadOnlyMemory<byte> bytes) : IWalPayload
     /// <summary>The kind that holds an <see cref="IntentPayload"/>.</summary>
     public const byte Intent = 4;
 
+    /// <summary>The kind that holds a <see cref="GroupPayload"/>.</summary>
+    public const byte Group = 5;
+
     /// <summary>Marks a deletion, or nothing if the record has no sequence number.</summary>
     public static MarkPayload Plain { get; } = new(new byte[1]);
 

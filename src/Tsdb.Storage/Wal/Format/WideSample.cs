@@ -10,12 +10,4 @@ namespace Tsdb.Storage.Wal.Format;
 internal readonly record struct WideSample(byte[] Labels, long TimestampNs, byte Tag, ulong Bits)
 {
     public const byte FloatTag = 0;
-
-    /// <summary>The float, which is equal for both samples of an integer.</summary>
-    public double Rounded => Tag switch
-    {
-        FloatTag => BitConverter.UInt64BitsToDouble(Bits),
-        OpaqueValue.SignedTag => (long)Bits,
-        _ => (double)Bits,
-    };
 }

@@ -44,4 +44,19 @@ internal sealed record WalReplayResult
 
     /// <summary>True if at most the last records are lost.</summary>
     public bool IsIntactBeforeEnd { get; init; }
+
+    /// <summary>The result for a WAL that has no segments, and starts with the given one.</summary>
+    public static WalReplayResult Empty(long firstSegment) => new()
+    {
+        LastSegment = firstSegment - 1,
+        LastSegmentLengthBytes = 0,
+        HighestSequence = default,
+        Records = 0,
+        Series = 0,
+        HasDeletions = false,
+        Samples = 0,
+        TornBytes = 0,
+        FormerBytes = 0,
+        Quarantined = [],
+    };
 }

@@ -157,6 +157,25 @@ internal sealed class WalSegmentReader : IDisposable
         return false;
     }
 
+    /// <summary>Returns true if a crash can explain why the last segment has no intact record between two offsets.</summary>
+    public bool IsTorn(long offsetBytes, long nextOffsetBytes) => !IsUnreadable(offsetBytes, nextOffsetBytes) && !IsDurable(offsetBytes, nextOffsetBytes);
+
+    /// <summary>Returns true if a crash has ended the last segment within some records from an offset on.</summary>
+    public bool EndsWithin(long offsetBytes, int recordCount)
+    {
+        for (; recordCount > 0; recordCount--)
+        {
+            if (!TryReadRecord(offsetBytes, out WalRecordHeader header, out _))
+            {
+                return IsTorn(offsetBytes, FindNext(offsetBytes));
+            }
+
+            offsetBytes += header.TotalBytes;
+        }
+
+        return false;
+    }
+
     /// <summary>Returns true if part of a range returned a read error. A crash cannot cause that, so the range was once written.</summary>
     public bool IsUnreadable(long offsetBytes, long endBytes) => _unreadable.Exists(page => page.OffsetBytes < endBytes && page.EndBytes > offsetBytes);
 

@@ -9,7 +9,7 @@ namespace Tsdb.Storage.Wal.Replay;
 /// <summary>Replays single segments for <see cref="WalReplay"/>, distinguishing a torn tail from corruption.</summary>
 /// <remarks>
 /// Every segment but the last was fsynced before the next was created, so anything unreadable in it is corruption. In the last segment it is corruption if a
-/// later record shows that the offset was durable; otherwise it is a torn write, and the WAL ends there.
+/// later record shows that the offset was durable; otherwise it is a torn write, and the WAL ends there, or at the start of its group.
 /// </remarks>
 internal sealed class WalSegmentReplay(
     IFileSystem files, string directory, int shard, WalRecordReplay records, ILogger logger, WalMetrics metrics, bool repairs, Action<long>? onReplayed)
@@ -146,12 +146,17 @@ internal sealed class WalSegmentReplay(
             if (reader.TryReadRecord(offsetBytes, out WalRecordHeader header, out ReadOnlySpan<byte> record))
             {
                 nextBytes = offsetBytes + header.TotalBytes;
+                int groupCount = isLast ? GroupPayload.CountIn(header, record[WalFormat.RecordHeaderBytes..]) : 0;
                 corruption = records.Apply(header, record, reader.Path, offsetBytes);
+                if (reader.EndsWithin(nextBytes, groupCount))
+                {
+                    break;
+                }
             }
             else
             {
                 nextBytes = reader.FindNext(offsetBytes);
-                if (isLast && !reader.IsUnreadable(offsetBytes, nextBytes) && !reader.IsDurable(offsetBytes, nextBytes))
+                if (isLast && reader.IsTorn(offsetBytes, nextBytes))
                 {
                     break;
                 }

@@ -12,6 +12,7 @@ internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long seg
     private ulong _lastSequence = lastSequence;
     private long _lengthBytes;
     private bool _hasRecords;
+    private int _keptTogether; // the next records that stay in this segment, even if it is full
 
     /// <summary>The segment the next record goes to, unless it is full.</summary>
     public long Number { get; private set; } = firstNumber;
@@ -31,10 +32,17 @@ internal sealed class SegmentPlan(long firstNumber, ulong lastSequence, long seg
         return Number;
     }
 
+    /// <summary>Keeps the next records in the segment of the last one.</summary>
+    public void KeepTogether(int recordCount) => _keptTogether = recordCount;
+
     /// <summary>Assigns a segment to a record about to be added to <paramref name="pending"/>, starting a new one if needed.</summary>
     public void Assign(PendingRecords pending, int recordBytes, ulong sequence)
     {
-        if (_hasRecords && _lengthBytes + recordBytes > segmentBytes)
+        if (_keptTogether > 0)
+        {
+            _keptTogether--;
+        }
+        else if (_hasRecords && _lengthBytes + recordBytes > segmentBytes)
         {
             Number++;
             _hasRecords = false;

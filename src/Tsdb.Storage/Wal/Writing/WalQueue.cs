@@ -76,6 +76,18 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
+    /// <summary>Begins a group of records, which stay in one segment. The flusher takes none of them before the result is disposed.</summary>
+    /// <param name="recordCount">The number of records that the caller appends meanwhile.</param>
+    public Group BeginGroup(int recordCount)
+    {
+        lock (_gate)
+        {
+            Append(WalRecordType.Mark, tenant: 0, sequence: 0, GroupPayload.Length, new GroupPayload(recordCount));
+            plan.KeepTogether(recordCount);
+            return new Group(_gate);
+        }
+    }
+
     /// <summary>Blocks while too much is pending, and throws during an outage.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The disk is full or failed, or the WAL is closed.</exception>
     public void ThrowIfUnavailable()
@@ -361,4 +373,20 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         || _firstSegmentKept > firstSegmentReleased
         || _trim is not null
         || _isClosing;
+
+    /// <summary>Holds the queue's lock while the records of a group are appended.</summary>
+    internal readonly ref struct Group
+    {
+        private readonly object? _held; // null in the default value, which stands for a single record
+
+        public Group(object gate) => Monitor.Enter(_held = gate);
+
+        public void Dispose()
+        {
+            if (_held is not null)
+            {
+                Monitor.Exit(_held);
+            }
+        }
+    }
 }

@@ -8,7 +8,8 @@ namespace Tsdb.Storage.Wal.Writing;
 /// <remarks>Done by the flusher, so that it costs appenders nothing. Not thread-safe.</remarks>
 internal sealed class WalRecordSealer
 {
-    private const int TargetBytes = 1 << 20; // enough for one write call; a record may exceed it
+    private const int TargetBytes = 1 << 20; // enough for one write call; a record or a group may exceed it
+    private const int KeptBytes = 4 << 20; // a buffer grown beyond this by a rare large write is released
     private const int SmallestCompressedBytes = 64; // below this LZ4 gains nothing
     private const int LargeBytes = 16 << 10;
     private const int SkippedAfterPoorResult = 15;
@@ -21,18 +22,23 @@ internal sealed class WalRecordSealer
     public ReadOnlySpan<byte> Output => _output.AsSpan(0, _length);
 
     /// <summary>Seals records from the start of <paramref name="pending"/> until there is enough for one write. Returns the bytes consumed.</summary>
+    /// <remarks>It never stops within a group, so no fsync does, and no reader sees a part of one.</remarks>
     public int Seal(ReadOnlySpan<byte> pending, long segmentNumber, long syncedUpToBytes)
     {
+        _output = _output.Length > KeptBytes ? new byte[TargetBytes] : _output;
         _length = 0;
         int taken = 0;
-        while (taken < pending.Length && _length < TargetBytes)
+        int leftInGroup = 0;
+        while (taken < pending.Length && (_length < TargetBytes || leftInGroup > 0))
         {
             if (!WalRecordHeader.TryRead(pending[taken..], out WalRecordHeader header))
             {
                 throw new UnreachableException("A pending record is malformed.");
             }
 
-            Seal(header, pending.Slice(taken + WalFormat.RecordHeaderBytes, header.LengthBytes), segmentNumber, syncedUpToBytes);
+            ReadOnlySpan<byte> payload = pending.Slice(taken + WalFormat.RecordHeaderBytes, header.LengthBytes);
+            Seal(header, payload, segmentNumber, syncedUpToBytes);
+            leftInGroup = leftInGroup > 0 ? leftInGroup - 1 : GroupPayload.CountIn(header, payload);
             taken += header.TotalBytes;
         }
 

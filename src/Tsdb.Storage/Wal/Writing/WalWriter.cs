@@ -101,32 +101,29 @@ internal sealed class WalWriter : IAsyncDisposable
         }
     }
 
-    /// <summary>Logs samples, given as columns of equal length.</summary>
+    /// <summary>Logs the samples of one write. A crash keeps all of them or none.</summary>
     /// <param name="sequence">The batch's sequence number.</param>
     /// <param name="tenant">The tenant.</param>
-    /// <param name="slots">The slot of each sample's series.</param>
-    /// <param name="timestampsNs">Each sample's timestamp in nanoseconds; any.</param>
-    /// <param name="values">Each sample's value; kept bit for bit.</param>
+    /// <param name="slots">The slot of each float sample's series.</param>
+    /// <param name="timestampsNs">Each float sample's timestamp in nanoseconds; any.</param>
+    /// <param name="values">Each float sample's value; kept bit for bit.</param>
+    /// <param name="opaque">The opaque samples, which may be cleared afterward; null for none.</param>
     public void AppendSamples(
-        SequenceNumber sequence, TenantId tenant, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values)
+        SequenceNumber sequence, TenantId tenant, ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, ReadOnlySpan<double> values,
+        HistogramColumns? opaque = null)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(timestampsNs.Length, slots.Length);
         ArgumentOutOfRangeException.ThrowIfNotEqual(values.Length, slots.Length);
+        int recordCount = CountRecords(slots.Length, opaque);
+        using WalQueue.Group group = recordCount > 1 ? _queue.BeginGroup(recordCount) : default;
         for (int first = 0; first < slots.Length; first += WalFormat.MaxSamplesPerRecord)
         {
             int count = Math.Min(slots.Length - first, WalFormat.MaxSamplesPerRecord);
             var payload = new SamplesPayload(slots.Slice(first, count), timestampsNs.Slice(first, count), values.Slice(first, count));
             _queue.Append(WalRecordType.Samples, tenant.Value, sequence.Value, WalSamplesPayload.MaxBytes(count), payload);
         }
-    }
 
-    /// <summary>Logs opaque samples.</summary>
-    /// <param name="sequence">The batch's sequence number.</param>
-    /// <param name="tenant">The tenant.</param>
-    /// <param name="opaque">The samples; may be cleared afterwards.</param>
-    public void AppendOpaque(SequenceNumber sequence, TenantId tenant, HistogramColumns opaque)
-    {
-        for (int first = 0; first < opaque.Count;)
+        for (int first = 0; first < opaque?.Count;)
         {
             int count = WalOpaquePayload.Plan(opaque, first, out int maxBytes);
             _queue.Append(WalRecordType.Opaque, tenant.Value, sequence.Value, maxBytes, new OpaquePayload(opaque, first, count));
@@ -146,13 +143,6 @@ internal sealed class WalWriter : IAsyncDisposable
     /// <summary>Appends a batch of state records. As a marker, it is skipped by replicas of release 0.3.0.</summary>
     public void AppendState(ReadOnlySpan<byte> batch) =>
         _queue.Append(WalRecordType.Mark, TenantId.Default.Value, 0, 1 + batch.Length, new MarkPayload((byte[])[MarkPayload.State, .. batch]));
-
-    /// <summary>Appends an intent. Its record has no sequence number, which would make it a deletion marker.</summary>
-    public void AppendIntent(IntentPayload intent)
-    {
-        MarkPayload payload = intent.ToMark();
-        _queue.Append(WalRecordType.Mark, TenantId.Default.Value, 0, payload.Length, payload);
-    }
 
     /// <summary>Completes when everything up to a position has the requested durability.</summary>
     /// <exception cref="Model.Errors.UnavailableException">The durability was not reached; the writes must not be acknowledged.</exception>
@@ -198,6 +188,17 @@ internal sealed class WalWriter : IAsyncDisposable
         await _flusher.StopAsync().ConfigureAwait(false);
         await _timer.DisposeAsync().ConfigureAwait(false);
         _isClosed = true;
+    }
+
+    private static int CountRecords(int floatCount, HistogramColumns? opaque)
+    {
+        int records = (floatCount + WalFormat.MaxSamplesPerRecord - 1) / WalFormat.MaxSamplesPerRecord;
+        for (int first = 0; first < opaque?.Count; first += WalOpaquePayload.Plan(opaque, first, out _))
+        {
+            records++;
+        }
+
+        return records;
     }
 
     // Make the two directory entries below the data directory durable. The data directory's own entry is the operator's responsibility.

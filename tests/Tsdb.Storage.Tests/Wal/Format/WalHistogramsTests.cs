@@ -93,7 +93,7 @@ public sealed class WalHistogramsTests
         }
 
         log.Writer.AppendSeries(new SequenceNumber(1), TenantId.Default, series);
-        log.Writer.AppendOpaque(new SequenceNumber(1), TenantId.Default, columns);
+        log.Writer.AppendSamples(new SequenceNumber(1), TenantId.Default, [], [], [], columns);
         await log.Writer.WaitAsync(log.Writer.Position, Durability.Always, CancellationToken.None);
     }
 

@@ -3,9 +3,9 @@ using Tsdb.Model.Errors;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
 
-namespace Tsdb.Embedded.Tests;
+namespace Tsdb.Embedded.Tests.Rows;
 
-/// <summary>A wide integer is a float and an exact copy, mostly in two WAL shards. After a crash it reads as a value that was written, never rounded.</summary>
+/// <summary>A wide integer is a float and an exact copy. After a crash it reads as a value that was written, never rounded.</summary>
 public sealed class InterruptedIntegerTests
 {
     private const int Devices = 16;
@@ -57,7 +57,7 @@ public sealed class InterruptedIntegerTests
         using InfluxResult result = await db.QueryInfluxQLAsync("SELECT min(v::integer), count(v::integer), count(v::string) FROM m");
         var row = result.Statements[0].Series[0];
         Assert.That((row[0, 1].AsInt64(), row[0, 2].AsInt64()), Is.EqualTo((Old, Devices)));
-        Assert.That(row[0, 3].IsNull, Is.EqualTo(lost == 0), "some strings are stored, but the catalog is in shard 0");
+        Assert.That(row[0, 3].IsNull, Is.EqualTo(lost == 0), "no string is stored before its type, which is in shard 0");
     }
 
     [Test]
