@@ -253,8 +253,9 @@ public sealed class TimeSeriesDatabase : ITsdb, IPlainSelector, IDisposable
     }
 
     /// <summary>Completes when every earlier write is on disk.</summary>
+    /// <remarks>On a pool thread, a lone call that cannot be canceled may sync before it returns. To limit the wait, pass a token.</remarks>
     /// <exception cref="UnavailableException">The WAL could not be written or synced.</exception>
-    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsync(cancellationToken);
+    public ValueTask SyncAsync(CancellationToken cancellationToken = default) => Open.Storage.SyncAsWriterAsync(cancellationToken);
 
     /// <summary>Deletes the existing samples in a time range from the series that match any selector. The deletion is durable on completion.</summary>
     /// <remarks>Later writes are unaffected, even at the same timestamps. Compaction reclaims the disk space.</remarks>

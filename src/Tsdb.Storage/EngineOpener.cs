@@ -176,7 +176,8 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         };
         var synthetic = new SyntheticFilter(published.Samples, new SampleMasks([deleted]));
         var appender = new EngineAppender(
-            shards, epochs, () => _state.EndOf(StateKind.Schema), () => retention.OldestKeptTimestampNs, manifest.Require, _changes, synthetic.Apply)
+            shards, epochs, () => _state.EndOf(StateKind.Schema), () => retention.OldestKeptTimestampNs, manifest.Require, _changes, synthetic.Apply,
+            new WalWaits(shards, services.Time))
         {
             Admission = admission,
         };

@@ -211,9 +211,12 @@ internal sealed class StorageEngine : IAsyncDisposable
         string dataDirectory, StorageOptions options, StorageServices services, CancellationToken cancellationToken) =>
         OpenAsync(dataDirectory, options, services, new RecoveryView(), cancellationToken);
 
-    /// <summary>Completes when every earlier append, and the schema that describes it, is on disk.</summary>
+    /// <summary>Completes when every earlier append, and the schema that describes it, is on disk. Never blocks.</summary>
     public ValueTask SyncAsync(CancellationToken cancellationToken) => new(Task.WhenAll(
         _shards.Select(shard => shard.WaitAsync(shard.LogPosition, Durability.Always, cancellationToken).AsTask())));
+
+    /// <summary>Like <see cref="SyncAsync"/>, but may block for the fsync, as the wait of a lone write does (<see cref="WalWaits"/>).</summary>
+    public ValueTask SyncAsWriterAsync(CancellationToken cancellationToken) => new(Stored.Appender.Waits.SyncAsync(cancellationToken));
 
     /// <summary>
     /// Deletes the existing samples and exemplars in a range from the series that match any selector. On completion the deletion is durable and visible to all

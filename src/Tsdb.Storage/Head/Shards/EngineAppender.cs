@@ -20,9 +20,10 @@ namespace Tsdb.Storage.Head.Shards;
 /// <param name="require">Called before each series that the first version of a data directory cannot hold.</param>
 /// <param name="changes">Records the time range of each batch.</param>
 /// <param name="filterSynthetic">Removes the synthetic samples that conflict with others. Called with the shard's lock held.</param>
+/// <param name="waits">Waits for the WALs.</param>
 internal sealed class EngineAppender(
     Shard[] shards, WriteEpochs epochs, Func<long> catalogEnd, Func<long> oldestAcceptedNs, Action<ManifestVersion> require,
-    ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic) : IAppender, IStateWal
+    ChangeJournal changes, Action<Shard, ShardColumns> filterSynthetic, WalWaits waits) : IAppender, IStateWal
 {
     private int _writesInFlight;
 
@@ -47,8 +48,11 @@ internal sealed class EngineAppender(
     /// <summary>Pauses the appends of this instance, but not those of <see cref="Unreplicated"/>.</summary>
     public AppendGate Gate { get; } = new();
 
+    /// <summary>Waits for the WALs of all shards.</summary>
+    public WalWaits Waits => waits;
+
     /// <summary>An appender for the same shards that does not wait for replicas.</summary>
-    public EngineAppender Unreplicated => new(shards, epochs, catalogEnd, oldestAcceptedNs, require, changes, filterSynthetic);
+    public EngineAppender Unreplicated => new(shards, epochs, catalogEnd, oldestAcceptedNs, require, changes, filterSynthetic, waits);
 
     /// <inheritdoc/>
     public TenantId Tenant => TenantId.Default;
@@ -174,23 +178,12 @@ internal sealed class EngineAppender(
     /// <inheritdoc/>
     public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken)
     {
-        // Start all waits before awaiting any, so that the shards fsync concurrently.
-        var waits = new List<Task>(shards.Length);
-        for (int i = 0; i < shards.Length; i++)
-        {
-            long position = batch.Shards[i].LogPosition;
-            if (position > 0)
-            {
-                waits.Add(shards[i].WaitAsync(position, durability, CancellationToken.None).AsTask());
-            }
-        }
-
-        if (waits.Count == 0)
+        if (!Array.Exists(shards, shard => batch.Shards[shard.Index].LogPosition > 0))
         {
             return ValueTask.CompletedTask;
         }
 
-        Task done = WriteTraces.OfWal(WaitAllAsync(waits).WaitAsync(cancellationToken), durability);
+        Task done = WriteTraces.OfWal(() => waits.WaitAsync(batch, durability, cancellationToken), durability);
         return new ValueTask(Replicas is { } replicas ? WaitAsync(done, replicas, cancellationToken) : done);
     }
 
@@ -288,17 +281,6 @@ internal sealed class EngineAppender(
     }
 
     private int ShardOf(ReadOnlySpan<byte> canonicalLabels) => SeriesPlacement.ShardOf(canonicalLabels, shards.Length);
-
-    // Each wait that completes while it has a continuation wakes a thread. The one that started last usually ends last, so it is awaited first.
-    private static async Task WaitAllAsync(List<Task> waits)
-    {
-        for (int i = waits.Count - 1; i >= 0; i--)
-        {
-            await waits[i].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        await Task.WhenAll(waits).ConfigureAwait(false);
-    }
 
     private static async Task WaitAsync(Task written, IWriteQuorum replicas, CancellationToken cancellationToken)
     {

@@ -238,6 +238,9 @@ internal sealed class Shard : IAsyncDisposable
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _wal.WaitAsync(position, durability, cancellationToken);
 
+    /// <inheritdoc cref="WalWriter.CommitHereIfIdle"/>
+    public void CommitHereIfIdle() => _wal.CommitHereIfIdle();
+
     /// <summary>Freezes the active memtable when it holds samples and is at least as old as <paramref name="minAge"/>, or a WAL backlog.</summary>
     /// <returns>True if nothing remains to be frozen; false if too many memtables are already waiting to be flushed.</returns>
     public bool TryRotate(TimeSpan minAge)

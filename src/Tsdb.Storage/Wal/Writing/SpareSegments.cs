@@ -4,7 +4,7 @@ using Tsdb.Storage.Wal.Format;
 namespace Tsdb.Storage.Wal.Writing;
 
 /// <summary>
-/// Recycles the files of released segments. Their disk blocks are already allocated, so an fsync has no metadata to write. Used only by the flusher.
+/// Recycles the files of released segments. Their disk blocks are already allocated, so an fsync has no metadata to write. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Only segments written by this process are recycled, so stale records always have a lower segment number than any future segment. A record's checksum is

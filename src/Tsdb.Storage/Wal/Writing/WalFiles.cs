@@ -8,7 +8,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>The file operations of one WAL, with metrics and logging. Used only by the flusher.</summary>
+/// <summary>The file operations of one WAL, with metrics and logging. Used only by the thread that has the queue's turn.</summary>
 internal sealed class WalFiles(
     IFileSystem files,
     string directory,

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Tsdb.Storage.Records;
 using Tsdb.Storage.Telemetry;
 using Tsdb.Storage.Wal.Format;
@@ -7,6 +8,7 @@ namespace Tsdb.Storage.Wal.Writing;
 /// <summary>
 /// The thread that writes and fsyncs a WAL. Records and waiters accumulate in the queue during one fsync, and the next serves them all (group commit).
 /// </summary>
+/// <remarks>While the thread is idle, a writer may commit in its place. All mutable fields belong to the thread that has the queue's turn.</remarks>
 internal sealed class WalFlusher
 {
     private const int MaxUnsyncedBytes = 4 << 20; // unsynced bytes are also kept in memory, so fsync at this size even without waiters
@@ -23,6 +25,7 @@ internal sealed class WalFlusher
     private long _firstSegmentReleased;
     private FileCheck? _checked;
     private WalOutage? _outage; // a transient one: the disk is full or the directory is gone
+    private bool _isWritersTurn;
 
     /// <summary>Starts the thread. It ends when the queue is closed, or on the first permanent failure.</summary>
     public WalFlusher(WalFiles files, WalQueue queue, long previousLengthBytes)
@@ -47,6 +50,29 @@ internal sealed class WalFlusher
 
     /// <summary>The outage that kept the last writes from reaching the disk; null if all were written.</summary>
     public WalOutage? Unfinished { get; private set; }
+
+    /// <summary>Writes and fsyncs the pending records on this thread, unless the queue refuses. The flusher takes over after any error.</summary>
+    public void CommitHereIfIdle()
+    {
+        if (!_queue.TryTakeTurn(out WalWork work))
+        {
+            return;
+        }
+
+        WalWork? interrupted = null;
+        _isWritersTurn = true;
+        try
+        {
+            _ = TryCommit(work, mustSync: true); // only the wait during an outage returns false
+        }
+        catch (Exception error) // the flusher handles it as its own
+        {
+            interrupted = work with { WriterError = error };
+        }
+
+        _isWritersTurn = false;
+        _queue.EndTurn(interrupted);
+    }
 
     private void Run()
     {
@@ -79,14 +105,48 @@ internal sealed class WalFlusher
 
     private bool RunOnce()
     {
-        WalWork work = _queue.TakeWork(_firstSegmentReleased);
+        WalWork work = _queue.TakeWork();
+        if (work.WriterError is { } error && !TryWait(OutageOrThrow(error)))
+        {
+            SyncBestEffort();
+            return false;
+        }
+
+        // The outage has failed the writer's wait, and ends only when the step that failed succeeds.
+        if (!TryCommit(work, mustSync: work.WriterError is not null))
+        {
+            return false;
+        }
+
+        if (work.FirstSegmentKept > _firstSegmentReleased)
+        {
+            ReleaseBefore(work.FirstSegmentKept);
+        }
+
+        if (work.IsTrimming && TryTrim(work.FirstSegmentOpen))
+        {
+            _queue.CompleteTrim();
+        }
+
+        if (work.IsClosing)
+        {
+            TryWriteMark();
+            _files.DeleteSpares();
+        }
+
+        return !work.IsClosing;
+    }
+
+    private bool TryCommit(in WalWork work, bool mustSync)
+    {
         if (!TryWrite(work.Records))
         {
             SyncBestEffort();
             return false;
         }
 
-        if (_queue.CompleteWrite(work))
+        bool isSyncWanted = _queue.CompleteWrite(work);
+        if (isSyncWanted || mustSync)
         {
             if (!TrySync())
             {
@@ -101,24 +161,19 @@ internal sealed class WalFlusher
             _queue.CompleteSync();
         }
 
-        if (work.FirstSegmentKept > _firstSegmentReleased)
-        {
-            ReleaseBefore(work.FirstSegmentKept);
-        }
-
         _files.ReleaseUnheld();
-        if (work.IsTrimming && TryTrim(work.FirstSegmentOpen))
+        return true;
+    }
+
+    private WalOutage OutageOrThrow(Exception error)
+    {
+        WalOutage? outage = error is IOException failure ? _files.OutageOf(failure) : null;
+        if (outage is null)
         {
-            _queue.CompleteTrim();
+            ExceptionDispatchInfo.Throw(error);
         }
 
-        if (work.IsClosing)
-        {
-            TryWriteMark();
-            _files.DeleteSpares();
-        }
-
-        return !work.IsClosing;
+        return outage;
     }
 
     private void WriteCheck(FileCheck end)
@@ -227,7 +282,13 @@ internal sealed class WalFlusher
         {
             WalSegment segment = _segment!;
             int taken = _sealer.Seal(pending, segment.Number, segment.SyncedBytes);
-            if (!TryUntilDone(_append) || (segment.UnsyncedBytes >= MaxUnsyncedBytes && !TrySync()))
+            if (!TryUntilDone(_append))
+            {
+                return false;
+            }
+
+            // A writer syncs next anyway. After a failure here, the flusher would append its records a second time.
+            if (segment.UnsyncedBytes >= MaxUnsyncedBytes && !_isWritersTurn && !TrySync())
             {
                 return false;
             }
@@ -256,7 +317,7 @@ internal sealed class WalFlusher
         return TryUntilDone(() => _segment = _files.CreateSegment(header));
     }
 
-    /// <summary>Retries an operation while the disk is full or the directory is gone. Returns false if the WAL was closed first.</summary>
+    /// <summary>On the flusher, retries a step while the disk is full or the directory is gone. Returns false if the WAL was closed first.</summary>
     private bool TryUntilDone(Action step)
     {
         while (true)
@@ -266,7 +327,7 @@ internal sealed class WalFlusher
                 step();
                 break;
             }
-            catch (IOException error) when (_files.OutageOf(error) is { } outage)
+            catch (IOException error) when (!_isWritersTurn && _files.OutageOf(error) is { } outage)
             {
                 if (!TryWait(outage))
                 {

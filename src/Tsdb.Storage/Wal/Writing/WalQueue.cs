@@ -7,16 +7,18 @@ namespace Tsdb.Storage.Wal.Writing;
 /// <summary>The state shared by a WAL's appenders, waiters and flusher: pending records, written and synced positions, and waiters. Thread-safe.</summary>
 /// <remarks>
 /// One lock guards everything. It is held only to encode into memory or swap buffers, never during I/O. Lock order: shard lock, then this lock. Positions count
-/// the bytes appended since the WAL was opened, so 0 means none.
+/// the bytes appended since the WAL was opened, so 0 means none. One thread at a time has the turn to use the files: the flusher, or a lone writer.
 /// </remarks>
 internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendingBytes, WalTicks ticks)
 {
     private const int WriteAheadBytes = 1 << 20; // written even without waiters, to keep group commits small
+    private const int MaxWriterBytes = 256 << 10; // less than one write call, so that the flusher can repeat a writer's failed attempt whole
 
     private readonly object _gate = new(); // a monitor: the flusher and blocked appenders wait on it
     private readonly WalWaiters _writeWaiters = new();
     private readonly WalWaiters _syncWaiters = new();
-    private readonly List<TaskCompletionSource> _reached = []; // flusher only: filled under the lock, completed outside it
+    private readonly WalTrims _trims = new();
+    private readonly List<TaskCompletionSource> _reached = []; // of the turn: filled under the lock, completed outside it
     private PendingRecords _pending = new();
     private PendingRecords _spare = new();
     private long _position;
@@ -25,13 +27,20 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     private long _written;
     private long _synced;
     private long _firstSegmentKept;
-    private long _firstSegmentOpen;             // the next trim closes those before it
-    private TaskCompletionSource<bool>? _trim;     // shared by the waiters of the next trim
-    private TaskCompletionSource<bool>? _trimming; // of the trim that the flusher has taken
+    private long _firstSegmentTaken; // its value in the last work
+    private Turn _turn = Turn.Flusher;
+    private WalWork? _interrupted; // a writer's failed work
     private bool _isTickDue;
     private bool _isClosing;
     private volatile WalOutage? _outage;
     private volatile bool _isOverfull;
+
+    private enum Turn
+    {
+        Free,
+        Flusher,
+        Writer,
+    }
 
     /// <summary>The position after the last append.</summary>
     public long Position => Volatile.Read(ref _position);
@@ -192,10 +201,8 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
                 return Task.FromResult(false);
             }
 
-            _firstSegmentOpen = Math.Max(_firstSegmentOpen, firstSegmentOpen);
-            _trim ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
             Monitor.PulseAll(_gate);
-            return _trim.Task;
+            return _trims.Request(firstSegmentOpen);
         }
     }
 
@@ -236,30 +243,60 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
-    /// <summary>Flusher only: waits for work and takes it. The flusher owns the records until <see cref="CompleteWrite"/>.</summary>
-    public WalWork TakeWork(long firstSegmentReleased)
+    /// <summary>Flusher only: frees the turn until there is work, and takes both. It owns the records until <see cref="CompleteWrite"/>.</summary>
+    public WalWork TakeWork()
     {
         lock (_gate)
         {
-            while (!HasWork(firstSegmentReleased))
+            _turn = Turn.Free;
+            while (_turn == Turn.Writer || !HasWork())
             {
-                _isTickDue = false;
+                _isTickDue &= NeedsTick;
                 Monitor.Wait(_gate);
             }
 
-            PendingRecords records = _pending;
-            _pending = _spare;
-            _spare = records;
-            (_trimming, _trim) = (_trim, null);
-            var work = new WalWork(records, _position, _isTickDue, _firstSegmentKept, _trimming is not null, _firstSegmentOpen, _isClosing);
-            _isTickDue = false;
-            _isOverfull = false;
+            _turn = Turn.Flusher;
+            WalWork work = _interrupted ?? TakePending();
+            _interrupted = null;
             Monitor.PulseAll(_gate);
             return work;
         }
     }
 
-    /// <summary>Flusher only: marks the work as written. Returns true if an fsync is needed now.</summary>
+    /// <summary>Gives a writer the turn and the pending records, if they only need a small append and the flusher is idle.</summary>
+    public bool TryTakeTurn(out WalWork work)
+    {
+        lock (_gate)
+        {
+            bool isSmallAppend = _pending.LengthBytes <= MaxWriterBytes && _pending.SegmentStarts.Count == 0;
+            if (_turn != Turn.Free || HasWork() || !isSmallAppend)
+            {
+                work = default;
+                return false;
+            }
+
+            _turn = Turn.Writer;
+            _writeWanted = _position;
+            work = TakePending();
+            return true;
+        }
+    }
+
+    /// <summary>Ends a writer's turn, and wakes the flusher only if work has arrived meanwhile, or if the writer's work was interrupted.</summary>
+    public void EndTurn(WalWork? interrupted)
+    {
+        lock (_gate)
+        {
+            _turn = Turn.Free;
+            _interrupted = interrupted;
+            if (HasWork())
+            {
+                Monitor.PulseAll(_gate);
+            }
+        }
+    }
+
+    /// <summary>With the turn: marks the work as written. Returns true if an fsync is needed now.</summary>
     public bool CompleteWrite(in WalWork work)
     {
         bool needsSync;
@@ -275,7 +312,7 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         return needsSync;
     }
 
-    /// <summary>Flusher only: marks everything written as synced.</summary>
+    /// <summary>With the turn: marks everything written as synced.</summary>
     public void CompleteSync()
     {
         lock (_gate)
@@ -290,34 +327,22 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     /// <summary>Flusher only: completes the trim in progress.</summary>
     public void CompleteTrim()
     {
-        TaskCompletionSource<bool>? trimmed;
         lock (_gate)
         {
-            trimmed = _trimming;
-            _trimming = null;
+            _trims.Complete();
         }
-
-        trimmed?.SetResult(true);
     }
 
     /// <summary>Flusher only: starts an outage and fails all waiters.</summary>
     public void Fail(WalOutage outage)
     {
-        TaskCompletionSource<bool>?[] trims;
         lock (_gate)
         {
             _outage = outage;
-            trims = [_trimming, _trim];
-            _trimming = null;
-            _trim = null;
+            _trims.Fail();
             _writeWaiters.TakeUpTo(long.MaxValue, _reached);
             _syncWaiters.TakeUpTo(long.MaxValue, _reached);
             Monitor.PulseAll(_gate);
-        }
-
-        foreach (TaskCompletionSource<bool>? trim in trims)
-        {
-            trim?.SetResult(false);
         }
 
         foreach (TaskCompletionSource waiter in _reached)
@@ -353,6 +378,17 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
         }
     }
 
+    private WalWork TakePending()
+    {
+        (_pending, _spare) = (_spare, _pending);
+        bool isTrimming = _trims.TryTake();
+        var work = new WalWork(_spare, _position, _isTickDue, _firstSegmentKept, isTrimming, _trims.FirstSegmentOpen, _isClosing);
+        _firstSegmentTaken = _firstSegmentKept;
+        _isTickDue = false;
+        _isOverfull = false;
+        return work;
+    }
+
     private void Complete()
     {
         foreach (TaskCompletionSource waiter in _reached)
@@ -364,14 +400,15 @@ internal sealed class WalQueue(string directory, SegmentPlan plan, int maxPendin
     }
 
     // Small appends do not wake the flusher: records without waiters are written with the next group or at the next tick.
-    private bool HasWork(long firstSegmentReleased) =>
+    private bool HasWork() =>
         _writeWanted > _written
+        || _interrupted is not null
         || _isOverfull
         || _pending.LengthBytes >= WriteAheadBytes
         || (_isTickDue && NeedsTick)
         || _syncWaiters.HasAnyUpTo(_written)
-        || _firstSegmentKept > firstSegmentReleased
-        || _trim is not null
+        || _firstSegmentKept > _firstSegmentTaken
+        || _trims.IsRequested
         || _isClosing;
 
     /// <summary>Holds the queue's lock while the records of a group are appended.</summary>

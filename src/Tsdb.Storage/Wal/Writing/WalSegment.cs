@@ -4,7 +4,7 @@ using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Wal.Writing;
 
-/// <summary>The segment being written. Used by the flusher alone.</summary>
+/// <summary>The segment being written. Used only by the thread that has the queue's turn.</summary>
 /// <remarks>
 /// Unsynced bytes are also kept in memory. Some file systems (NFS) report a full disk only at fsync, after dropping the data, and a second fsync would succeed.
 /// So all unsynced bytes are rewritten after a failed fsync.

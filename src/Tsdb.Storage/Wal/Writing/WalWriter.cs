@@ -149,6 +149,9 @@ internal sealed class WalWriter : IAsyncDisposable
     public ValueTask WaitAsync(long position, Durability durability, CancellationToken cancellationToken) =>
         _queue.WaitAsync(position, durability, cancellationToken);
 
+    /// <summary>Blocks to write and fsync the pending records on this thread, if the flusher is idle. <see cref="WaitAsync"/> reports the result.</summary>
+    public void CommitHereIfIdle() => _flusher.CommitHereIfIdle();
+
     /// <summary>
     /// Call before logging and applying a batch: throws during an outage, and blocks while too much is pending. Once it returns, the batch's appends succeed.
     /// </summary>
