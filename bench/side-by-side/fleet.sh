@@ -1,4 +1,4 @@
-# Scenarios "fleet", "fleet-large", "fleet-churn", "fleet-live", "fleet-ha", "fleet-pair" and "refresh": what Prometheus sends and Grafana asks.
+# Scenarios "fleet", "fleet-*" and "refresh": what Prometheus sends and Grafana asks.
 
 scrape_seconds=15 refresh_step=600 # fixed by loadgen fleet and by refresh.txt
 
@@ -165,6 +165,25 @@ measure_refresh() {
     record refresh_percent_of_uncached "$(calculate "100 * $(figure_in "$times-cached-$run.txt" week) / $(figure_in "$times-uncached-$run.txt" week)")"
 }
 
+# The server sizes itself for $1 CPUs, but runs on the cores of this machine. The client gets neither variable.
+measure_with_cpus() {
+    local cpu_start
+    DOTNET_PROCESSOR_COUNT=$1 GOMAXPROCS=$1 start_empty_server || return
+    cpu_start=$(cpu_seconds)
+    send_scrapes first && send_scrapes later || return
+    sleep "$settle_seconds"
+    cpu[$1]=$(minus "$(cpu_seconds)" "$cpu_start")
+    record "cpus_$1_server_cpu_seconds" "${cpu[$1]}"
+    record "cpus_$1_peak_rss_mib" "$(peak_rss_mib)"
+    count_missing_scrapes "cpus_$1_scrapes_uncounted"
+}
+
+measure_cpu_counts() {
+    local -A cpu
+    measure_with_cpus 2 && measure_with_cpus 16 || return
+    record cpu_ratio "$(calculate "${cpu[16]} / ${cpu[2]}")"
+}
+
 figure_in() { sed -n "s/^$2=//p" "$1"; }
 
 measure_fleet() {
@@ -172,8 +191,9 @@ measure_fleet() {
     make_fleet
     data=$work/run/$server
     mkdir -p "$work/run"
-    start_empty_server || return
+    [[ $scenario == fleet-cpus ]] || start_empty_server || return
     case $scenario in
+        fleet-cpus) measure_cpu_counts ;;
         fleet-live) measure_live_fleet ;;
         refresh) measure_refresh ;;
         *) measure_stored_fleet ;;

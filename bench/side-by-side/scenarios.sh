@@ -6,8 +6,8 @@ work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
-scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-live fleet-ha fleet-pair refresh replicas shards shards-series shards-fleet scrape scrape-large rules"
-scenarios+=" token many flood watch mqtt vehicles orders plant vibration"
+scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-cpus fleet-live fleet-ha fleet-pair refresh"
+scenarios+=" replicas shards shards-series shards-fleet scrape scrape-large rules token many flood watch mqtt vehicles orders plant vibration"
 servers="ours vm prometheus influxdb duckdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
