@@ -11,8 +11,8 @@ namespace Tsdb.Storage.Selecting;
 
 /// <summary>Remembers the rows of a table that are not compacted yet, as one pack in memory. Safe for concurrent use.</summary>
 /// <remarks>
-/// They are in the memtables and the newest flushed blocks, each of which has only some fields of a row. A pack stays valid for the times before the first
-/// that has changed since, and new rows are mostly the latest. So a query merges only the rest. A pack is dropped with the memtables that it was read from.
+/// They are in the memtables and the newest flushed blocks. A pack stays valid for the times before the first that has changed since, and new rows are mostly
+/// the latest. So a query merges only the rest. A pack is dropped with the memtables that it was read from.
 /// </remarks>
 internal sealed class RecentPacks(TablePacker packer, ChangeJournal journal)
 {

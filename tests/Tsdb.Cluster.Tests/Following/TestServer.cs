@@ -53,7 +53,7 @@ internal sealed class TestServer : IAsyncDisposable
             node.Local.ClientAddress = new Uri($"http://{Path.GetFileName(directory)}:9201");
             await node.StartAsync(cancellationToken);
             await standby.PrepareAsync(cancellationToken);
-            TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, cancellationToken: cancellationToken);
+            TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { Storage = new() { ShardCount = 2 } }, cancellationToken);
             standby.Start(database);
             return new TestServer(node, standby, database, settings);
         }

@@ -76,7 +76,8 @@ internal sealed class TestMember : IAsyncDisposable
         }
 
         // As in the server, closing does no maintenance.
-        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { MaintainOnClose = false }, cancellationToken: cancellationToken);
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(
+            directory, new() { MaintainOnClose = false, Storage = new() { ShardCount = 2 } }, cancellationToken);
         member.Start(database);
         return new TestMember(node, member, database);
     }

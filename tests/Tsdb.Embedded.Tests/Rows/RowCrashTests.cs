@@ -82,8 +82,13 @@ public sealed class RowCrashTests
         $"m,device={device} round={round}i,wide={Wide + (round * 4096L)}i,a=\"a{round}\",b=\"b{round}\",c=\"c{round}\""
         + $"{(round >= FirstWithNote ? $",note=\"n{round}\"" : "")} {timeNs}\n";
 
-    private static async Task WriteAsync(TimeSeriesDatabase db, string lines) => await db.WriteLineProtocolAsync(new MemoryStream(Encoding.UTF8.GetBytes(lines)));
+    private static async Task WriteAsync(TimeSeriesDatabase db, string lines) =>
+        await db.WriteLineProtocolAsync(new MemoryStream(Encoding.UTF8.GetBytes(lines)));
 
     private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, int shards) =>
-        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions { FileSystem = files, Storage = new() { ShardCount = shards } });
+        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions
+        {
+            FileSystem = files,
+            Storage = new() { ShardCount = shards, WalSegmentBytes = 1 << 20 }, // each crash image copies the preallocated space
+        });
 }

@@ -130,7 +130,11 @@ public sealed class SpreadRowTests
     }
 
     private static Task<TimeSeriesDatabase> OpenAsync(InMemoryFileSystem files, int shards = ShardCount) =>
-        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions { FileSystem = files, Storage = new() { ShardCount = shards } });
+        TimeSeriesDatabase.OpenAsync("/data", new TimeSeriesDatabaseOptions
+        {
+            FileSystem = files,
+            Storage = new() { ShardCount = shards, WalSegmentBytes = 1 << 20 }, // each crash image copies the preallocated space
+        });
 
     private static async Task<List<long>> ReadIntegersAsync(TimeSeriesDatabase db) =>
         [.. (await ReadRowsAsync(db)).Select(row => row.V).OfType<long>()];
