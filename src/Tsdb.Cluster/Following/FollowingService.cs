@@ -9,7 +9,7 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Placement;
 using Tsdb.Storage;
-using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Replication;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Tenants;

@@ -1,5 +1,6 @@
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Storage.Manifests;
 

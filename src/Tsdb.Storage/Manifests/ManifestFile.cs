@@ -1,4 +1,5 @@
 using Tsdb.Model.Errors;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Records;
 
 namespace Tsdb.Storage.Manifests;

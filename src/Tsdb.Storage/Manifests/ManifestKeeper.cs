@@ -1,6 +1,7 @@
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Blocks;
 using Tsdb.Storage.Blocks.Reading;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Tombstones;
 
 namespace Tsdb.Storage.Manifests;

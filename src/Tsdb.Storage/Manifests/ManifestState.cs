@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Tsdb.Model.Samples;
 using Tsdb.Storage.Blocks.Format;
+using Tsdb.Storage.Files;
 
 namespace Tsdb.Storage.Manifests;
 

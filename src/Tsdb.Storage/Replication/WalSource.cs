@@ -5,7 +5,6 @@ using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Head.Shards;
-using Tsdb.Storage.Manifests;
 using Tsdb.Storage.Snapshots;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Threads;

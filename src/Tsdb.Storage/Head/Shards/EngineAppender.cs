@@ -3,7 +3,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Changes;
-using Tsdb.Storage.Manifests;
+using Tsdb.Storage.Files;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.State;
 using Tsdb.Storage.Telemetry;

@@ -1,4 +1,4 @@
-namespace Tsdb.Storage.Manifests;
+namespace Tsdb.Storage.Files;
 
 /// <summary>The versions of the MANIFEST. Each admits series that earlier releases would misread, and is set before the first of them is logged.</summary>
 internal enum ManifestVersion
