@@ -11,6 +11,8 @@ namespace Tsdb.Embedded.Forwarding;
 internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSeries>
 {
     private readonly List<ForwardedSeries> _series = [];
+    private readonly Dictionary<(LabelSet Labels, bool IsTyped), ForwardedSeries> _byLabels = [];
+    private readonly List<ForwardedSeries> _aliases = []; // each shares the samples of an equal series in _series
     private SampleFootprint? _footprint; // set while it receives the samples
 
     /// <summary>The series that have been added to.</summary>
@@ -76,7 +78,10 @@ internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSe
     public void Clear()
     {
         _series.ForEach(series => series.Samples = null);
+        _aliases.ForEach(series => series.Samples = null);
         _series.Clear();
+        _byLabels.Clear();
+        _aliases.Clear();
         SizeBytes = 0;
     }
 
@@ -88,13 +93,20 @@ internal sealed class ForwardBatch(ForwardedData data) : ISampleSink<ForwardedSe
             return;
         }
 
-        if (series.Samples is null)
+        (series.Samples ??= Join(series)).Add(sample);
+        SizeBytes += sample.SizeBytes;
+    }
+
+    // The WAL names a series by a second slot after its eviction, or after an upgrade has moved it to another shard.
+    private List<ForwardedSample> Join(ForwardedSeries series)
+    {
+        if (_byLabels.TryAdd((series.Labels, series.IsTyped), series))
         {
-            series.Samples = [];
             _series.Add(series);
+            return [];
         }
 
-        series.Samples.Add(sample);
-        SizeBytes += sample.SizeBytes;
+        _aliases.Add(series);
+        return _byLabels[(series.Labels, series.IsTyped)].Samples!;
     }
 }

@@ -27,7 +27,7 @@ internal static partial class WalLog
     public static partial void SegmentNotDeleted(this ILogger logger, string directory, Exception error);
 
     [LoggerMessage(
-        6, LogLevel.Warning, "{Path} ends in an incomplete write at byte {OffsetBytes}; truncating {TornBytes} bytes that were never acknowledged as durable.")]
+        6, LogLevel.Warning, "{Path} ends in an incomplete write at byte {OffsetBytes}; truncating {TornBytes} bytes.")]
     public static partial void TornTail(this ILogger logger, string path, long offsetBytes, long tornBytes);
 
     [LoggerMessage(9, LogLevel.Information,

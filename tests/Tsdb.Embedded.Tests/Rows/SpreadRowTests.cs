@@ -1,7 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Storage.Replication;
+using Tsdb.Storage.Sending;
 using Tsdb.Storage.Wal.Format;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
@@ -98,6 +100,27 @@ public sealed class SpreadRowTests
 
         Assert.That(seen, Has.Some.EqualTo(completed));
         Assert.That(await ReadRowsAsync(replica), Is.EqualTo(await ReadRowsAsync(source)));
+    }
+
+    [Test]
+    public async Task Forward_WritesFromBeforeAndAfterTheUpgrade_BatchesEachSeriesOnceInWriteOrder()
+    {
+        InMemoryFileSystem disk = Unpack("written", lost: null);
+        disk.WriteAllBytes("/data/DIRECTORY_ID", "a node keeps its flushed WAL\n"u8);
+        await using TimeSeriesDatabase db = await OpenAsync(disk);
+        await OverwriteAsync(db);
+        await db.SyncAsync();
+        var data = new ForwardedData(db.Storage, db.Open.Databases, new ForwardOptions { Url = new Uri("http://localhost") });
+        var batch = new ForwardBatch(data) { MaxBytes = long.MaxValue };
+        using var reader = new WalSampleReader<ForwardedSeries>(db.Storage.Log, [.. Enumerable.Repeat(new WalPosition(1, 0), ShardCount)], batch);
+
+        reader.Read(CancellationToken.None);
+
+        IEnumerable<string> states =
+            from series in batch.Series
+            where series.Labels["__field__"] == "state"
+            select string.Join(' ', series.Samples!.Select(sample => Encoding.UTF8.GetString(sample.Opaque.AsSpan(1))));
+        Assert.That(states, Is.EqualTo(Enumerable.Repeat("old new new newer newer", Devices)));
     }
 
     private static InMemoryFileSystem Unpack(string copy, int? lost)

@@ -34,7 +34,7 @@ internal sealed class WalTornTailTests
         ListLogger logger = TestLog.Look(log.Files, repairs: true).Logger;
         Assert.That(logger.Messages, Has.Member((
             LogLevel.Warning,
-            $"{CorruptWal.PathOf(3)} ends in an incomplete write at byte {end}; truncating 3 bytes that were never acknowledged as durable.")));
+            $"{CorruptWal.PathOf(3)} ends in an incomplete write at byte {end}; truncating 3 bytes.")));
         Assert.That(log.Files.Crash().ReadAllBytes(CorruptWal.PathOf(3)), Has.Length.EqualTo(end));
         Require(log, lastBatch: 15, lastSegment: 3, tornBytes: 0);
     }
