@@ -59,7 +59,7 @@ main() {
         done
     done
     rm -f "$work"/data/fleet.* # their timestamps are only valid for this run
-    { print_heading; print_table; print_irregular influxdb InfluxDB; print_irregular duckdb DuckDB; print_rows; } | tee "$out/table.txt"
+    { print_heading; print_table; print_irregular influxdb InfluxDB; print_irregular duckdb DuckDB; print_rows; print_shapes; } | tee "$out/table.txt"
 }
 
 main

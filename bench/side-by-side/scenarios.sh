@@ -5,9 +5,10 @@ root=$(cd "$here/../.." && pwd)
 work=${TSDB_BENCH_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tsdb-bench}
 server_dir=${TSDB_BENCH_SERVER:-$work/server} loadgen_dir=${TSDB_BENCH_LOADGEN:-$work/loadgen} tool_dir=${TSDB_BENCH_TOOL:-$work/tool}
 
+shapes="vehicles|orders|plant|vibration|access|meters"
 scenarios="load strings small series remote-write otlp otlp-histograms json-lines json-short json-gauges json-gauges-short late churn queries first windows histograms long death"
 scenarios+=" influxql last ticks home events rows month trickle trickle-flash fleet fleet-large fleet-churn fleet-cpus fleet-live fleet-ha fleet-pair refresh"
-scenarios+=" replicas shards shards-series shards-fleet scrape scrape-large rules token many flood watch mqtt vehicles orders plant vibration"
+scenarios+=" replicas shards shards-series shards-fleet scrape scrape-large rules token many flood watch mqtt ${shapes//|/ }"
 servers="ours vm prometheus influxdb duckdb"
 runs=3 fetch=0 port=9460 out=$work/results
 lines=10000 connections=4 hosts=1000 points=1080 seconds=20 settle_seconds=10
@@ -131,7 +132,7 @@ measure_scenario() {
         mqtt) measure_mqtt; return ;;
     esac
     for server in $found; do
-        if [[ $scenario =~ ^(vehicles|orders|plant|vibration)$ ]]; then
+        if [[ $scenario =~ ^($shapes)$ ]]; then
             [[ $server != ours ]] || measure_shape
             [[ $server != duckdb ]] || measure_shape_in_duckdb
             continue

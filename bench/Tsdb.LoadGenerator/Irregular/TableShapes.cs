@@ -1,6 +1,6 @@
 namespace Tsdb.LoadGenerator.Irregular;
 
-/// <summary>Synthetic tables, from many short series to a few long or wide ones. The lines are in time order, and end before 2026.</summary>
+/// <summary>Synthetic tables, from many short series to a few long or wide ones. The lines end before 2026, and are in time order unless late.</summary>
 /// <param name="lines">Receives the lines.</param>
 /// <param name="scale">Multiplies the length of the history.</param>
 /// <param name="seed">Seeds the values.</param>
@@ -12,8 +12,13 @@ internal sealed class TableShapes(LineBatches lines, double scale, int seed)
     private const int Customers = 400_000;
     private const int PlantFields = 500;
     private const int Machines = 4;
+    private const int Meters = 5_000;
+    private const int Requests = 2_000_000;
+    private const string SoughtTrace = "4bf92f3577b34da6a3ce929d0e0e4736"; // a query of access.sql looks for it
 
     private static readonly string[] States = ["driving", "driving", "parked", "charging"];
+    private static readonly string[] Resources = ["items", "carts", "users", "search"];
+    private static readonly int[] Failures = [404, 500, 503];
 
     private readonly Random _random = new(seed);
 
@@ -65,6 +70,52 @@ internal sealed class TableShapes(LineBatches lines, double scale, int seed)
         }
 
         double Axis(long row, double period) => (2 * Math.Sin(row / period)) + Noise(1) - 0.5;
+    }
+
+    /// <summary>2 M requests in a day to eight hosts. Its string fields are URLs, of which most are rare, 200,000 users, and unique trace IDs.</summary>
+    public void WriteAccess()
+    {
+        long soughtRow = (long)(Requests * scale) / 2;
+        foreach ((long row, long timeNs) in Rows(DayNs, Requests))
+        {
+            string tags = $"host=h{_random.Next(8)},method={(Noise(1) < 0.8 ? "GET" : "POST")}";
+            int status = Noise(1) < 0.97 ? 200 : Failures[_random.Next(Failures.Length)];
+            FormattableString numbers = $"status={status}i,ms={Math.Exp(1 + Noise(6)):F3},bytes={_random.Next(50_000)}i";
+            string url = $"/api/{Resources[_random.Next(Resources.Length)]}/{(int)(250_000 * Math.Pow(Noise(1), 3))}";
+            string trace = row == soughtRow ? SoughtTrace : _random.GetHexString(SoughtTrace.Length, lowercase: true);
+            lines.Add($"access,{tags} {numbers},url=\"{url}\",user_id=\"u{_random.Next(200_000)}\",trace=\"{trace}\" {timeNs}");
+        }
+    }
+
+    /// <summary>400 hourly readings of 5,000 meters. Each meter is offline on one day in 20, and sends that day two days after its end.</summary>
+    public void WriteMeters()
+    {
+        double[] totals = [.. Enumerable.Range(0, Meters).Select(_ => Noise(20_000))];
+        var late = new Queue<(long DueDay, FormattableString Line)>();
+        foreach ((long row, long timeNs) in Rows(400 * 3_600 * SecondNs, 400 * Meters))
+        {
+            (long meter, long day) = (row % Meters, timeNs / DayNs);
+            SendLate(day);
+            FormattableString line = $"meters,meter=m{meter},region=r{meter % 21} kwh={totals[meter] += Noise(2):F3},volts={225 + Noise(10):F1} {timeNs}";
+            if ((meter + day) % 20 == 0)
+            {
+                late.Enqueue((day + 3, line));
+            }
+            else
+            {
+                lines.Add(line);
+            }
+        }
+
+        SendLate(long.MaxValue);
+
+        void SendLate(long day)
+        {
+            while (late.Count > 0 && late.Peek().DueDay <= day)
+            {
+                lines.Add(late.Dequeue().Line);
+            }
+        }
     }
 
     private IEnumerable<(long Row, long TimeNs)> Rows(long periodNs, int perPeriod)

@@ -20,6 +20,8 @@ internal static class IrregularVerb
         ["orders"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteOrders(),
         ["plant"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WritePlant(),
         ["vibration"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteVibration(),
+        ["access"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteAccess(),
+        ["meters"] = (lines, scale, seed) => new TableShapes(lines, scale, seed).WriteMeters(),
     };
 
     public static Command Create()

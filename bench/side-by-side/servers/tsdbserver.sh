@@ -25,7 +25,7 @@ ours_write_url() {
         json-lines) echo "$url/api/v1/import" ;;
         *)
             case $scenario in
-                influxql | last | strings | ticks | home | events | rows | vehicles | orders | plant | vibration) influxdb_write_url ;;
+                influxql | last | strings | ticks | home | events | rows | vehicles | orders | plant | vibration | access | meters) influxdb_write_url ;;
                 *) echo "$url/write?precision=ns" ;;
             esac ;;
     esac

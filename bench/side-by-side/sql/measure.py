@@ -28,29 +28,35 @@ CREATE MACRO bin(t, seconds) AS t - t % ns(seconds);
 """
 
 
-def read_lines(path):
-    """Reads the load generator's BodyFile."""
-    bodies = []
+def read_bodies(path):
+    """Yields the lines of each body in the load generator's BodyFile."""
     with path.open("rb") as file:
         while header := file.read(8):
             length, _ = struct.unpack("<II", header)
-            bodies.append(pyarrow.array(file.read(length).decode().splitlines()))
-    return pyarrow.table({"line": pyarrow.chunked_array(bodies)})
+            yield file.read(length).decode().splitlines()
 
 
-def run(execute, query):
+def read_lines(path):
+    return pyarrow.table({"line": pyarrow.chunked_array([pyarrow.array(lines) for lines in read_bodies(path)])})
+
+
+def run_ms(execute, query):
     start = time.perf_counter()
-    table = execute(query)
-    return 1000 * (time.perf_counter() - start), table
+    execute(query)
+    return 1000 * (time.perf_counter() - start)
 
 
-def median_ms(execute, query, options):
+def warm_up(execute, query, options):
     warm_until = time.perf_counter() + options.warm_up_seconds
     rounds = 0
     while rounds < WARM_UP_ROUNDS or time.perf_counter() < warm_until:
-        run(execute, query)
+        execute(query)
         rounds += 1
-    return statistics.median(run(execute, query)[0] for _ in range(options.rounds))
+
+
+def median_ms(execute, query, options):
+    warm_up(execute, query, options)
+    return statistics.median(run_ms(execute, query) for _ in range(options.rounds))
 
 
 def influx_rows(path, columns):

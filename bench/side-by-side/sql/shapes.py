@@ -1,5 +1,6 @@
 """Times the SQL queries of a table shape, at a URL of TsdbServer or in DuckDB, and prints figure=value lines. See bench/README.md."""
 import argparse
+import functools
 import http.client
 import math
 import re
@@ -13,7 +14,10 @@ import duckdb
 import pyarrow
 import pyarrow.compute
 import pyarrow.feather
-from measure import ask, median_ms, read_lines
+from measure import ask, read_lines, run_ms, warm_up
+from writer import Writer
+
+WRITTEN = "written.csv"  # the writer's rows, which DuckDB needs to give the same answers
 
 
 def write_csv(lines, path):
@@ -27,13 +31,17 @@ def write_csv(lines, path):
             print(*rows.to_pylist(), sep="\n", file=file)
 
 
+def select_from(source):
+    return f"SELECT make_timestamp(ns // 1000) AS time, * EXCLUDE ns FROM '{source}'"
+
+
 def load(options):
     source = options.database.with_suffix(".csv")
     write_csv(read_lines(options.bodies)["line"], source)
     database = duckdb.connect()
     database.execute(f"SET enable_progress_bar = false; ATTACH '{options.database}' AS bench (STORAGE_VERSION 'latest'); USE bench")
     start = time.process_time()
-    database.execute(f"CREATE TABLE {options.sql.stem} AS SELECT make_timestamp(ns // 1000) AS time, * EXCLUDE ns FROM '{source}'; CHECKPOINT")
+    database.execute(f"CREATE TABLE {options.sql.stem} AS {select_from(source)}; CHECKPOINT")
     print(f"server_cpu_seconds={time.process_time() - start:.2f}")
     print(f"disk_bytes={options.database.stat().st_size}")
     return database
@@ -50,40 +58,86 @@ def is_equal(table, other):
     return table.shape == other.shape and all(math.isclose(a, b, abs_tol=1e-9) if isinstance(a, float) else a == b for a, b in cells)
 
 
-def measure(execute, options):
-    """The first result of each query is saved, and later states and systems are compared with it."""
+def queries_of(options):
     _, *sections = re.split(r"^-- query: (\S+)$", options.sql.read_text(), flags=re.MULTILINE)
-    options.answers.mkdir(parents=True, exist_ok=True)
-    medians, different = [], 0
-    for name, query in zip(sections[::2], sections[1::2]):
-        medians.append(median_ms(execute, query, options))
-        print(f"{options.state}_{name}_ms={medians[-1]:.3f}")
-        first = options.answers / f"{name}.arrow"
-        if not first.exists():
-            pyarrow.feather.write_feather(execute(query), first)
-        elif not is_equal(execute(query), pyarrow.feather.read_table(first)):
+    return zip(sections[::2], sections[1::2])
+
+
+def measure(state, execute, cpu_seconds, options, before_each=lambda: None):
+    medians = []
+    for name, query in queries_of(options):
+        warm_up(execute, query, options)
+        walls_ms, cpus_ms = [], []
+        for _ in range(options.rounds):
+            before_each()
+            cpu_before = cpu_seconds()
+            walls_ms.append(run_ms(execute, query))
+            cpus_ms.append(1000 * (cpu_seconds() - cpu_before))
+        medians.append(statistics.median(walls_ms))
+        print(f"{state}_{name}_ms={medians[-1]:.3f}")
+        print(f"{state}_{name}_cpu_per_wall={sum(cpus_ms) / sum(walls_ms):.2f}")
+    print(f"{state}_geometric_mean_ms={statistics.geometric_mean(medians):.3f}")
+
+
+def save_answers(state, execute, options):
+    for name, query in queries_of(options):
+        pyarrow.feather.write_feather(execute(query), options.answers / f"{state}-{name}.arrow")
+
+
+def compare_answers(state, execute, options):
+    different = 0
+    for name, query in queries_of(options):
+        ours = options.answers / f"{state}-{name}.arrow"
+        if not ours.exists():
+            return
+        if not is_equal(execute(query), pyarrow.feather.read_table(ours)):
             different += 1
-            print(f"The result of {name} differs from {first}", file=sys.stderr)
-    print(f"{options.state}_geometric_mean_ms={statistics.geometric_mean(medians):.3f}")
-    print(f"{options.state}_different_answers={different}")
+            print(f"The result of {name} differs from {ours}", file=sys.stderr)
+    print(f"{state}_different_answers={different}")
+
+
+def measure_ours(options):
+    address = urlsplit(options.url).netloc
+    execute = functools.partial(ask, http.client.HTTPConnection(address))
+    cpu_seconds = functools.partial(time.clock_gettime, ~options.pid << 3 | 2)  # Linux's ID of the CPU clock of another process
+    options.answers.mkdir(parents=True, exist_ok=True)
+    if options.state == "writing":
+        with Writer(address, options.bodies) as writer:
+            # Otherwise most runs of a short query would fit between two writes, and find everything as the run before left it.
+            measure(options.state, execute, cpu_seconds, options, before_each=writer.wait)
+        print(f"writing_rows_per_second={writer.rows_per_second:.0f}")
+        write_csv(pyarrow.chunked_array([writer.lines]), options.answers / WRITTEN)
+    else:
+        measure(options.state, execute, cpu_seconds, options)
+    save_answers(options.state, execute, options)
+
+
+def measure_duckdb(options):
+    with load(options) as database:
+        def execute(query):
+            return pyarrow.table(database.execute(query).arrow())
+
+        measure("compacted", execute, time.process_time, options)
+        compare_answers("compacted", execute, options)
+        if (options.answers / WRITTEN).exists():
+            database.execute(f"INSERT INTO {options.sql.stem} {select_from(options.answers / WRITTEN)}")
+            compare_answers("writing", execute, options)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--url")
-    parser.add_argument("--state", required=True)
+    parser.add_argument("--pid", type=int)
+    parser.add_argument("--state", choices=("writing", "compacted"))
     for name in ("--bodies", "--sql", "--database", "--answers"):
-        parser.add_argument(name, type=Path, required=name in ("--sql", "--answers"))
+        parser.add_argument(name, type=Path, required=name != "--database")
     for name in ("--rounds", "--warm-up-seconds"):
         parser.add_argument(name, type=int, required=True)
     options = parser.parse_args()
     if options.url:
-        server = http.client.HTTPConnection(urlsplit(options.url).netloc)
-        measure(lambda query: ask(server, query), options)
-        return
-
-    with load(options) as database:
-        measure(lambda query: pyarrow.table(database.execute(query).arrow()), options)
+        measure_ours(options)
+    else:
+        measure_duckdb(options)
 
 
 main()
