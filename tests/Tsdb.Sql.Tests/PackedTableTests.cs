@@ -22,7 +22,7 @@ public sealed class PackedTableTests
     [Test]
     public async Task RandomHistory_PackedOrNot_GivesTheSameResults()
     {
-        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 4, full: 200, "TSDB_PACKED_HISTORIES")))
+        foreach ((int seed, int workers) in WorkerCounts.WithSeeds(TestSize.Of(quick: 4, full: 200, "TSDB_PACKED_HISTORIES")))
         {
             var random = new Random(seed);
             var packing = new PackingOptions
@@ -32,8 +32,9 @@ public sealed class PackedTableTests
                 MaxCompactedSamples = random.Next(4, 40),
                 GroupRows = random.Next(1, 30),
             };
-            await using TestDatabase packed = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(packing, options));
-            await using TestDatabase plain = await TestDatabase.OpenAsync();
+            await using TestDatabase packed = await TestDatabase.OpenAsync(
+                configure: options => TestDatabase.WithWorkers(workers, TestDatabase.With(packing, options)));
+            await using TestDatabase plain = await TestDatabase.OpenAsync(configure: options => TestDatabase.WithWorkers(1, options));
             for (int step = 0; step < 25; step++)
             {
                 Func<TestDatabase, Task> change = step == 0 ? Write(random, step) : NextChange(random, step);
@@ -41,7 +42,7 @@ public sealed class PackedTableTests
                 await change(plain);
                 foreach ((string name, Func<TestDatabase, Task<string>> read) in Reads(random))
                 {
-                    Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, step {step}: {name}");
+                    Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, {workers} workers, step {step}: {name}");
                 }
             }
         }

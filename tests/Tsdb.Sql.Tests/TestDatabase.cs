@@ -44,6 +44,9 @@ internal sealed class TestDatabase(TimeSeriesDatabase database) : IAsyncDisposab
     public static TimeSeriesDatabaseOptions With(PackingOptions packing, TimeSeriesDatabaseOptions options) =>
         options with { Storage = options.Storage with { Packing = packing } };
 
+    public static TimeSeriesDatabaseOptions WithWorkers(int workers, TimeSeriesDatabaseOptions options) =>
+        options with { Query = options.Query with { Parallelism = workers } };
+
     public static string NameOf(SqlRequest mode) => $"{(mode.PushesDown ? "with" : "without")} push-down in batches of {mode.BatchRows}";
 
     public async Task WriteAsync(string lines, string? policy = null)

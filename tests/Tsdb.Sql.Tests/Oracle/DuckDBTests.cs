@@ -13,15 +13,17 @@ public sealed class DuckDBTests
     public async Task RandomQueries_WithAndWithoutPushDown_AgreeWithDuckDB()
     {
         int seeds = Math.Max(1, TestSize.Of(quick: 750, full: 50_000, "TSDB_SQL_QUERIES") / QueriesPerSeed);
+        (int Seed, int Workers)[] runs = [.. WorkerCounts.WithSeeds(seeds)];
         var faults = new List<string>();
         var skipped = new List<string>();
         int empty = 0;
-        foreach (int seed in Enumerable.Range(TestSize.Seed, seeds))
+        foreach ((int seed, int workers) in runs)
         {
             var random = new Random(seed);
             var data = new RandomData(random);
             PackingOptions packing = seed % 2 == 0 ? new() { MinTagSets = 1, MaxFlushedSamples = 1000, MaxCompactedSamples = 1000, GroupRows = 50 } : new();
-            await using TestDatabase test = await TestDatabase.OpenAsync(configure: options => TestDatabase.With(packing, options));
+            await using TestDatabase test = await TestDatabase.OpenAsync(
+                configure: options => TestDatabase.WithWorkers(workers, TestDatabase.With(packing, options)));
             await data.LoadAsync(test);
             using var oracle = new DuckDatabase(data);
             var queries = new RandomQueries(random, data);
@@ -34,7 +36,7 @@ public sealed class DuckDBTests
                     empty += expected.All(row => row.All(cell => cell is null)) ? 1 : 0;
                     if (Differences(test, query, expected, ModesOf(i)).FirstOrDefault() is { } fault)
                     {
-                        faults.Add($"TSDB_SEED={seed} {fault}");
+                        faults.Add($"TSDB_SEED={seed}, {workers} workers, {fault}");
                         await TestContext.Progress.WriteLineAsync(faults[^1]);
                     }
                 }
@@ -45,7 +47,7 @@ public sealed class DuckDBTests
             }
         }
 
-        int count = seeds * QueriesPerSeed;
+        int count = runs.Length * QueriesPerSeed;
         await TestContext.Out.WriteLineAsync($"{count} queries: {faults.Count} differ, {empty} have no values, DuckDB refused {skipped.Count}.");
         using (Assert.EnterMultipleScope())
         {

@@ -27,10 +27,15 @@ internal sealed class DuckDatabase : IDisposable
 
     private readonly DuckDBConnection _connection = new("DataSource=:memory:;threads=1");
 
-    public DuckDatabase(RandomData data)
+    public DuckDatabase()
     {
         _connection.Open();
         Execute(Dialect);
+    }
+
+    public DuckDatabase(RandomData data)
+        : this()
+    {
         foreach (Relation table in RandomData.Tables)
         {
             Execute($"CREATE TABLE {table.Text} ({string.Join(", ", table.Columns.Select(column => $"{column.Text} {Grammar.TypeOf(column.Kind)}"))})");
@@ -53,6 +58,12 @@ internal sealed class DuckDatabase : IDisposable
         return rows;
     }
 
+    public void Execute(string statements)
+    {
+        using var command = new DuckDBCommand(Grammar.ForDuckDB(statements), _connection);
+        command.ExecuteNonQuery();
+    }
+
     public void Dispose() => _connection.Dispose();
 
     private static object? Convert(object value) => value switch
@@ -64,10 +75,4 @@ internal sealed class DuckDatabase : IDisposable
         DateOnly date => Answer.Date.Of(date),
         _ => value,
     };
-
-    private void Execute(string statements)
-    {
-        using var command = new DuckDBCommand(Grammar.ForDuckDB(statements), _connection);
-        command.ExecuteNonQuery();
-    }
 }
