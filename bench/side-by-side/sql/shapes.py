@@ -12,23 +12,22 @@ from urllib.parse import urlsplit
 
 import duckdb
 import pyarrow
-import pyarrow.compute
 import pyarrow.feather
-from measure import ask, read_lines, run_ms, warm_up
+from measure import ask, read_bodies, run_ms, warm_up
 from writer import Writer
 
 WRITTEN = "written.csv"  # the writer's rows, which DuckDB needs to give the same answers
 
 
-def write_csv(lines, path):
-    """Converts generated lines, which have no escapes and always the same columns."""
-    names = re.findall(r"[, ](\w+)=", lines[0].as_py())
+def write_csv(bodies, path):
+    """Converts generated lines, which have no escapes and always the same columns. Regular expressions would take longer than all queries."""
     with path.open("w") as file:
-        print(*names, "ns", sep=",", file=file)
-        for rows in lines.chunks:
-            for pattern, replacement in ((r"^\w+,|\w+=", ""), (" ", ","), (r"(\d)i,", r"\1,")):
-                rows = pyarrow.compute.replace_substring_regex(rows, pattern, replacement)
-            print(*rows.to_pylist(), sep="\n", file=file)
+        for lines in bodies:
+            if file.tell() == 0:
+                print(*re.findall(r"[, ](\w+)=", lines[0]), "ns", sep=",", file=file)
+            for line in lines:
+                cells = line.replace(" ", ",").replace("i,", ",").replace("=", ",").split(",")  # the table, names and values in turn, and the time
+                file.write(f"{','.join(cells[2::2])},{cells[-1]}\n")
 
 
 def select_from(source):
@@ -37,7 +36,7 @@ def select_from(source):
 
 def load(options):
     source = options.database.with_suffix(".csv")
-    write_csv(read_lines(options.bodies)["line"], source)
+    write_csv(read_bodies(options.bodies), source)
     database = duckdb.connect()
     database.execute(f"SET enable_progress_bar = false; ATTACH '{options.database}' AS bench (STORAGE_VERSION 'latest'); USE bench")
     start = time.process_time()
@@ -106,7 +105,7 @@ def measure_ours(options):
             # Otherwise most runs of a short query would fit between two writes, and find everything as the run before left it.
             measure(options.state, execute, cpu_seconds, options, before_each=writer.wait)
         print(f"writing_rows_per_second={writer.rows_per_second:.0f}")
-        write_csv(pyarrow.chunked_array([writer.lines]), options.answers / WRITTEN)
+        write_csv([writer.lines], options.answers / WRITTEN)
     else:
         measure(options.state, execute, cpu_seconds, options)
     save_answers(options.state, execute, options)
