@@ -20,6 +20,15 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
     /// <summary>True if a piece continues the one before it, so that only one is computed at a time.</summary>
     public bool IsSequential { private get; init; }
 
+    /// <summary>Schedules workers at once, for a caller that has other work before it takes the first piece.</summary>
+    public void Start()
+    {
+        lock (_gate)
+        {
+            ScheduleWorkers(keptPieces: 0);
+        }
+    }
+
     /// <summary>Returns the next piece, and recycles the previous one. Query thread only.</summary>
     public T Take(int piece)
     {
@@ -68,12 +77,7 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
             _ring.ReleaseUpTo(piece);
 
             // The query's thread claims the next piece itself, so a worker is useful only if another is free.
-            while (_ring.Workers < maxWorkers && _ring.Free > _ring.Scheduled + (_ring.IsClaimed(piece) ? 0 : 1))
-            {
-                _ring.AddScheduled();
-                scheduleWorker(this);
-            }
-
+            ScheduleWorkers(keptPieces: _ring.IsClaimed(piece) ? 0 : 1);
             while (_ring[piece].Ready != piece)
             {
                 if (TryClaim(out int claimed))
@@ -85,6 +89,15 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
             }
 
             return null;
+        }
+    }
+
+    private void ScheduleWorkers(int keptPieces)
+    {
+        while (_ring.Workers < maxWorkers && _ring.Free > _ring.Scheduled + keptPieces)
+        {
+            _ring.AddScheduled();
+            scheduleWorker(this);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class AccumulatorFactory(AggregateCall call, BatchMemory memory,
 
     public Accumulator Create() => call.Name switch
     {
-        "count" or "approx_distinct" or "regr_count" => new CountAccumulator(_type, memory),
+        "count" or "regr_count" => new CountAccumulator(_type, memory),
         "sum" when _type == FieldType.Float64 => OfFloats(sum => sum.Sum.Total),
         "avg" when _type == FieldType.Float64 => OfFloats(sum => sum.Sum.Total / sum.Count),
 

@@ -7,13 +7,16 @@ using Tsdb.Sql.Rows;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
+using Tsdb.Tables.Storage;
 using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Aggregates;
 
 /// <summary>Runs one aggregate call. It applies <c>FILTER</c> and <c>DISTINCT</c>, skips nulls, and passes the other rows to the function.</summary>
-internal sealed class Aggregator
+internal sealed class Aggregator : IDisposable
 {
+    public const string NoDistinctOver = "approx_distinct and DISTINCT are not supported with OVER";
+
     private readonly BatchMemory _memory;
     private readonly Accumulator _accumulator;
     private readonly Selection _counted;
@@ -25,18 +28,26 @@ internal sealed class Aggregator
     private readonly int _requiredCount; // the leading columns that must not be null
     private int[] _rows = [];
 
-    public Aggregator(AggregateCall call, BatchMemory memory, QueryBudget budget)
+    /// <summary>Creates the state of a call without groups.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="memory">Owns the buffers.</param>
+    /// <param name="budget">The query's budget.</param>
+    /// <param name="workers">The context whose workers it may use; null for none.</param>
+    public Aggregator(AggregateCall call, BatchMemory memory, QueryBudget budget, StatementContext? workers = null)
     {
         FieldType[] types = [.. AggregateFunctions.ValuesOf(call).Select(value => value.Type.Storage)];
         _memory = memory;
-        _accumulator = new AccumulatorFactory(call, memory, budget).Create();
+        bool countsDistinct = call is { Name: "approx_distinct" } or { Name: "count", IsDistinct: true };
+        _accumulator = countsDistinct
+            ? new DistinctCounter(types, call.Type.Storage, memory, budget, workers)
+            : new AccumulatorFactory(call, memory, budget).Create();
         _counted = new Selection(memory);
         _distinct = new Selection(memory);
         _groups = new ColumnBuffer(memory);
         _hasFilter = call.Filter is not null;
         _valueCount = types.Length;
         _requiredCount = call is { Name: "first_value" or "last_value", IgnoresNulls: false } ? 0 : types.Length;
-        if (call is { Name: "approx_distinct" } or { IsDistinct: true, Name: not ("first_value" or "last_value" or "min" or "max") })
+        if (!countsDistinct && call is { IsDistinct: true, Name: not ("first_value" or "last_value" or "min" or "max") })
         {
             _seen = new KeyTable([FieldType.Signed64, .. types], memory, budget);
         }
@@ -59,10 +70,7 @@ internal sealed class Aggregator
 
         if (_seen is not null && inputs.Count > 0)
         {
-            _groups.Clear();
-            runs.AppendTo(_groups);
-            ulong constants = (inputs.Constants << 1) | (runs.Count == 1 ? 1UL : 0);
-            ReadOnlySpan<int> rows = _seen.AddNew(new RowBatch(inputs.Count, [_groups.Values, .. inputs.Columns.AsSpan(0, _valueCount)], constants));
+            ReadOnlySpan<int> rows = _seen.AddNew(runs.Prepend(inputs, _valueCount, _groups));
             inputs = _distinct.Pick(inputs, rows);
             runs = _distinct.Pick(runs, rows);
         }
@@ -81,7 +89,7 @@ internal sealed class Aggregator
     {
         if (_seen is not null)
         {
-            throw new StatementException("approx_distinct and DISTINCT are not supported with OVER");
+            throw new StatementException(NoDistinctOver);
         }
 
         if (MaySkipRows(inputs))
@@ -98,6 +106,8 @@ internal sealed class Aggregator
 
         _accumulator.Slide(inputs, frames, results);
     }
+
+    public void Dispose() => _accumulator.Dispose();
 
     private bool MaySkipRows(RowBatch inputs) => _hasFilter || Array.FindIndex(inputs.Columns, 0, _requiredCount, column => column.MayHaveNulls) >= 0;
 

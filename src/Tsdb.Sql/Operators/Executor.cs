@@ -75,7 +75,7 @@ internal static class Executor
         UnionPlan union => union.Branches.SelectMany(branch => Run(branch, context)),
         AggregatePlan aggregate => Grouping.Run(aggregate, Run(aggregate.Input, context), context),
         WindowPlan { IsStreamed: true } window => StreamedWindow.Run(window, Run(window.Input, context), context),
-        WindowPlan window => Sorting.Window(window, Held(window.Input, context, allowance), context),
+        WindowPlan window => Windowing.Run(window, Held(window.Input, context, allowance), context),
         GapFillPlan gaps => GapFilling.Run(gaps, Run(gaps.Input, context), context),
         JoinPlan { IsStreamed: true } join => AsOfMerge.Run(join, Run(join.Left, context), Run(join.Right, context), context),
         JoinPlan join => HashJoin.Run(join, Run(join.Left, context), Held(join.Right, context, allowance), context),

@@ -8,49 +8,81 @@ using Tsdb.Tables.Storage;
 
 namespace Tsdb.Sql.Operators;
 
-/// <summary>The hash aggregate.</summary>
+/// <summary>The hash aggregate. If its first rows have many groups, it starts over with a table for each partition.</summary>
 internal static class Grouping
 {
     public static IEnumerable<RowBatch> Run(AggregatePlan plan, IEnumerable<RowBatch> input, StatementContext context)
     {
         using var memory = new BatchMemory(context.Budget);
-        IReadOnlyList<ColumnRef> columns = plan.Input.Output;
-        var keys = new Projector(plan.Keys.Select(key => key.Value), columns, memory, context);
-        var groups = new KeyTable([.. plan.Keys.Select(key => key.Value.Type.Storage)], memory, context.Budget);
-        Projector[] arguments = [.. plan.Aggregates.Select(aggregate => new Projector(Aggregator.InputsOf(aggregate.Call), columns, memory, context))];
-        Aggregator[] aggregators = [.. plan.Aggregates.Select(aggregate => new Aggregator(aggregate.Call, memory, context.Budget))];
-        if (plan.Keys.Count == 0)
+        Expr[] keys = [.. plan.Keys.Select(key => key.Value).Distinct()];
+        var values = new Projector(keys.Union(plan.Aggregates.SelectMany(item => Aggregator.InputsOf(item.Call))), plan.Input.Output, memory, context);
+        using var whole = new GroupTable(plan, values, context.Budget, workers: context);
+        using var partitions = new Partitions<GroupTable>(
+            values.ColumnCount, [.. Enumerable.Range(0, keys.Length)], () => new GroupTable(plan, values, context.Budget, workers: null), context);
+        using IEnumerator<RowBatch> batches = input.Select(values.Apply).GetEnumerator();
+        if (keys.Length == 0)
         {
-            groups.Find(new RowBatch(1, []), adds: true); // the only group exists even without rows
-            Array.ForEach(aggregators, aggregator => aggregator.Grow(1));
+            whole.AddOnlyGroup();
         }
 
-        foreach (RowBatch batch in input)
+        bool isDivided = keys.Length > 0 && Partitioning.IsAffordable(context) && TryDivide(batches, values.ColumnCount, whole, partitions, context);
+        Action<RowBatch> add = isDivided ? rows => partitions.Add(rows) : whole.Add;
+        while (batches.MoveNext())
         {
-            GroupRuns runs = groups.Find(keys.Apply(batch), adds: true);
-            for (int i = 0; i < aggregators.Length; i++)
-            {
-                aggregators[i].Grow(groups.Count);
-                aggregators[i].Add(arguments[i].Apply(batch), runs);
-            }
+            add(batches.Current);
         }
 
-        ColumnBuffer[] results = [.. plan.Output.Select(_ => new ColumnBuffer(memory))];
-        for (int start = 0, end; start < groups.Count; start = end)
+        int batchRows = context.BatchRowsOf(plan.Output.Count);
+        foreach (RowBatch batch in isDivided ? ResultsOf(partitions, batchRows) : ResultsOf(whole, batchRows))
         {
-            end = start + Math.Min(groups.Count - start, context.BatchRowsOf(results.Length));
-            Array.ForEach(results, result => result.Clear());
-            for (int i = 0; i < plan.Keys.Count; i++)
+            yield return batch;
+        }
+    }
+
+    // Adds the first rows to the whole table. If they show that partitions pay, it adds them to those instead, and returns true.
+    private static bool TryDivide(IEnumerator<RowBatch> batches, int columnCount, GroupTable whole, Partitions<GroupTable> partitions, StatementContext context)
+    {
+        using var memory = new BatchMemory(context.Budget);
+        var first = new RowStore(columnCount, memory);
+        while (first.Count < Partitioning.MinRows(context) && batches.MoveNext())
+        {
+            whole.Add(batches.Current);
+            bool isOrdered = whole.Keys.RowCount >= context.BatchRows && !whole.Keys.LooksUpManyRows;
+            if (isOrdered || first.SizeBytes > Partitioning.MaxSampleBytes(context))
             {
-                groups.Write(i, start, end, results[i]);
+                return false;
             }
 
-            for (int i = 0; i < aggregators.Length; i++)
-            {
-                aggregators[i].Write(start, end, results[plan.Keys.Count + i]);
-            }
+            first.Append(batches.Current);
+        }
 
-            yield return new RowBatch(end - start, Array.ConvertAll(results, result => result.Values));
+        if (!Partitioning.Pays(whole.Keys, context))
+        {
+            return false;
+        }
+
+        whole.Dispose();
+        partitions.Add(first.Rows);
+        return true;
+    }
+
+    private static IEnumerable<RowBatch> ResultsOf(GroupTable table, int batchRows)
+    {
+        for (int start = 0; start < table.Keys.Count; start += batchRows)
+        {
+            table.Write(start, Math.Min(table.Keys.Count, start + batchRows));
+            yield return table.Results;
+        }
+    }
+
+    private static IEnumerable<RowBatch> ResultsOf(Partitions<GroupTable> partitions, int batchRows)
+    {
+        foreach (GroupTable table in partitions.Finish(table => table.Write(0, table.Keys.Count)))
+        {
+            for (int start = 0; start < table.Results.Count; start += batchRows)
+            {
+                yield return table.Results.Slice(start, Math.Min(batchRows, table.Results.Count - start));
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 using Tsdb.Model.Schema;
 using Tsdb.Query.Evaluation.Memory;
+using Tsdb.Sql.Plans;
 using Tsdb.Sql.Rows;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
@@ -18,16 +19,27 @@ internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, Bat
 
     public RowBatch Rows => _store.Rows;
 
+    /// <summary>Receives the first key of the last row that is kept.</summary>
+    public TopBound? Bound { private get; init; }
+
     public void Add(in RowBatch batch)
     {
         _store.Append(_isFull ? _picker.Pick(batch, ListBetter(batch)) : batch);
-        if (_store.Count > limit && _store.HasDoubled)
+
+        // Behind a bound, few rows arrive, so waiting for their size to double would leave it loose.
+        if (_store.Count > limit && (_store.HasDoubled || (Bound is not null && _store.Count / 2 >= limit)))
         {
             using var scratch = new BatchMemory(budget);
             _store.Keep(new RowOrder(_store.Count, scratch, budget).ThenBy(Rows, keys).Rows[..limit], budget);
             _isFull = true;
+            if (Bound is not null && !Rows.Columns[keys[0].Index].IsNull(limit - 1))
+            {
+                Bound.Tighten(WorstKey(keys[0]));
+            }
         }
     }
+
+    private long WorstKey(SortColumn key) => ValueOrder.KeysOf(Rows.Columns[key.Index].Slice(limit - 1, 1), key.IsDescending, memory, ref _leadingKeys)[0];
 
     private Span<int> ListBetter(RowBatch batch)
     {
@@ -37,7 +49,7 @@ internal sealed class TopRows(SortColumn[] keys, int limit, int columnCount, Bat
         long worst = 0;
         if (keys is [var key, ..] && batch.Columns[key.Index] is { MayHaveNulls: false, Type: not FieldType.Text } column && !held[key.Index].IsNull(limit - 1))
         {
-            worst = ValueOrder.KeysOf(held[key.Index].Slice(limit - 1, 1), key.IsDescending, memory, ref _leadingKeys)[0];
+            worst = WorstKey(key);
             leading = ValueOrder.KeysOf(column, key.IsDescending, memory, ref _leadingKeys);
         }
 

@@ -6,7 +6,6 @@ namespace Tsdb.Sql.Optimizing;
 /// <summary>Rewrites a plan so that it reads less. No rule changes a result or adds an error.</summary>
 internal static class Optimizer
 {
-    private const long MaxHeldBytes = 64 << 20;
     private const int HeldCopies = 8; // buffers have spare room, and sorting and results take about as much again
 
     /// <summary>Returns a plan with the same columns.</summary>
@@ -16,6 +15,6 @@ internal static class Optimizer
     public static Plan Optimize(Plan plan, QueryBudget budget, long? heldBytes)
     {
         plan = Shortcuts.Apply(ColumnPruning.Exactly(new ConditionPushDown(budget).Apply(plan, []), plan.Output));
-        return new TimeStreaming(heldBytes ?? Math.Min(MaxHeldBytes, budget.MaxBytes / HeldCopies)).Apply(plan);
+        return new TimeStreaming(heldBytes ?? (budget.MaxBytes / HeldCopies)).Apply(plan);
     }
 }

@@ -22,6 +22,7 @@ internal static class Shortcuts
         {
             SortPlan sort => Order(sort, int.MaxValue),
             AggregatePlan aggregate when ScanPath.Below(aggregate) is { } path => AggregateShortcuts.Apply(aggregate, path),
+            WindowPlan window when ScanPath.Below(window) is { } path => path.With(path.Scan with { IsDrained = true }),
             FilterPlan { Input: WindowPlan window } filter => filter with { Input = Rank(window, filter.Condition) },
             FilterPlan filter when ScanPath.Below(filter) is { } path && path.Resolve(filter.Condition).NeedsField() =>
                 path.With(path.Scan with { NullRows = NullRows.None }),
@@ -41,7 +42,9 @@ internal static class Shortcuts
             return path.With(path.Scan with { Order = new TimeOrdering(key.IsDescending, path.HasFilter ? int.MaxValue : limit) }).Input;
         }
 
-        return limit != int.MaxValue && path.EdgeOf(sort.Keys, limit) is { } edge ? path.With(path.Scan with { Edges = [edge] }) : sort;
+        return limit == int.MaxValue ? path.With(path.Scan with { IsDrained = true })
+            : path.EdgeOf(sort.Keys, limit) is { } edge ? path.With(path.Scan with { Edges = [edge] })
+            : TopPushDown.Apply(sort, path);
     }
 
     // The first rows of a partition of whole series are among the first of each.

@@ -7,9 +7,12 @@ using Tsdb.Sql.Windows;
 namespace Tsdb.Sql.Optimizing;
 
 /// <summary>Gives a <see cref="Fallback"/> to as-of joins and windows whose order is the time of their scans, and to a sort by that time.</summary>
-/// <param name="heldBytes">The size up to which such a node holds its input instead.</param>
+/// <param name="heldBytes">The most that such a node may hold of its input instead.</param>
 internal sealed class TimeStreaming(long heldBytes)
 {
+    private const long MaxHeldBytes = 64 << 20;
+    private const long MaxDividedBytes = 256 << 20; // only the held rows of a window are computed on all workers
+
     public Plan Apply(Plan plan)
     {
         RuntimeHelpers.EnsureSufficientExecutionStack();
@@ -20,7 +23,8 @@ internal sealed class TimeStreaming(long heldBytes)
             SortPlan { Keys: [var key] } sort => Sorted(sort.Input, key.Value, key.IsDescending),
             _ => null,
         };
-        return plan.MapInputs(Apply) with { Fallback = streamed is null ? null : new Fallback(streamed, heldBytes) };
+        long maxBytes = plan is WindowPlan { PartitionBy.Count: > 0 } ? MaxDividedBytes : MaxHeldBytes;
+        return plan.MapInputs(Apply) with { Fallback = streamed is null ? null : new Fallback(streamed, Math.Min(heldBytes, maxBytes)) };
     }
 
     private static WindowPlan? Stream(WindowPlan window)

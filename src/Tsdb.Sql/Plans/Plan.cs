@@ -91,7 +91,11 @@ internal sealed record WindowPlan(Plan Input, IReadOnlyList<Expr> PartitionBy, I
     public override IReadOnlyList<ColumnRef> Output => [.. Input.Output, .. Calls.Select(call => call.Column)];
 }
 
-internal sealed record SortPlan(Plan Input, IReadOnlyList<SortKey> Keys) : UnaryPlan(Input);
+internal sealed record SortPlan(Plan Input, IReadOnlyList<SortKey> Keys) : UnaryPlan(Input)
+{
+    /// <summary>Set if this is a top N whose scan skips the rows that cannot win.</summary>
+    public TopBound? Bound { get; init; }
+}
 
 internal sealed record LimitPlan(Plan Input, long Offset, long? Count) : UnaryPlan(Input);
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Model.Schema;
+using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Rows;
@@ -19,6 +20,15 @@ internal readonly ref struct GroupRuns(ReadOnlySpan<int> groups, ReadOnlySpan<in
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get => Bounds[run]..Bounds[run + 1];
+    }
+
+    /// <summary>Returns the group of each row, in a buffer that it clears first, and then the leading columns of the rows.</summary>
+    public RowBatch Prepend(in RowBatch rows, int columnCount, ColumnBuffer buffer)
+    {
+        buffer.Clear();
+        AppendTo(buffer);
+        ulong constants = (rows.Constants << 1) | (Count == 1 ? 1UL : 0);
+        return new RowBatch(rows.Count, [buffer.Values, .. rows.Columns.AsSpan(0, columnCount)], constants);
     }
 
     /// <summary>Adds the group of each row to a column.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Collections;
 using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Rows;
@@ -6,6 +7,9 @@ namespace Tsdb.Sql.Rows;
 /// <summary>The buckets of a hash table, whose owner holds and compares the entries. These are numbered from 0; -1 ends a chain.</summary>
 internal sealed class HashChains(BatchMemory memory)
 {
+    private const int PrefetchDistance = 8;
+    private const int MinPrefetchedEntries = 1024;
+
     private int[] _heads = [];
     private (int Hash, int Next)[] _entries = [];
     private int _mask;
@@ -23,6 +27,17 @@ internal sealed class HashChains(BatchMemory memory)
     /// <summary>Returns the first entry with a hash.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int First(int hash) => Count == 0 ? -1 : Match(_heads[hash & _mask], hash);
+
+    /// <summary>Prefetches for the lookups that follow one of some hashes, so that their cache misses overlap.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void PrefetchAfter(ReadOnlySpan<int> hashes, int index)
+    {
+        if (Count >= MinPrefetchedEntries && index + (2 * PrefetchDistance) < hashes.Length)
+        {
+            CpuCache.Prefetch(in _heads[hashes[index + (2 * PrefetchDistance)] & _mask]);
+            CpuCache.Prefetch(in _entries[Math.Max(0, _heads[hashes[index + PrefetchDistance] & _mask])]);
+        }
+    }
 
     public int Next(int entry) => Match(_entries[entry].Next, _entries[entry].Hash);
 

@@ -20,6 +20,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     private readonly HashChains _chains = new(memory);
     private readonly StringSet?[] _strings = Array.ConvertAll(types, type => type == FieldType.Text ? new StringSet(memory, new Checkpoint(budget)) : null);
     private readonly int[] _runEnds = new int[types.Length];
+    private readonly int _lastText = Array.LastIndexOf(types, FieldType.Text);
     private long[] _keys = [];
     private long[] _sought = [];
     private int[] _allRows = [];
@@ -28,9 +29,21 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     private int[] _byCode = [];
     private ulong[] _isFirst = []; // a bit per row
     private int[] _addedRows = [];
+    private int[] _hashes = [];
+    private int[] _codes = [];
     private int _addedCount;
+    private long _lookUps;
 
     public int Count => _chains.Count;
+
+    /// <summary>The number of rows that it was given.</summary>
+    public long RowCount { get; private set; }
+
+    /// <summary>True unless most rows were evidently equal to an earlier one of their batch.</summary>
+    public bool LooksUpManyRows => _lookUps > RowCount / MinRunRows;
+
+    /// <summary>Returns the first column of a key, if that is a signed integer and never null.</summary>
+    public long FirstWordOf(int group) => _keys[group * _width];
 
     /// <summary>Adds the keys of some rows, and returns the first row of each that is new, in order.</summary>
     public ReadOnlySpan<int> AddNew(RowBatch batch)
@@ -199,29 +212,45 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     {
         Span<long> sought = memory.Reserve(ref _sought, (long)rows.Length * _width);
         sought.Clear();
+        RowCount += batch.Count;
+        _lookUps += rows.Length;
         memory.Reserve(ref _found, batch.Count);
         for (int column = 0; column < types.Length; column++)
         {
             Encode(batch.Columns[column], column, rows, adds);
         }
 
+        Span<int> hashes = memory.Reserve(ref _hashes, rows.Length);
+        for (int i = 0; i < hashes.Length; i++)
+        {
+            hashes[i] = HashOf(sought.Slice(i * _width, _width));
+        }
+
         for (int i = 0; i < rows.Length; i++)
         {
+            _chains.PrefetchAfter(hashes, i);
             ReadOnlySpan<long> key = sought.Slice(i * _width, _width);
-            long hash = 0;
-            foreach (long word in key)
-            {
-                hash = HashChains.Mix(hash, word);
-            }
-
-            int group = _chains.First((int)hash);
+            int group = _chains.First(hashes[i]);
             while (group >= 0 && !HasKey(group, key))
             {
                 group = _chains.Next(group);
             }
 
-            _found[i] = group < 0 && adds ? Add(key, (int)hash, rows[i]) : group;
+            _found[i] = group < 0 && adds ? Add(key, hashes[i], rows[i]) : group;
         }
+    }
+
+    // The codes of new strings are consecutive. Left unmixed, they lead to adjacent buckets, which are in the cache.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private int HashOf(ReadOnlySpan<long> key)
+    {
+        long hash = 0;
+        for (int i = 0; i < key.Length; i++)
+        {
+            hash = i == _lastText ? hash : HashChains.Mix(hash, key[i]);
+        }
+
+        return (int)(_lastText < 0 ? hash : hash + key[_lastText]);
     }
 
     // For so few words, a loop is faster than SequenceEqual.
@@ -248,8 +277,9 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     private void Encode(in ColumnVector values, int column, ReadOnlySpan<int> rows, bool adds)
     {
         ReadOnlySpan<long> bits = values.Bits;
+        ReadOnlySpan<int> words = values.MayHave(FieldType.Text) ? _strings[column]!.CodesOf(values.Strings!, ListCodes(values, rows), adds) : [];
         long code = -1;
-        long word = 0;
+        int run = -1;
         for (int i = 0; i < rows.Length; i++)
         {
             int row = rows[i];
@@ -257,20 +287,34 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
             if (type == FieldType.None)
             {
                 _sought[(i * _width) + types.Length + (column / 64)] |= 1L << column;
-                continue;
             }
-
-            if (type != FieldType.Text)
+            else if (type == FieldType.Text)
             {
-                word = ValueOrder.KeyOf(bits[row], type);
-            }
-            else if (bits[row] != code)
-            {
+                run += bits[row] == code ? 0 : 1;
                 code = bits[row];
-                word = _strings[column]!.CodeOf(values.TextAt(row), adds);
+                _sought[(i * _width) + column] = words[run];
             }
-
-            _sought[(i * _width) + column] = word;
+            else
+            {
+                _sought[(i * _width) + column] = ValueOrder.KeyOf(bits[row], type);
+            }
         }
+    }
+
+    // Returns the code of each run of equal strings among some rows, without regard to the nulls between them.
+    private Span<int> ListCodes(in ColumnVector values, ReadOnlySpan<int> rows)
+    {
+        ReadOnlySpan<long> bits = values.Bits;
+        Span<int> codes = memory.Reserve(ref _codes, rows.Length);
+        int count = 0;
+        foreach (int row in rows)
+        {
+            if (values.TypeAt(row) == FieldType.Text && (count == 0 || codes[count - 1] != bits[row]))
+            {
+                codes[count++] = (int)bits[row];
+            }
+        }
+
+        return codes[..count];
     }
 }

@@ -107,23 +107,32 @@ internal sealed class RowOrder
         return key ^ long.MinValue;
     }
 
+    private static bool MayHaveTimes(in ColumnVector column)
+    {
+        ReadOnlySpan<long> codes = column.Bits;
+        long tested = -1;
+        for (int row = 0; row < codes.Length; row++)
+        {
+            if (codes[row] != tested && !column.IsNull(row) && TextOrder.MayBeTime(column.Strings![tested = codes[row]]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     // Returns the keys of TextOrder; null if they are the strings themselves.
     private ColumnVector? TimeKeysOf(in ColumnVector column, BatchMemory memory)
     {
-        int row = 0;
-        while (row < column.Count && (column.IsNull(row) || !TextOrder.MayBeTime(column.TextAt(row))))
-        {
-            row++;
-        }
-
-        if (row == column.Count)
+        if (!MayHaveTimes(column))
         {
             return null;
         }
 
         var keys = new ColumnBuffer(memory);
         Span<byte> buffer = stackalloc byte[TextOrder.MaxKeyBytes];
-        for (row = 0; row < column.Count; row++)
+        for (int row = 0; row < column.Count; row++)
         {
             _checkpoint.Pass();
             keys.Extend(1, column.TypeAt(row))[0] = column.IsNull(row) ? 0 : keys.Strings.Add(TextOrder.KeyOf(column.TextAt(row), buffer));

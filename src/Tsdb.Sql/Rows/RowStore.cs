@@ -20,7 +20,7 @@ internal sealed class RowStore(int columnCount, BatchMemory memory)
     /// <summary>True if enough was added since the last <see cref="Keep"/> to pay for another.</summary>
     public bool HasDoubled => SizeBytes > (2 * _keptBytes) + MinGrowthBytes;
 
-    private long SizeBytes => _columns.Sum(column => column.Values.SizeBytes);
+    public long SizeBytes => _columns.Sum(column => column.Values.SizeBytes);
 
     /// <summary>Returns all rows of some batches as one, which may be empty.</summary>
     public static RowBatch Collect(IEnumerable<RowBatch> batches, int columnCount, BatchMemory memory)
@@ -42,6 +42,12 @@ internal sealed class RowStore(int columnCount, BatchMemory memory)
         }
 
         Count = checked(Count + batch.Count);
+    }
+
+    public void Clear()
+    {
+        Array.ForEach(_columns, column => column.Clear());
+        (Count, _keptBytes) = (0, 0);
     }
 
     /// <summary>Keeps only some rows, in the given order, and their strings.</summary>

@@ -12,6 +12,20 @@ internal readonly record struct RowBatch(int Count, ColumnVector[] Columns, ulon
 
     public bool IsConstant(int column) => (Constants & BitOf(column)) != 0;
 
+    /// <summary>Returns some of the columns.</summary>
+    public RowBatch Select(int[] positions)
+    {
+        var columns = new ColumnVector[positions.Length];
+        ulong constants = 0;
+        for (int i = 0; i < columns.Length; i++)
+        {
+            columns[i] = Columns[positions[i]];
+            constants |= IsConstant(positions[i]) ? BitOf(i) : 0;
+        }
+
+        return new RowBatch(Count, columns, constants);
+    }
+
     public RowBatch Slice(int start, int count) =>
         count == Count ? this : new(count, Array.ConvertAll(Columns, column => column.Slice(start, count)), Constants);
 }

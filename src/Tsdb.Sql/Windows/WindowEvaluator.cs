@@ -56,7 +56,8 @@ internal sealed class WindowEvaluator
         }
         else
         {
-            new Aggregator(call, scratch, _budget).Slide(inputs, FramesOf(window.Frame, scratch), results);
+            using var aggregator = new Aggregator(call, scratch, _budget);
+            aggregator.Slide(inputs, FramesOf(window.Frame, scratch), results);
         }
 
         return results.Values;

@@ -6,7 +6,8 @@ using Tsdb.Model.Schema;
 
 namespace Tsdb.Tables.Batches;
 
-/// <summary>The UTF-8 strings that the codes of a column refer to. They may repeat, and some may be unused. Only reading is thread-safe.</summary>
+/// <summary>The UTF-8 strings that the codes of a column refer to. They may repeat, and some may be unused.</summary>
+/// <remarks>Only reading it, and importing from it, is thread-safe.</remarks>
 internal sealed class StringTable(BatchMemory memory)
 {
     private const int ShortBytes = 32; // copying this much per row is faster than finding the strings that are used
@@ -16,6 +17,8 @@ internal sealed class StringTable(BatchMemory memory)
     private int _lengthBytes;
     private string?[]? _decoded;
     private int[] _importedAs = []; // by code, during an import from this table; otherwise -1
+    private long[] _used = []; // during an import into this table, the codes of the other
+    private int[] _ends = [];
 
     public int Count { get; private set; }
 
@@ -131,7 +134,17 @@ internal sealed class StringTable(BatchMemory memory)
             return;
         }
 
+        lock (source)
+        {
+            ImportUsed(source, column, codes);
+        }
+    }
+
+    private void ImportUsed(StringTable source, in ColumnVector column, Span<long> codes)
+    {
         Span<int> importedAs = source.BeginImport();
+        Span<long> used = memory.Reserve(ref _used, codes.Length);
+        int count = 0;
         for (int row = 0; row < codes.Length; row++)
         {
             if (column.TypeAt(row) == FieldType.Text)
@@ -139,23 +152,34 @@ internal sealed class StringTable(BatchMemory memory)
                 ref int code = ref importedAs[(int)codes[row]];
                 if (code < 0)
                 {
-                    code = Count;
-                    ReadOnlySpan<byte> text = source[codes[row]];
-                    text.CopyTo(AddEntry(text.Length));
+                    code = Count + count;
+                    used[count++] = codes[row];
                 }
 
                 codes[row] = code;
             }
         }
 
-        ReadOnlySpan<long> original = column.Bits;
-        for (int row = 0; row < original.Length; row++)
+        foreach (long code in used[..count])
         {
-            if (column.TypeAt(row) == FieldType.Text)
-            {
-                importedAs[(int)original[row]] = -1;
-            }
+            importedAs[(int)code] = -1;
         }
+
+        AddAll(source, used[..count]);
+    }
+
+    private void AddAll(StringTable source, ReadOnlySpan<long> codes)
+    {
+        Span<int> ends = memory.Reserve(ref _ends, codes.Length);
+        source.Concatenate(codes, memory.Reserve(ref _bytes, _lengthBytes + source.LengthOf(codes), _lengthBytes), _lengthBytes, ends);
+        Span<(int, int)> entries = memory.Reserve(ref _entries, Count + codes.Length, Count)[Count..];
+        int start = _lengthBytes;
+        for (int i = 0; i < entries.Length; start = ends[i++])
+        {
+            entries[i] = (start, ends[i] - start);
+        }
+
+        (Count, _lengthBytes) = (Count + codes.Length, start);
     }
 
     private Span<int> BeginImport()
