@@ -98,7 +98,7 @@ public sealed class BindingTests
 
     // Each would take minutes.
     [TestCase("ltrim(repeat('a', 4000000), repeat('b', 4000000) || 'a')")]
-    [TestCase("repeat('ab', 4000000) ~ repeat('[ab]{1000}', 5) || 'c'")]
+    [TestCase("repeat('ab', 4000000) ~ repeat('[ab]{1000}', 5) || '[cd]'")]
     public void Query_CanceledWithinOneHugeString_Stops(string expression)
     {
         using var cancellation = new CancellationTokenSource(TimeSpan.FromMilliseconds(200));

@@ -117,7 +117,7 @@ internal sealed class SelectExecutor
         .. from subquery in plan.Subqueries
            let kept = subquery.GroupTags.Union(tags).Union(plan.Calls.SelectMany(call => call.Plan.Tags).Select(tag => tag.Name))
            from table in TablesOf(subquery, RangeOf(subquery, range, _context), [.. kept.Order(Utf8Order.Instance)], memory)
-           select new FilteredTable(table, plan.Condition, memory),
+           select new FilteredTable(table, plan.Condition),
     ];
 
     private IEnumerable<Table> TablesOf(SelectPlan subquery, TimeRange range, string[] tags, BatchMemory memory)

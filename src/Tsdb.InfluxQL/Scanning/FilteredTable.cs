@@ -13,8 +13,7 @@ namespace Tsdb.InfluxQL.Scanning;
 /// <summary>A source of a statement.</summary>
 /// <param name="table">A measurement, or a subquery.</param>
 /// <param name="condition">The part of the statement's condition that the table does not apply itself.</param>
-/// <param name="memory">Owns the buffers of the condition.</param>
-internal sealed class FilteredTable(Table table, Expression? condition, BatchMemory memory)
+internal sealed class FilteredTable(Table table, Expression? condition)
 {
     public Table Table => table;
 
@@ -38,7 +37,7 @@ internal sealed class FilteredTable(Table table, Expression? condition, BatchMem
         {
             Includes = TagConditions.AllOf([.. onTags]) is { } rest ? new RowFilter(rest, [], memory).Includes : null,
         };
-        return new FilteredTable(table, TagConditions.AllOf([.. onFields]), memory);
+        return new FilteredTable(table, TagConditions.AllOf([.. onFields]));
     }
 
     public static ScanField FieldOf(Variable variable) =>
@@ -58,7 +57,7 @@ internal sealed class FilteredTable(Table table, Expression? condition, BatchMem
         return table.Scan(new ScanColumns(
             [.. all.Select(field => FieldOf(field) with { Required = tested.Contains(field) ? PassingValues.Of(parts, field) : null })],
             returned.Count,
-            new RowCondition([.. tested.Select(field => Array.IndexOf(all, field))], new RowFilter(condition, all, memory).Evaluate)));
+            new RowCondition([.. tested.Select(field => Array.IndexOf(all, field))], own => new RowFilter(condition, all, own).Evaluate)));
     }
 
     private static IEnumerable<Variable> FieldsIn(Expression condition) =>

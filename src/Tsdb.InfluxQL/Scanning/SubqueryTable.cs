@@ -59,6 +59,7 @@ internal abstract class SubqueryTable(SelectPlan plan, StatementContext context)
         {
             using var memory = new BatchMemory(Context.Budget);
             (var converted, var picker) = (new BatchBuffer(_sources.Length, memory), new RowPicker(Columns.ReturnedCount, memory));
+            RowTest? test = Columns.Condition?.CreateTest(memory);
             var fields = new ColumnVector[_sources.Length];
             foreach ((SourceSeries series, Batch result, _) in subquery.Read(ForWholeRows(request)))
             {
@@ -69,7 +70,7 @@ internal abstract class SubqueryTable(SelectPlan plan, StatementContext context)
 
                 Batch rows = result with { Columns = fields };
                 picker.SelectAll(rows.Count);
-                if (Columns.Condition is null || picker.SelectTrue(Columns.Condition.Evaluate(series, rows)))
+                if (test is null || picker.SelectTrue(test(series, rows)))
                 {
                     yield return new SeriesRows(series, picker.Pick(rows));
                 }

@@ -69,6 +69,9 @@ internal sealed class RegexPattern
     /// <summary>Like <see cref="IsMatch"/>, but can be canceled while the automaton builds states.</summary>
     internal bool IsMatchCancelable(ReadOnlySpan<byte> value, CancellationToken cancellationToken) => _matcher.IsMatch(value, cancellationToken);
 
+    /// <summary>Returns bytes that every matching value contains; none if they are unknown. It parses the expression again.</summary>
+    internal byte[] FindInfix() => RegexLiterals.InfixOf(RegexAnchors.Strip(RegexParser.Parse(Text)));
+
     /// <summary>Returns the pattern that matches exactly the given values.</summary>
     internal static RegexPattern OneOf(IEnumerable<string> values)
     {

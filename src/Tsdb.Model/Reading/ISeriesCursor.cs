@@ -1,3 +1,5 @@
+using Tsdb.Model.Time;
+
 namespace Tsdb.Model.Reading;
 
 /// <summary>Iterates over selected series. Not thread-safe. Dispose it to release the blocks and memtables it reads.</summary>
@@ -37,7 +39,7 @@ internal interface ISeriesCursor : IDisposable
     ISeriesCursor? Fork() => null;
 
     /// <summary>
-    /// Positions the cursor so that the next <see cref="MoveNext"/> returns the given series. Supported only by cursors that support <see cref="Fork"/>, whose
+    /// Positions the cursor so that the next <see cref="MoveNext"/> returns the given series. Only for cursors that support <see cref="Fork()"/>, whose
     /// <see cref="CountEstimate"/> is exact.
     /// </summary>
     /// <param name="position">The 0-based series index. The count itself positions the cursor at the end.</param>
@@ -50,5 +52,14 @@ internal interface ISeriesCursor : IDisposable
     internal ReadOnlySpan<byte> LabelsAt(int position) => throw new NotSupportedException("This cursor has no random access.");
 
     /// <summary>Makes the series at a position the current one, without preparing those that follow it.</summary>
-    internal void MoveTo(int position) => throw new NotSupportedException("This cursor has no random access.");
+    /// <param name="position">The position.</param>
+    /// <param name="part">Set to read only this part of the selected range. The selection must not be of the ends of series.</param>
+    internal void MoveTo(int position, TimeRange? part = null) => throw new NotSupportedException("This cursor has no random access.");
+
+    /// <summary>Adds the bounds and sizes of the chunks of the series at a position, in any order. They may overlap, and reach beyond the range.</summary>
+    internal void DescribeChunks(int position, List<(TimeRange Range, int Count)> chunks) =>
+        throw new NotSupportedException("This cursor has no random access.");
+
+    /// <summary>Like <see cref="Fork()"/>, with other <see cref="SeriesSelection.RecentTimestamps"/>, so that another thread can read rows.</summary>
+    internal ISeriesCursor? Fork(RecentTimestamps? recent) => Fork();
 }

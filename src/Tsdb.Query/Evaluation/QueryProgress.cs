@@ -20,6 +20,14 @@ internal sealed class QueryProgress
     /// <summary>Counts buffers that no budget is charged for, because their size is only an upper bound. Any thread may call it.</summary>
     internal void AddReadAhead(long bytes) => Interlocked.Add(ref _readAheadBytes, bytes);
 
+    /// <summary>Like <see cref="Report"/>, for a query whose workers read too. Any thread may call it.</summary>
+    internal void Add(long series, long samples, long heldBytes)
+    {
+        Interlocked.Add(ref _seriesRead, series);
+        Interlocked.Add(ref _samplesRead, samples);
+        Volatile.Write(ref _heldBytes, heldBytes);
+    }
+
     internal void Report(long seriesRead, long samplesRead, long heldBytes)
     {
         Volatile.Write(ref _seriesRead, seriesRead);

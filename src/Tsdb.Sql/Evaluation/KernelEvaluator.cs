@@ -29,7 +29,7 @@ internal sealed class KernelEvaluator(Expr expression, Evaluator[] arguments, Ba
     private ColumnBuffer[]? _buffers; // for each argument without nulls, and for the result with them
     private int[] _rows = [];
 
-    protected override bool IsCheap { get; } = expression is Compare { Left: ColumnRef, Right: Constant } or IsNull or Not;
+    protected override bool IsCheap { get; } = expression is Compare { Left: ColumnRef, Right: Constant } or Matches { Operand: ColumnRef } or IsNull or Not;
 
     protected override ColumnVector Compute(in RowBatch batch)
     {

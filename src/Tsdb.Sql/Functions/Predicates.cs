@@ -9,6 +9,7 @@ using Tsdb.Sql.Types;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Kernels;
 using Tsdb.Tables.Storage;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Functions;
 
@@ -46,7 +47,10 @@ internal static class Predicates
         {
             SqlKind.Float64 => Kernels.OfVectors(SqlType.Boolean, new FloatOrderKernel(outcomes)),
             SqlKind.Text when compare.Right is Constant => (arguments, result, _) => Vectorized.TestStrings(
-                arguments[0], text => HoldsFor(text, arguments[1].TextAt(0)) != 0, result.Extend(arguments[0].Count, FieldType.Bool)),
+                arguments[0],
+                text => HoldsFor(text, arguments[1].TextAt(0)) != 0,
+                result.Extend(arguments[0].Count, FieldType.Bool),
+                compare.Operator == Comparator.Equal ? arguments[1].TextAt(0) : []),
             SqlKind.Text => Kernels.OfRows(SqlType.Boolean, row => HoldsFor(row.Text(0), row.Text(1))),
             _ when left.Kind != right.Kind =>
                 Kernels.OfBits(SqlType.Boolean, (a, b) => Holds(Arithmetic.Widen(a, left).CompareTo(Arithmetic.Widen(b, right)))),
@@ -65,9 +69,9 @@ internal static class Predicates
     {
         if (list.Operand.Type == SqlType.Text)
         {
-            HashSet<string> texts = [.. list.Values.Select(value => value.AsString())];
-            int maxBytes = texts.Max(Encoding.UTF8.GetByteCount);
-            return Kernels.OfRows(SqlType.Boolean, row => row.Text(0).Length <= maxBytes && texts.Contains(Encoding.UTF8.GetString(row.Text(0))) ? 1 : 0);
+            var texts = new HashSet<byte[]>(list.Values.Select(value => Encoding.UTF8.GetBytes(value.AsString())), BytesComparer.Instance);
+            Func<ReadOnlySpan<byte>, bool> isListed = texts.GetAlternateLookup<ReadOnlySpan<byte>>().Contains;
+            return (arguments, result, _) => Vectorized.TestStrings(arguments[0], isListed, result.Extend(arguments[0].Count, FieldType.Bool));
         }
 
         bool isFloat = list.Operand.Type == SqlType.Float64;
@@ -80,7 +84,12 @@ internal static class Predicates
     public static Kernel Of(Matches matches)
     {
         RegexPattern pattern = RegexPattern.Parse(matches.Pattern);
-        return Kernels.OfRows(SqlType.Boolean, row => pattern.IsMatchCancelable(row.Text(0), row.Stop) ? 1 : 0);
+        byte[] infix = pattern.FindInfix();
+        return (arguments, result, context) => Vectorized.TestStrings(arguments[0], text =>
+        {
+            context.Stop.ThrowIfCancellationRequested();
+            return pattern.IsMatchCancelable(text, context.Stop);
+        }, result.Extend(arguments[0].Count, FieldType.Bool), infix);
     }
 
     /// <summary><c>greatest</c> or <c>least</c>, which skip nulls.</summary>

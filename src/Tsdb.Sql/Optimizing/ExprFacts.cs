@@ -20,26 +20,6 @@ internal static class ExprFacts
     public static bool MayFailOnNull(this Expr expression) =>
         !expression.CannotFail() && expression.SelfAndDescendants().Any(part => part is IsNull or Logical or Case or Coalesce or Call { IsStrict: false });
 
-    /// <summary>Returns true if it is null in a row of a scan whose fields are all null.</summary>
-    public static bool IsNullWithoutFields(this Expr expression) => expression switch
-    {
-        ColumnRef column => column.Role == ColumnRole.Field,
-        Constant constant => constant.Value.IsNull,
-        Compare or Not or InList or Matches or Cast or TimeBin or Call { IsStrict: true } => expression.Children.Any(IsNullWithoutFields),
-        Logical or Coalesce => expression.Children.All(IsNullWithoutFields),
-        Case choice => choice.Results.All(IsNullWithoutFields),
-        _ => false,
-    };
-
-    /// <summary>Returns true if a condition rejects a row of a scan whose fields are all null.</summary>
-    public static bool NeedsField(this Expr condition) => condition switch
-    {
-        Logical { IsAnd: true } all => all.Operands.Any(NeedsField),
-        Logical any => any.Operands.All(NeedsField),
-        Not { Operand: IsNull test } => test.Operand.IsNullWithoutFields(),
-        _ => condition.IsNullWithoutFields(),
-    };
-
     /// <summary>Returns true if it is the same for all rows of a series of a scan.</summary>
     public static bool ReadsOnlyTags(this Expr expression) => expression.Columns().All(column => column.Role == ColumnRole.Tag);
 

@@ -43,7 +43,7 @@ internal static class ScanConditions
         {
             Selection = scan.Selection with { Range = range, Matchers = matchers, TagCondition = Expr.And(onTags) },
             Condition = Expr.And(onRows),
-            NullRows = onRows.Any(ExprFacts.NeedsField) ? NullRows.None : NullRows.All,
+            NullRows = onRows.Any(NullFacts.NeedsField) ? NullRows.None : NullRows.All,
         };
     }
 

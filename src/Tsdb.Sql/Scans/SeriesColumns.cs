@@ -21,12 +21,17 @@ internal sealed class SeriesColumns(IReadOnlyList<ColumnRef> columns, ColumnRef[
     private SourceSeries? _series; // whose tags are buffered
 
     /// <summary>Returns a condition for a scan of some fields.</summary>
-    public static RowCondition Compile(Expr condition, ColumnRef[] fields, BatchMemory memory, StatementContext context)
+    public static RowCondition Compile(Expr condition, ColumnRef[] fields, StatementContext context)
     {
         ColumnRef[] inputs = [.. condition.Columns()];
-        var columns = new SeriesColumns(inputs, fields, memory);
-        var evaluator = Evaluator.Create(condition, inputs, memory, context);
-        return new RowCondition([.. columns._places.Where(place => place >= 0)], (series, rows) => evaluator.Evaluate(columns.Of(series, rows)));
+        return new RowCondition([.. PlacesOf(inputs, fields).Where(place => place >= 0)], CreateTest) { NeedsInput = condition.NeedsField() };
+
+        RowTest CreateTest(BatchMemory memory)
+        {
+            var columns = new SeriesColumns(inputs, fields, memory);
+            var evaluator = Evaluator.Create(condition, inputs, memory, context);
+            return (series, rows) => evaluator.Evaluate(columns.Of(series, rows));
+        }
     }
 
     public RowBatch Of(SourceSeries? series, in Batch rows)

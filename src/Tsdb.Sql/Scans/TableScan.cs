@@ -87,7 +87,7 @@ internal sealed class TableScan(ScanPlan plan, MeasurementTable[] tables, BatchM
 
     private SeriesScan[] ScansOf(MeasurementTable[] parts)
     {
-        RowCondition? condition = plan.Condition is null ? null : SeriesColumns.Compile(plan.Condition, _fields, memory, context);
+        RowCondition? condition = plan.Condition is null ? null : SeriesColumns.Compile(plan.Condition, _fields, context);
         ScanField[] read = [.. ReadFields, .. plan.NullRows == NullRows.All ? OtherFields : []];
         return Array.ConvertAll(parts, table => table.Scan(new ScanColumns(read, _returned.Length, condition) { HasRowsOfAllFields = true }));
     }

@@ -33,9 +33,9 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
         Predicate<SourceSeries>? includes = null;
         if (TagCondition is not null)
         {
-            RowCondition test = SeriesColumns.Compile(TagCondition, [], memory, context);
+            RowTest test = SeriesColumns.Compile(TagCondition, [], context).CreateTest(memory);
             var oneRow = new Batch(new long[1], []);
-            includes = series => test.Evaluate(series, oneRow).Bits[0] != 0;
+            includes = series => test(series, oneRow).Bits[0] != 0;
         }
 
         var policies = new PolicyReader(context);

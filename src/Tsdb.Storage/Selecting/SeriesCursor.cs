@@ -22,7 +22,6 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly SourceSnapshot _snapshot;
     private readonly SeriesSelection _selection;
     private readonly PartJoiner _series;
-    private readonly TimeRange _range;
     private readonly IMemoryAccount? _memory;
     private readonly ReadingNotes? _notes;
     private readonly MissingChunks? _missing; // null if corruption fails the read
@@ -41,6 +40,7 @@ internal sealed class SeriesCursor : ISeriesCursor
     private readonly List<ChunkSlice> _chunks = [];
     private readonly List<ChunkSlice> _opaqueChunks = [];
     private ReadAhead? _readAhead; // shared with the forks
+    private TimeRange _range; // of the selection, or the part of it that MoveTo was given
     private CursorLabels _allLabels;
     private CursorLabels _someLabels;
     private int _position = -1;
@@ -123,8 +123,8 @@ internal sealed class SeriesCursor : ISeriesCursor
     /// <inheritdoc/>
     public bool HasRandomAccess => _readsSamples && _tier is null; // tiered chunks are fetched in the order of the series
 
-    // A few samples are not worth caching the decoded series.
-    private bool ToDecode => _latest is null && _endRanges is null && !_isScan;
+    // A few samples are not worth caching the decoded series. The parts of a series are read at the same time, and one must not change the runs of another.
+    private bool ToDecode => _latest is null && _endRanges is null && !_isScan && _range == _selection.Range;
 
     /// <inheritdoc/>
     public ReadOnlySpan<byte> LabelsAt(int position)
@@ -183,7 +183,10 @@ internal sealed class SeriesCursor : ISeriesCursor
     }
 
     /// <inheritdoc/>
-    public ISeriesCursor? Fork()
+    public ISeriesCursor? Fork() => Fork(_selection.RecentTimestamps);
+
+    /// <inheritdoc/>
+    public ISeriesCursor? Fork(RecentTimestamps? recent)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         if (!_readsSamples)
@@ -192,7 +195,7 @@ internal sealed class SeriesCursor : ISeriesCursor
         }
 
         // The fork gets no memory account, so the series are charged only once.
-        SeriesSelection selection = _selection with { Memory = null, GiveWay = null };
+        SeriesSelection selection = _selection with { Memory = null, GiveWay = null, RecentTimestamps = recent };
         var fork = new SeriesCursor(_snapshot, _series, selection, _rollupSamples?.Fork(), _readsSamples, _cancellationToken) { _readAhead = _readAhead };
         _snapshot.Share();
         return fork;
@@ -204,15 +207,32 @@ internal sealed class SeriesCursor : ISeriesCursor
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
         _prefetchedEnd = 0;
+        _range = _selection.Range;
     }
 
     /// <inheritdoc/>
-    public void MoveTo(int position)
+    public void MoveTo(int position, TimeRange? part = null)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)position, (uint)_series.Heads.Length, nameof(position));
         _position = position - 1;
         _prefetchedEnd = position + 1;
+        _range = part?.Intersect(_selection.Range) ?? _selection.Range;
         MoveNext();
+    }
+
+    /// <inheritdoc/>
+    public void DescribeChunks(int position, List<(TimeRange Range, int Count)> chunks)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        List<ChunkSlice> found = [];
+        MissingChunks? ignored = _notes is null ? null : new MissingChunks(_notes); // the read reports them
+        SampleKind kind = _selection.IsTyped ? SampleKind.Histogram : SampleKind.Float;
+        for (int index = _series.Heads[position]; index >= 0; index = _series[index].Next)
+        {
+            _snapshot.Collect(_series[index].Source, _series[index].Series, kind, _selection.Range, found, ignored);
+        }
+
+        chunks.AddRange(found.Select(chunk => (new TimeRange(chunk.MinTimeNs, chunk.MaxTimeNs), chunk.Count)));
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Storage.Tenants;
@@ -53,10 +54,16 @@ internal sealed class TenantSeriesCursor(ISeriesCursor stored, SeriesNamespace s
     public ISeriesCursor? Fork() => stored.Fork() is { } fork ? new TenantSeriesCursor(fork, space) : null;
 
     /// <inheritdoc/>
+    public ISeriesCursor? Fork(RecentTimestamps? recent) => stored.Fork(recent) is { } fork ? new TenantSeriesCursor(fork, space) : null;
+
+    /// <inheritdoc/>
     public void Seek(int position) => stored.Seek(position);
 
     /// <inheritdoc/>
-    public void MoveTo(int position) => stored.MoveTo(position);
+    public void MoveTo(int position, TimeRange? part = null) => stored.MoveTo(position, part);
+
+    /// <inheritdoc/>
+    public void DescribeChunks(int position, List<(TimeRange Range, int Count)> chunks) => stored.DescribeChunks(position, chunks);
 
     /// <inheritdoc/>
     public void Dispose() => stored.Dispose();

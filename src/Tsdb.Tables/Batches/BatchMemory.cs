@@ -17,6 +17,8 @@ internal sealed class BatchMemory(QueryBudget? budget, bool isPooled = true) : I
     private readonly Dictionary<Array, Action<Array>> _rented = []; // with the function that returns each; guarded by itself
     private long _heldBytes;
 
+    public long HeldBytes => Volatile.Read(ref _heldBytes);
+
     /// <summary>Returns memory that needs no disposal.</summary>
     public static BatchMemory Uncharged() => new(budget: null, isPooled: false);
 

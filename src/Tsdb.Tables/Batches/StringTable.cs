@@ -69,6 +69,30 @@ internal sealed class StringTable(BatchMemory memory)
         }
     }
 
+    /// <summary>Returns the first code, from a given one, whose string may contain some bytes; <see cref="Count"/> if there is none.</summary>
+    public int FindCandidate(ReadOnlySpan<byte> infix, int code)
+    {
+        if (infix.IsEmpty || code == Count)
+        {
+            return code;
+        }
+
+        // The strings are stored in the order of their codes.
+        int start = _entries[code].Start;
+        int found = _bytes.AsSpan(start.._lengthBytes).IndexOf(infix);
+        if (found < 0)
+        {
+            return Count;
+        }
+
+        while (code + 1 < Count && _entries[code + 1].Start <= start + found)
+        {
+            code++;
+        }
+
+        return code;
+    }
+
     /// <summary>Returns a string, which all rows with its code share.</summary>
     public string Decode(long code)
     {

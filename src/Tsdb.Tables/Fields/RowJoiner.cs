@@ -7,9 +7,16 @@ using Tsdb.Tables.Time;
 namespace Tsdb.Tables.Fields;
 
 /// <summary>Joins the fields of one series by time, and applies the condition. Reusable; not thread-safe.</summary>
-/// <remarks>Fields that were written together have equal times, and are not copied. Those outside of the condition are decoded only if a row passes.</remarks>
+/// <remarks>
+/// Fields that were written together have equal times, and are not copied. Those outside of the condition are decoded only if a row passes.
+/// After a batch in which none did, not even their times are read until one does.
+/// </remarks>
 internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, StatementContext context)
 {
+    private readonly int[] _all = [.. Enumerable.Range(0, columns.Fields.Length)];
+    private readonly int[] _tested = columns.Condition?.Inputs ?? [];
+    private readonly RowTest? _test = columns.Condition?.CreateTest(memory);
+    private readonly bool _maySearch = columns.Condition is { NeedsInput: true } condition && condition.Inputs.Length < columns.Fields.Length;
     private readonly int[] _required = [.. Enumerable.Range(0, columns.Fields.Length).Where(column => columns.Fields[column].Required is not null)];
     private readonly int[] _late = [.. Enumerable.Range(0, columns.ReturnedCount).Except(columns.Condition?.Inputs ?? [])];
     private readonly bool[] _onlyMakesRows =
@@ -22,12 +29,16 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
     private long[] _spareNs = [];
     private int[] _rows = [];
     private int _maxRows; // of the current batch
+    private bool _hasPassed; // a row of the last batch
 
     /// <summary>The reader of each field, which the caller sets for each series; null for one that has no more values.</summary>
     public FieldReader?[] Readers { get; } = new FieldReader?[columns.Fields.Length];
 
     /// <inheritdoc cref="ScanRequest.RowShortcut"/>
     public Func<SourceSeries, ColumnRun, bool>? Shortcut { private get; init; }
+
+    /// <summary>Makes the next batches independent of those before.</summary>
+    public void Restart() => _hasPassed = false;
 
     /// <summary>Reads the next rows; returns false at the end of the series.</summary>
     public bool TryRead(SourceSeries series, out Batch rows)
@@ -37,17 +48,14 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
             Array.ForEach(Readers, reader => reader?.SkipNext());
         }
 
-        while (TrySeek(out long endNs))
+        while (TryFindStart(series, out long startNs) && TrySeek(_all, startNs, out long endNs))
         {
             context.Budget.ThrowIfStopped();
-            var batch = new Batch(UniteTimes(endNs), _values);
+            var batch = new Batch(UniteTimes(_all, endNs), _values);
             rows = Filter(series, batch);
-            foreach (FieldReader? reader in Readers)
-            {
-                reader?.Take(reader.Times.Span.CountUpTo(batch.TimesNs[^1]));
-            }
-
-            if (rows.Count > 0)
+            TakeUpTo(_all, batch.TimesNs[^1]);
+            _hasPassed = rows.Count > 0;
+            if (_hasPassed)
             {
                 return true;
             }
@@ -55,6 +63,41 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
 
         rows = default;
         return false;
+    }
+
+    // Searches the tested fields alone for a batch in which a row passes. It is then tested again, so this is only for a condition that few rows pass.
+    private bool TryFindStart(SourceSeries series, out long startNs)
+    {
+        startNs = long.MinValue;
+        if (!_maySearch || _hasPassed)
+        {
+            return true;
+        }
+
+        while (TrySeek(_tested, long.MinValue, out long endNs))
+        {
+            context.Budget.ThrowIfStopped();
+            var batch = new Batch(UniteTimes(_tested, endNs), _values);
+            Decode(_tested, batch.TimesNs);
+            if (_test!(series, batch).Bits.Contains(1))
+            {
+                startNs = batch.TimesNs[0];
+                return true;
+            }
+
+            TakeUpTo(_tested, batch.TimesNs[^1]);
+        }
+
+        return false;
+    }
+
+    private void TakeUpTo(int[] fields, long timeNs)
+    {
+        foreach (int column in fields)
+        {
+            FieldReader? reader = Readers[column];
+            reader?.Take(reader.Times.Span.CountUpTo(timeNs));
+        }
     }
 
     // Returns the next run if it has the same times in all fields, and a row at each.
@@ -81,10 +124,10 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
         return isFull ? shared : null;
     }
 
-    // Skips the times at which a required field has no value, and finds the time up to which all fields are at hand.
-    private bool TrySeek(out long endNs)
+    // Skips the times at which a required field has no value, and finds the time up to which some fields are at hand.
+    private bool TrySeek(int[] fields, long startNs, out long endNs)
     {
-        (long startNs, endNs, bool hasRows) = (long.MinValue, long.MaxValue, false);
+        (endNs, bool hasRows) = (long.MaxValue, false);
         foreach (int column in _required)
         {
             if (Readers[column] is not { } reader || !reader.TrySeek(startNs))
@@ -97,7 +140,7 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
 
         FieldReader? dense = null; // has a row at each of its times
         int heldCount = 0;
-        for (int column = 0; column < Readers.Length; column++)
+        foreach (int column in fields)
         {
             if (Readers[column] is not { } reader || (_onlyMakesRows[column] && dense is not null && IsCoveredBy(dense, reader)))
             {
@@ -116,8 +159,9 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
         }
 
         _maxRows = context.BatchRowsOf(Math.Max(heldCount, columns.ReturnedCount));
-        foreach (FieldReader? reader in Readers)
+        foreach (int column in fields)
         {
+            FieldReader? reader = Readers[column];
             endNs = reader?.Times.Length > 0 ? Math.Min(endNs, reader.Times.Span[Math.Min(reader.Times.Length, _maxRows) - 1]) : endNs;
         }
 
@@ -135,12 +179,12 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
         return other.DescribeNext()?.MinTimeNs > dense.Times.Span[^1];
     }
 
-    private ReadOnlyMemory<long> UniteTimes(long endNs)
+    private ReadOnlyMemory<long> UniteTimes(int[] fields, long endNs)
     {
         ReadOnlyMemory<long> all = default;
-        foreach (FieldReader? reader in Readers)
+        foreach (int column in fields)
         {
-            if (reader?.Times[..reader.Times.Span.CountUpTo(endNs)] is { IsEmpty: false } own)
+            if (Readers[column] is { } reader && reader.Times[..reader.Times.Span.CountUpTo(endNs)] is { IsEmpty: false } own)
             {
                 all = all.IsEmpty ? own : all.Span.StartsWith(own.Span) ? all : Unite(all.Span, own.Span);
             }
@@ -167,10 +211,10 @@ internal sealed class RowJoiner(ScanColumns columns, BatchMemory memory, Stateme
     private Batch Filter(SourceSeries series, in Batch batch)
     {
         _picker.SelectAll(batch.Count);
-        if (columns.Condition is { } condition)
+        if (_test is not null)
         {
-            Decode(condition.Inputs, batch.TimesNs);
-            if (!_picker.SelectTrue(condition.Evaluate(series, batch)))
+            Decode(_tested, batch.TimesNs);
+            if (!_picker.SelectTrue(_test(series, batch)))
             {
                 return default;
             }

@@ -137,9 +137,13 @@ internal static class Vectorized
     }
 
     /// <summary>Sets each row to 1 if it is a string that passes a test, and to 0 otherwise. A string that rows share is tested once.</summary>
-    public static void TestStrings(in ColumnVector column, Func<ReadOnlySpan<byte>, bool> passes, Span<long> result)
+    /// <param name="column">The rows.</param>
+    /// <param name="passes">The test.</param>
+    /// <param name="result">The outcomes.</param>
+    /// <param name="infix">Bytes that each passing string contains. One search of all strings for them is faster than a test of each.</param>
+    public static void TestStrings(in ColumnVector column, Func<ReadOnlySpan<byte>, bool> passes, Span<long> result, ReadOnlySpan<byte> infix = default)
     {
-        if (column is not { IsUniform: true, Type: FieldType.Text, Strings: { } strings } || strings.Count > Math.Min(column.Count, 4096))
+        if (column is not { IsUniform: true, Type: FieldType.Text, Strings: { } strings } || strings.Count > Math.Min(2 * column.Count, 16_384))
         {
             for (int row = 0; row < result.Length; row++)
             {
@@ -150,7 +154,9 @@ internal static class Vectorized
         }
 
         Span<bool> outcomes = stackalloc bool[strings.Count];
-        for (int code = 0; code < outcomes.Length; code++)
+        outcomes.Clear();
+        infix = infix[..Math.Min(infix.Length, 32)]; // at worst, a search takes the product of both lengths
+        for (int code = strings.FindCandidate(infix, 0); code < outcomes.Length; code = strings.FindCandidate(infix, code + 1))
         {
             outcomes[code] = passes(strings[code]);
         }

@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
 using Tsdb.Tables.Scanning;
@@ -17,6 +18,25 @@ internal sealed class ColumnScan(MeasurementTable table, StoredField[] fields, S
     {
         selections ??= FieldSelection.Of(table, fields, request, context);
         return request.Ends is { } ends ? ReadEnds(request, selections, ends) : ReadAll(request, selections);
+    }
+
+    /// <summary>Returns a reader of pieces for one thread.</summary>
+    public PieceReader CreateReader(IndexedFields indexed, BatchMemory memory)
+    {
+        var picker = new RowPicker(columnCount: 1, memory);
+        return ReadPiece;
+
+        IEnumerable<SeriesRows> ReadPiece(IEnumerable<SeriesPart> piece)
+        {
+            foreach ((SourceSeries series, int column, TimeRange range) in piece)
+            {
+                FieldReader reader = indexed.Open(series, column, range);
+                while (TryRead(reader, picker, out Batch values))
+                {
+                    yield return new SeriesRows(series, values, column);
+                }
+            }
+        }
     }
 
     private IEnumerable<SeriesRows> ReadAll(ScanRequest request, FieldSelection[] selections)

@@ -49,6 +49,7 @@ internal sealed class ExactIntegers(MeasurementTable table, StoredField[] fields
 
     private IFieldSet Open()
     {
+        using Lock.Scope listing = table.Listing.EnterScope();
         _selections = FieldSelection.Of(table, fields, _request, context);
         if (_selections[0].HasRandomAccess)
         {

@@ -1,5 +1,6 @@
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
+using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
 using Tsdb.Tables.Scanning;
@@ -37,6 +38,13 @@ internal sealed class FieldSelection : IDisposable
             SummarizesOnlyIntegers = onlyIntegers,
             RecentTimestamps = recent,
         };
+    }
+
+    private FieldSelection(FieldSelection original, RecentTimestamps? recent)
+    {
+        (_table, _fields, _request, _context) = (original._table, original._fields, original._request, original._context);
+        (_byLabels, _selection, _memory) = (original._byLabels, original._selection, new BatchMemory(_context.Budget));
+        _cursors.Add(original.Cursor.Fork(recent)!);
     }
 
     public bool HasRandomAccess => !_selection.Range.IsEmpty && Cursor.HasRandomAccess;
@@ -101,14 +109,20 @@ internal sealed class FieldSelection : IDisposable
         }
     }
 
+    /// <inheritdoc cref="ISeriesCursor.DescribeChunks"/>
+    public void DescribeChunks(int position, List<(TimeRange Range, int Count)> chunks) => Cursor.DescribeChunks(position, chunks);
+
+    /// <summary>Returns the same local selection for another thread.</summary>
+    public FieldSelection Fork(RecentTimestamps recent) => new(this, _selection.RecentTimestamps is null ? null : recent);
+
     /// <summary>Returns a function that opens a field of a series at its listed position, independently of the other fields.</summary>
-    public Func<SourceSeries, int, FieldReader> Fork(StoredField field)
+    public Func<SourceSeries, int, TimeRange?, FieldReader> OpenerOf(StoredField field)
     {
         (ISeriesCursor fork, StoredReader reader) = (Cursor.Fork()!, CreateReader());
         _cursors.Add(fork);
-        return (series, position) =>
+        return (series, position, part) =>
         {
-            fork.MoveTo(position);
+            fork.MoveTo(position, part);
             reader.Open(series, field, fork);
             return reader;
         };

@@ -1,4 +1,5 @@
 using Tsdb.Model.Reading;
+using Tsdb.Model.Time;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Fields;
 using Tsdb.Tables.Rows;
@@ -58,7 +59,7 @@ internal sealed class MeasurementScan : SeriesScan
         : base.ReadColumns(request);
 
     protected override IEnumerable<SeriesRows> ReadRows(ScanRequest request) =>
-        ByPeriod(request, part => Ahead(part, JoinFields(part)), (rows, period) => ReadPacked(rows, period, request with { IsByColumn = false }));
+        ByPeriod(request, JoinFields, (rows, period) => ReadPacked(rows, period, request with { IsByColumn = false }));
 
     private IEnumerable<T> ByPeriod<T>(ScanRequest request, Func<ScanRequest, IEnumerable<T>> ofSeries, Func<TableRows, RowPeriod, IEnumerable<T>> ofRows)
     {
@@ -72,38 +73,77 @@ internal sealed class MeasurementScan : SeriesScan
     }
 
     // A shortcut changes the state of the caller, so it must run on that thread.
-    private IEnumerable<SeriesRows> Ahead(ScanRequest request, IEnumerable<SeriesRows> scan) =>
-        request is { IsDrained: true, Shortcut: null, RowShortcut: null } ? ScanAhead.Read(scan, Context) : scan;
+    private bool SuitsWorkers(ScanRequest request, FieldSelection[] selections) => request is { IsDrained: true, Shortcut: null, RowShortcut: null }
+        && IndexedFields.Suits(_fields.Length, Context.Budget) && selections.Length > 0 && selections.All(selection => selection.HasRandomAccess);
 
-    private IEnumerable<SeriesRows> ReadFields(ScanRequest request) => Ahead(request, new ColumnScan(_table, _fields, Context).Read(request));
+    private IEnumerable<SeriesRows> ReadFields(ScanRequest request)
+    {
+        var scan = new ColumnScan(_table, _fields, Context);
+        return Read(request, selections => SuitsWorkers(request, selections)
+            ? new ParallelScan(request, Columns, scan.CreateReader, Context).Read(selections)
+            : scan.Read(request, selections));
+    }
+
+    private IEnumerable<SeriesRows> Read(ScanRequest request, Func<FieldSelection[], IEnumerable<SeriesRows>> read)
+    {
+        FieldSelection[] selections = FieldSelection.Of(_table, _fields, request, Context);
+        try
+        {
+            foreach (SeriesRows rows in read(selections))
+            {
+                yield return rows;
+            }
+        }
+        finally
+        {
+            Array.ForEach(selections, selection => selection.Dispose());
+        }
+    }
 
     private IEnumerable<SeriesRows> ReadPacked(TableRows rows, RowPeriod period, ScanRequest request) =>
         new PackedSeriesScan(_table, Columns, request, Context).Read(rows, period);
 
     private IEnumerable<SeriesRows> JoinFields(ScanRequest request)
     {
-        if (_fields.Length == 0)
-        {
-            yield break;
-        }
+        ScanRequest whole = request with { IsByColumn = false, IsWanted = (series, _) => IsWanted(series, request, readers: null) };
+        return _fields.Length == 0 ? [] : Read(whole, selections => SuitsWorkers(request, selections)
+            ? new ParallelScan(whole, Columns, CreateJoiner, Context).Read(selections)
+            : JoinInOrder(request, whole, selections));
+    }
 
+    private IEnumerable<SeriesRows> JoinInOrder(ScanRequest request, ScanRequest whole, FieldSelection[] selections)
+    {
         using var memory = new BatchMemory(Context.Budget);
         var joiner = new RowJoiner(Columns, memory, Context) { Shortcut = request.RowShortcut };
-        ScanRequest whole = request with { IsByColumn = false, IsWanted = (series, _) => IsWanted(series, request, readers: null) };
-        FieldSelection[] selections = FieldSelection.Of(_table, _fields, whole, Context);
-        try
+        foreach (SourceSeries series in OpenSeries(whole, selections, joiner.Readers, memory))
         {
-            foreach (SourceSeries series in OpenSeries(whole, selections, joiner.Readers, memory))
+            while (IsWanted(series, request, joiner.Readers) && joiner.TryRead(series, out Batch rows))
             {
-                while (IsWanted(series, request, joiner.Readers) && joiner.TryRead(series, out Batch rows))
+                yield return new SeriesRows(series, rows);
+            }
+        }
+    }
+
+    private PieceReader CreateJoiner(IndexedFields fields, BatchMemory memory)
+    {
+        var joiner = new RowJoiner(Columns, memory, Context);
+        return Join;
+
+        IEnumerable<SeriesRows> Join(IEnumerable<SeriesPart> piece)
+        {
+            joiner.Restart();
+            foreach ((SourceSeries series, _, TimeRange range) in piece)
+            {
+                foreach (StoredField field in _fields)
+                {
+                    joiner.Readers[field.Column] = fields.Has(series, field.Column) ? fields.Open(series, field.Column, range) : null;
+                }
+
+                while (joiner.TryRead(series, out Batch rows))
                 {
                     yield return new SeriesRows(series, rows);
                 }
             }
-        }
-        finally
-        {
-            Array.ForEach(selections, selection => selection.Dispose());
         }
     }
 

@@ -37,6 +37,9 @@ internal sealed class MeasurementTable(
     /// <summary>The conditions on tags that no matcher expresses.</summary>
     public Predicate<SourceSeries>? Includes { get; init; }
 
+    /// <summary>Held by a worker of a scan while it looks up series. The statement's thread looks up none during such a scan.</summary>
+    public Lock Listing { get; } = new();
+
     public override string LabelOf(string tag) => measurement.LabelOf(tag);
 
     public override SeriesScan Scan(ScanColumns columns) => new MeasurementScan(this, columns, context);

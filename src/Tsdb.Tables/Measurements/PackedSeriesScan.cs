@@ -19,6 +19,7 @@ internal sealed class PackedSeriesScan(MeasurementTable table, ScanColumns colum
     {
         using var memory = new BatchMemory(context.Budget);
         var picker = new RowPicker(request.IsByColumn ? 1 : columns.ReturnedCount, memory);
+        RowTest? test = columns.Condition?.CreateTest(memory);
         var values = new ColumnVector[request.IsByColumn ? 1 : columns.Fields.Length];
         foreach (TableBatch batch in rows.Read(period, Layout()))
         {
@@ -58,7 +59,7 @@ internal sealed class PackedSeriesScan(MeasurementTable table, ScanColumns colum
 
             var all = new Batch(times, values);
             picker.SelectAll(all.Count);
-            return IsWanted(series) && (columns.Condition is null || picker.SelectTrue(columns.Condition.Evaluate(series, all))) ? picker.Pick(all) : default;
+            return IsWanted(series) && (test is null || picker.SelectTrue(test(series, all))) ? picker.Pick(all) : default;
         }
     }
 

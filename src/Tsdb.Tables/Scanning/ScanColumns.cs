@@ -29,10 +29,17 @@ internal sealed record ScanField(string Name, FieldType Type)
     public ValueFilter? Required { get; init; }
 }
 
+/// <summary>Returns a Boolean for each row. Not thread-safe.</summary>
+internal delegate ColumnVector RowTest(SourceSeries series, Batch rows);
+
 /// <summary>A condition on rows.</summary>
 /// <param name="Inputs">The indexes of the fields that it reads.</param>
-/// <param name="Evaluate">Returns a Boolean for each row.</param>
-internal sealed record RowCondition(int[] Inputs, Func<SourceSeries, Batch, ColumnVector> Evaluate);
+/// <param name="CreateTest">Creates the test for one thread, given the owner of its buffers.</param>
+internal sealed record RowCondition(int[] Inputs, Func<BatchMemory, RowTest> CreateTest)
+{
+    /// <summary>True if it fails for a row in which all inputs are null. Requires <see cref="ScanColumns.HasRowsOfAllFields"/>.</summary>
+    public bool NeedsInput { get; init; }
+}
 
 /// <summary>What a scan reads. A row of a measurement exists where one of the returned fields has a value.</summary>
 /// <param name="Fields">The fields to return, and then those that only the condition reads.</param>

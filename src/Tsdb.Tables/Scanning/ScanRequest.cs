@@ -29,7 +29,7 @@ internal sealed record ScanRequest(TimeRange Range)
     /// <summary>Set if only these tags are needed. Series that agree in them may then be returned as one, whose batches are in no order.</summary>
     public IReadOnlyList<string>? Tags { get; init; }
 
-    /// <summary>True if the caller wants all rows, and returns nothing before it has them. The scan may then run <see cref="ScanAhead"/>.</summary>
+    /// <summary>True if the caller wants all rows, and returns nothing before it has them. The scan may then use the query's workers.</summary>
     public bool IsDrained { get; init; }
 
     /// <summary>True if the range is known to have no rows that storage has packed.</summary>

@@ -64,8 +64,8 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
         return this with { Store = store, Database = database, Policy = policy };
     }
 
-    /// <summary>Reports progress.</summary>
-    public void CountRead(int series, long samples) => Progress?.Report(Progress.SeriesRead + series, Progress.SamplesRead + samples, Budget.HeldBytes);
+    /// <summary>Reports progress. Any thread may call it.</summary>
+    public void CountRead(int series, long samples) => Progress?.Add(series, samples, Budget.HeldBytes);
 
     public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) => new(matchers, range)
     {

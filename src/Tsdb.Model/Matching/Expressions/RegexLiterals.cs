@@ -37,6 +37,27 @@ internal sealed class RegexLiterals(string text)
         return [.. prefix];
     }
 
+    /// <summary>Returns the longest literal that every matching value is known to contain.</summary>
+    public static byte[] InfixOf(RegexNode node)
+    {
+        byte[] longest = [];
+        List<RegexNode> run = [];
+        foreach (RegexNode? part in (node is RegexConcatenation concatenation ? concatenation.Parts : [node]).Append<RegexNode?>(null))
+        {
+            if (part is RegexCharacter { Set.Count: 1 })
+            {
+                run.Add(part);
+                continue;
+            }
+
+            byte[] literal = PrefixOf(new RegexConcatenation([.. run]));
+            longest = literal.Length > longest.Length ? literal : longest;
+            run.Clear();
+        }
+
+        return longest;
+    }
+
     private List<byte[]>? Expand(RegexNode node) => node switch
     {
         RegexCharacter character => Expand(character.Set),
