@@ -33,6 +33,9 @@ internal sealed class CacheGeneration : ICacheGeneration
         return isFound;
     }
 
+    /// <summary>Prepares to find the groups of some prefixes.</summary>
+    public void PrefetchGroups(ReadOnlySpan<KeyDigest> prefixes) => _groups.Prefetch(prefixes);
+
     /// <summary>
     /// Matches the predicted next group, if <paramref name="text"/> starts with its prefix and a space. On a mismatch, the position is undefined.
     /// </summary>

@@ -21,6 +21,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
     private CacheCursor _cursor;
     private int _partStart;
     private int _generalLines; // remaining lines that skip the fast path
+    private int _prefetchedLines; // remaining unpredicted lines before the next prefetch
     private int _matched; // the template index of an unexpected key; -1 for none
 
     /// <summary>The length of the last line, including its line ending. For a rejected line, use <see cref="LineEnd"/>.</summary>
@@ -87,6 +88,12 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             GroupId = group.Id;
             at = LineScanner.SkipSpaces(text, at + prefixLength);
             return TryReadExpected(text, at, group, out int end) ? ReadTail(text, isFinal, end) : ReadFields(text, isFinal, at, group);
+        }
+
+        if (--_prefetchedLines <= 0)
+        {
+            cache.Prefetch(text[at..], Scope);
+            _prefetchedLines = SeriesKeyCache.LinesPrefetched;
         }
 
         int prefixEnd = LineScanner.FindPrefixEnd(text, at);

@@ -9,6 +9,11 @@ namespace Tsdb.Ingest.LineProtocol;
 /// <param name="shared">The entries of all tenants.</param>
 internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) : TwoGenerationCache<CacheGeneration>(shared)
 {
+    /// <summary>The number of lines that <see cref="Prefetch"/> covers.</summary>
+    public const int LinesPrefetched = 32;
+
+    private const int MinBytesPrefetched = 1 << 20; // a smaller generation stays in the CPU cache
+
     /// <summary>
     /// Matches the start of <paramref name="text"/> against the prefix that the cursor predicts, with sequential memory access.
     /// </summary>
@@ -28,6 +33,26 @@ internal sealed class SeriesKeyCache(CacheGenerations<CacheGeneration> shared) :
         prefixLength = 0;
         group = SeriesGroup.None;
         return false;
+    }
+
+    /// <summary>Prepares to look up the first lines of a text. A line feed in a string only wastes a prefetch.</summary>
+    public void Prefetch(ReadOnlySpan<byte> text, CacheScope scope)
+    {
+        CacheGeneration young = Young;
+        if (young.SizeBytes < MinBytesPrefetched)
+        {
+            return;
+        }
+
+        Span<KeyDigest> digests = stackalloc KeyDigest[LinesPrefetched];
+        int count = 0;
+        while (count < digests.Length && text.IndexOf((byte)'\n') is >= 0 and int lineEnd)
+        {
+            digests[count++] = KeyDigest.Of(text[..LineScanner.FindPrefixEnd(text, 0)], scope.Hash);
+            text = text[(lineEnd + 1)..];
+        }
+
+        young.PrefetchGroups(digests[..count]);
     }
 
     /// <summary>Looks up a prefix.</summary>

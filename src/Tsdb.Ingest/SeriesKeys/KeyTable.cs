@@ -24,6 +24,7 @@ internal sealed class KeyTable : ICacheGeneration
     private const int PageBytes = UnitBytes << PageUnitBits;
     private const int FirstPageBytes = 512; // each tenant has some tables
     private const int PrefetchBytes = 2 << 10;
+    private const int RecordBytesPrefetched = 3 * CpuCache.LineBytes; // a record with a few series, and the start of the one that it predicts
     private const int KeyLengthBits = 18; // of a record's lengths; the others count the payload's units
 
     /// <summary>The maximum number of keys probed per hash. Only crafted keys exceed it, and they are not cached.</summary>
@@ -63,6 +64,23 @@ internal sealed class KeyTable : ICacheGeneration
 
     /// <summary>Finds the payload stored under a digest, and the record's position.</summary>
     public bool TryFind(KeyDigest key, out ReadOnlySpan<byte> payload, out uint position) => TryFind(key.Low, key.Bytes, [], out payload, out position);
+
+    /// <summary>Prefetches the index entries of some digests and then their records, so that the cache misses of their lookups overlap.</summary>
+    public void Prefetch(ReadOnlySpan<KeyDigest> keys)
+    {
+        foreach (KeyDigest key in keys)
+        {
+            _positions.Prefetch(Folded(key.Low));
+        }
+
+        foreach (KeyDigest key in keys)
+        {
+            if (_positions.Find(Folded(key.Low)).TryNext(out uint position))
+            {
+                PrefetchRecord(position);
+            }
+        }
+    }
 
     /// <summary>
     /// In a table of digests, returns true if <paramref name="text"/> starts with the predicted next key followed by <paramref name="stop"/>. Lookups in
@@ -171,6 +189,14 @@ internal sealed class KeyTable : ICacheGeneration
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref uint NextOf(uint position) => ref MemoryMarshal.AsRef<uint>(_pages[position >> PageUnitBits].AsSpan(OffsetOf(position) + sizeof(uint)));
+
+    private void PrefetchRecord(uint position)
+    {
+        for (int offset = 0; offset < RecordBytesPrefetched; offset += CpuCache.LineBytes)
+        {
+            CpuCache.Prefetch(in _pages[position >> PageUnitBits][OffsetOf(position)], offset);
+        }
+    }
 
     private static int OffsetOf(uint position) => (int)(position & ((1 << PageUnitBits) - 1)) * UnitBytes;
 
