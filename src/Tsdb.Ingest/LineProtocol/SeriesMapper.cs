@@ -23,12 +23,15 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
     private readonly ArrayBufferWriter<byte> _text = new(256);
     private readonly ArrayBufferWriter<byte> _metricName = new(64);
-    private readonly ArrayBufferWriter<byte> _field = new(64);
+    private readonly ArrayBufferWriter<byte> _shared = new(256); // the labels of all fields of the line, with NoMetricName; empty until needed
+    private readonly ArrayBufferWriter<byte> _canonical = new(256);
     private readonly LabelSetBuilder _builder = new();
     private readonly TextRange[] _labels = new TextRange[2 * options.MaxLabels]; // name, value, name, value: ranges of _text
     private TextRange _measurement;
     private TextRange _renamed;
     private int _labelCount;
+    private int _fieldAt; // in _shared: where the field's label belongs
+    private int _metricNameAt; // in _shared: where NoMetricName is
     private int? _databaseTag; // its position among the labels
 
     /// <summary>The scope of the current line.</summary>
@@ -47,6 +50,8 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
 
     private static ReadOnlySpan<byte> RenamedPrefix => "exported_"u8;
 
+    private static ReadOnlySpan<byte> NoMetricName => "?"u8;
+
     /// <summary>Loads the prefix from the tokens and checks its tags against the limits and reserved names.</summary>
     /// <param name="text">The text the tokens count from.</param>
     /// <param name="scope">Holds the database and policy labels, if any.</param>
@@ -55,6 +60,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     {
         (Scope, _renamed) = (scope, default);
         _text.ResetWrittenCount();
+        _shared.ResetWrittenCount();
         _measurement = Unescape(tokens.Measurement.Of(text), isMeasurement: true);
         _labelCount = 0;
         faultAt = tokens.Measurement.Start;
@@ -129,27 +135,58 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
     /// <param name="ownsMetricName">False to add the field's name as a label.</param>
     public ReadOnlySpan<byte> LabelsOf(ReadOnlySpan<byte> key, bool ownsMetricName)
     {
+        if (_shared.WrittenCount == 0)
+        {
+            BuildShared();
+        }
+
+        ReadOnlySpan<byte> shared = _shared.WrittenSpan;
+        _canonical.ResetWrittenCount();
+        _canonical.Write(shared[.._fieldAt]);
+        if (!ownsMetricName)
+        {
+            _canonical.Write(FieldName);
+            _canonical.Write([CanonicalLabels.Terminator]);
+            Escapes.AppendUnescaped(key, isMeasurement: false, _canonical);
+            _canonical.Write([CanonicalLabels.Terminator]);
+        }
+
         BuildMetricName(key);
+        _canonical.Write(shared[_fieldAt.._metricNameAt]);
+        _canonical.Write(_metricName.WrittenSpan);
+        _canonical.Write(shared[(_metricNameAt + NoMetricName.Length)..]);
+        return _canonical.WrittenSpan;
+    }
+
+    private void BuildShared()
+    {
         _builder.Clear();
-        _builder.AddTrusted(LabelNames.MetricNameUtf8, _metricName.WrittenSpan);
+        _builder.AddTrusted(LabelNames.MetricNameUtf8, NoMetricName);
         ReadOnlySpan<byte> text = _text.WrittenSpan;
         for (int i = 0; i < _labelCount; i++)
         {
             _builder.AddTrusted(_labels[2 * i].Of(text), _labels[(2 * i) + 1].Of(text));
         }
 
-        if (!ownsMetricName)
-        {
-            _field.ResetWrittenCount();
-            Escapes.AppendUnescaped(key, isMeasurement: false, _field);
-            _builder.AddTrusted(FieldName, _field.WrittenSpan);
-        }
-
         _builder.AddTrusted(DatabaseName, Scope.DatabaseUtf8);
         _builder.AddTrusted(PolicyName, Scope.PolicyUtf8);
         bool isBuilt = _builder.TryBuildCanonical(out ReadOnlySpan<byte> canonical, out _);
         Debug.Assert(isBuilt, "duplicate tags and reserved names were already rejected");
-        return canonical;
+        _shared.Write(canonical);
+        _fieldAt = PlaceOf(FieldName, canonical);
+        _metricNameAt = PlaceOf(LabelNames.MetricNameUtf8, canonical) + LabelNames.MetricNameUtf8.Length + 1;
+    }
+
+    // The offset of the first label whose name is not below the given one. There must be such a label.
+    private static int PlaceOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> canonical)
+    {
+        int offset = 0;
+        for (ReadOnlySpan<byte> rest = canonical; CanonicalLabels.TakeFirst(ref rest).Name.SequenceCompareTo(name) < 0;)
+        {
+            offset = canonical.Length - rest.Length;
+        }
+
+        return offset;
     }
 
     // Prometheus wrote each metric name to InfluxDB 1 as both the measurement and a tag, so exports contain both.
@@ -211,6 +248,7 @@ internal sealed class SeriesMapper(LineProtocolOptions options, PrefixTokens tok
         }
 
         _renamed = name;
+        _shared.ResetWrittenCount();
         if (_databaseTag is { } label)
         {
             _labels[2 * label] = name;

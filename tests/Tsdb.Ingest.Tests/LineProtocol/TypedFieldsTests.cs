@@ -64,6 +64,20 @@ public sealed class TypedFieldsTests
     }
 
     [Test]
+    public void Write_TagsAroundTheReservedLabels_SortsTheLabelsOfEachField()
+    {
+        using var fixture = new WriterFixture();
+
+        fixture.Write("m,z=1,__g=2,A=3 v=1,s=\"a\" 1\nn,z=4 s=\"b\" 2\n");
+
+        Assert.That(fixture.Appender.Samples, Is.EqualTo(new[] { "m_v{A=\"3\",__g=\"2\",z=\"1\"} 1@1" }));
+        Assert.That(fixture.TypedValues, Is.EqualTo(new[]
+        {
+            "m_s{A=\"3\",__field__=\"s\",__g=\"2\",z=\"1\"} Text:a@1", "n_s{__field__=\"s\",z=\"4\"} Text:b@2",
+        }));
+    }
+
+    [Test]
     public void Write_FieldChangesItsType_RegistersEachAndKeepsStringAndNumberOfOneTime()
     {
         using var fixture = new WriterFixture();
