@@ -6,16 +6,16 @@ namespace Tsdb.Storage.Head.Series;
 
 /// <summary>Numbers each distinct <c>name=value</c> pair, stores its posting list, and chains the pairs of each label name.</summary>
 /// <remarks>
-/// Single writer, lock-free readers: a pair is readable before its number can be found. Nearly every value belongs to one name, so the first pair of a value is
-/// indexed by the value's symbol, and only further pairs by hash.
+/// Single writer, lock-free readers: a pair is readable before its number can be found. Nearly every value belongs to one name, and to that name's typed form
+/// if its table has strings. So the first two pairs of a value are indexed by the value's symbol, and only further pairs by hash.
 /// </remarks>
 internal sealed class LabelPairTable
 {
     private readonly PagedArray<Pair> _pairs = new();
     private readonly PagedArray<long> _chains = new(); // by name symbol: its number of pairs in the upper half, the newest in the lower
     private readonly PagedArray<uint> _names = new(); // the symbols that have a chain
-    private readonly PagedArray<uint> _firstOfValue = new(); // by value symbol: the first pair of that value + 1; 0 when it has none
-    private readonly HashIndex _index = new(); // of the pairs that are not the first of their value
+    private readonly PagedArray<uint>[] _ofValue = [new(), new()]; // by value symbol: its first and its second pair, + 1; 0 for none
+    private readonly HashIndex _index = new(); // of the other pairs
     private uint _count;
     private uint _nameCount;
 
@@ -43,16 +43,19 @@ internal sealed class LabelPairTable
     /// <summary>Finds the pair of two symbols.</summary>
     public bool TryFind(uint name, uint value, out uint pair)
     {
-        ref uint first = ref _firstOfValue.Find(value);
-        pair = Unsafe.IsNullRef(ref first) ? uint.MaxValue : Volatile.Read(ref first) - 1;
-        if (pair == uint.MaxValue)
+        foreach (PagedArray<uint> byValue in _ofValue)
         {
-            return false;
-        }
+            ref uint entry = ref byValue.Find(value);
+            pair = Unsafe.IsNullRef(ref entry) ? uint.MaxValue : Volatile.Read(ref entry) - 1;
+            if (pair == uint.MaxValue)
+            {
+                return false;
+            }
 
-        if (_pairs[pair].Name == name)
-        {
-            return true;
+            if (_pairs[pair].Name == name)
+            {
+                return true;
+            }
         }
 
         HashIndex.Candidates candidates = _index.Find(HashOf(name, value));
@@ -84,16 +87,7 @@ internal sealed class LabelPairTable
             Volatile.Write(ref _nameCount, _nameCount + 1);
         }
 
-        ref uint first = ref _firstOfValue.Add(value);
-        if (first == 0)
-        {
-            Volatile.Write(ref first, pair + 1);
-        }
-        else
-        {
-            _index.Add(HashOf(name, value), pair);
-        }
-
+        Index(name, value, pair);
         Volatile.Write(ref _count, pair + 1);
         return pair;
     }
@@ -117,6 +111,21 @@ internal sealed class LabelPairTable
         {
             names.Add(_names[i]);
         }
+    }
+
+    private void Index(uint name, uint value, uint pair)
+    {
+        foreach (PagedArray<uint> byValue in _ofValue)
+        {
+            ref uint entry = ref byValue.Add(value);
+            if (entry == 0)
+            {
+                Volatile.Write(ref entry, pair + 1);
+                return;
+            }
+        }
+
+        _index.Add(HashOf(name, value), pair);
     }
 
     // Fibonacci hashing of both symbols; the upper half is the well-mixed one.

@@ -26,6 +26,7 @@ internal sealed class SeriesTable : ILabelIndex
     private readonly PostingLists _postings = new();
     private readonly SeriesLabels _labels;
     private readonly LabelSetEncoder _encoder; // writer only
+    private readonly LabelSetEncoder _typedEncoder; // typed series share no pair with the other fields of their rows, which come between them
     private int _count;
     private uint _seriesLimit; // published after all data of the series below it
     private uint _greatestSlot; // writer only
@@ -39,6 +40,7 @@ internal sealed class SeriesTable : ILabelIndex
         _labels = new SeriesLabels(_symbols, _pairs);
         Identities = new HashIndex();
         _encoder = new LabelSetEncoder(_symbols, _pairs);
+        _typedEncoder = new LabelSetEncoder(_symbols, _pairs);
     }
 
     /// <summary>Copies a subset of another table's series, keeping their slots. The source may grow concurrently.</summary>
@@ -67,6 +69,7 @@ internal sealed class SeriesTable : ILabelIndex
         _pairs = new LabelPairTable(from._pairs, pairs, symbols);
         _labels = new SeriesLabels(_symbols, _pairs);
         _encoder = new LabelSetEncoder(_symbols, _pairs);
+        _typedEncoder = new LabelSetEncoder(_symbols, _pairs);
         foreach (uint slot in slots)
         {
             Add(slot, _encoder.Encode(from.PairsOf(slot), pairs));
@@ -105,14 +108,15 @@ internal sealed class SeriesTable : ILabelIndex
     public uint GetOrAdd(ReadOnlySpan<byte> canonicalLabels)
     {
         uint hash = HashOf(canonicalLabels);
-        if (TryFind(canonicalLabels, hash, out uint slot))
-        {
-            return slot;
-        }
-
+        Identities.Prefetch(hash); // arrives while the labels are checked
         if (!CanonicalLabels.IsCanonical(canonicalLabels))
         {
             throw new ArgumentException("The labels must be canonical: valid UTF-8, sorted by name, unique and non-empty.", nameof(canonicalLabels));
+        }
+
+        if (TryFind(canonicalLabels, hash, out uint slot))
+        {
+            return slot;
         }
 
         slot = NextSlot;
@@ -121,7 +125,7 @@ internal sealed class SeriesTable : ILabelIndex
             throw new LimitExceededException("A shard needs another series slot", uint.MaxValue, "none: restore into a new data directory");
         }
 
-        Add(slot, hash, _encoder.Encode(canonicalLabels));
+        Add(slot, hash, Encode(canonicalLabels));
         return slot;
     }
 
@@ -147,7 +151,7 @@ internal sealed class SeriesTable : ILabelIndex
         // The series is nearly always new, so encode it while the index entry is fetched. Encoding an existing one changes nothing.
         uint hash = HashOf(canonicalLabels);
         Identities.Prefetch(hash);
-        ReadOnlySpan<byte> pairs = _encoder.Encode(canonicalLabels);
+        ReadOnlySpan<byte> pairs = Encode(canonicalLabels);
         if (TryFind(canonicalLabels, hash, out uint known))
         {
             NextSlot = Math.Max(NextSlot, slot == uint.MaxValue ? slot : slot + 1);
@@ -264,6 +268,9 @@ internal sealed class SeriesTable : ILabelIndex
             ? _symbols[leftPair.Name].SequenceCompareTo(_symbols[rightPair.Name])
             : _symbols[leftPair.Value].SequenceCompareTo(_symbols[rightPair.Value]);
     }
+
+    private ReadOnlySpan<byte> Encode(ReadOnlySpan<byte> canonicalLabels) =>
+        (SeriesNamespace.KindOf(canonicalLabels) == NamespaceKind.Typed ? _typedEncoder : _encoder).Encode(canonicalLabels);
 
     private void Add(uint slot, uint hash, ReadOnlySpan<byte> pairs)
     {
