@@ -11,6 +11,7 @@ using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Packing;
+using Tsdb.Storage.Wal.Format;
 
 namespace Tsdb.Storage.Flushing;
 
@@ -89,7 +90,7 @@ internal sealed class MemtableFlusher(BlockFiles files)
 
         LooseSource[] source = [new(series, FindChunks) { Prefetch = memtable.PrefetchChunks }];
         int maxSamples = packer.Options.MaxFlushedSamples;
-        HashSet<uint> taken = [];
+        var taken = new SlotSet();
         foreach (FieldPostings table in packer.FindTables().Where(table => packer.SeemsShort(table, source, maxSamples)))
         {
             LooseRows? rows = packer.TryList(table, source, TimeRange.All, maxSamples, onProgress: null, cancellationToken);

@@ -10,9 +10,6 @@ namespace Tsdb.Storage.Head.Memtable;
 /// <remarks>Single writer, lock-free readers; see <see cref="ChunkAppender"/> and <see cref="SkipList"/>.</remarks>
 internal sealed unsafe class ChunkLane
 {
-    private const int ChunksPrefetched = 2; // per series: a memtable rarely spans more time windows
-    private const int LinesPrefetched = 3;  // per chunk; the hardware prefetcher takes over after that
-
     private readonly NativeArena _arena;
     private readonly SlotPages<SeriesHot> _slots;
     private readonly ChunkAppender _chunks;
@@ -50,7 +47,8 @@ internal sealed unsafe class ChunkLane
     public SeriesHot* Find(uint slot) => _slots.Find(slot);
 
     /// <summary>Gets or creates the hot lines of the given series, and prefetches them and then the ends of their chunks. Writer only.</summary>
-    public void Fetch(ReadOnlySpan<uint> slots, SeriesHot** hot)
+    /// <remarks>A sample in a later time window, as most of a sparse series are, needs the chunk's node too.</remarks>
+    public void Fetch(ReadOnlySpan<uint> slots, ReadOnlySpan<long> timestampsNs, SeriesHot** hot)
     {
         for (int i = 0; i < slots.Length; i++)
         {
@@ -60,44 +58,29 @@ internal sealed unsafe class ChunkLane
 
         for (int i = 0; i < slots.Length; i++)
         {
-            if (hot[i]->Published != 0)
+            if (hot[i]->Published == 0)
             {
-                CpuCache.Prefetch(_arena.At(hot[i]->Piece) + new PublishedCount(hot[i]->Published).LengthBytes);
+                continue;
+            }
+
+            var published = new PublishedCount(hot[i]->Published);
+            CpuCache.Prefetch(_arena.At(hot[i]->Piece) + published.LengthBytes);
+            if (timestampsNs[i] > hot[i]->WindowEndNs)
+            {
+                List.PrefetchNode(published.Node);
             }
         }
     }
 
-    /// <summary>
-    /// Prefetches the memory needed to read the given series. Each level of indirection is prefetched for all series before the next, so that the cache misses
-    /// overlap. Safe to call concurrently with the writer.
-    /// </summary>
+    /// <summary>Prefetches the memory needed to read the given series. Safe to call concurrently with the writer.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
     {
         foreach (uint slot in slots)
         {
             CpuCache.Prefetch(Find(slot));
-            CpuCache.Prefetch(List.FirstEntryOf(slot));
         }
 
-        Span<uint> nodes = stackalloc uint[slots.Length];
-        for (int i = 0; i < slots.Length; i++)
-        {
-            nodes[i] = List.First(slots[i]);
-            PrefetchNode(nodes[i]);
-        }
-
-        for (int chunk = 0; chunk < ChunksPrefetched; chunk++)
-        {
-            foreach (ref uint node in nodes)
-            {
-                if (node != 0)
-                {
-                    PrefetchSamples(_arena.At(List.At(node)->State.Piece));
-                    node = List.After(node);
-                    PrefetchNode(node);
-                }
-            }
-        }
+        List.Prefetch(slots);
     }
 
     /// <summary>The deleted time ranges of a series' chunks; null if none. Call after collecting the chunks.</summary>
@@ -181,22 +164,6 @@ internal sealed unsafe class ChunkLane
         else
         {
             _chunks.Append(hot, slot, timestampNs, value);
-        }
-    }
-
-    private void PrefetchNode(uint node)
-    {
-        if (node != 0)
-        {
-            CpuCache.Prefetch(List.At(node));
-        }
-    }
-
-    private static void PrefetchSamples(byte* samples)
-    {
-        for (int line = 0; line < LinesPrefetched; line++)
-        {
-            CpuCache.Prefetch(samples + (line * SeriesHot.SizeBytes));
         }
     }
 }

@@ -1,3 +1,4 @@
+using Tsdb.Model.Collections;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Storage.Head.Memtable;
@@ -50,6 +51,30 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
         return AddTo(floor, timestampNs, value);
     }
 
+    /// <summary>Prefetches what <see cref="Add"/> reads for the next sample of some series: its last leaf, the end of that, and the node after it.</summary>
+    public void Prefetch(ReadOnlySpan<uint> slots)
+    {
+        foreach (uint slot in slots)
+        {
+            CpuCache.Prefetch(_recent.Find(slot));
+        }
+
+        foreach (uint slot in slots)
+        {
+            list.PrefetchNode(RecentOf(slot));
+        }
+
+        foreach (uint slot in slots)
+        {
+            if (RecentOf(slot) is not 0 and uint leaf)
+            {
+                ChunkState state = list.At(leaf)->State;
+                CpuCache.Prefetch(arena.At(state.Piece) + state.LengthBytes - 1);
+                list.PrefetchNode(list.After(leaf));
+            }
+        }
+    }
+
     /// <summary>Returns the value that <see cref="Add"/> would replace, if any.</summary>
     public double? Find(uint slot, long timestampNs)
     {
@@ -82,6 +107,8 @@ internal sealed unsafe class LeafAppender(NativeArena arena, SkipList list, Piec
             }
         }
     }
+
+    private uint RecentOf(uint slot) => _recent.Find(slot) is var recent && recent is null ? 0 : *recent;
 
     private uint FloorOf(uint recent, uint slot, long timestampNs) =>
         list.FloorNear(recent, slot, timestampNs) is not 0 and uint near ? near : list.MoveTo(_finger, slot, timestampNs, NodeKind.Leaf);

@@ -48,6 +48,12 @@ internal sealed unsafe class OpaqueLeaves
         return _leaves.Add(slot, timestampNs, address) == AppendStatus.Late;
     }
 
+    /// <summary>Prepares to add samples of some series. Writer only.</summary>
+    public void PrefetchEnds(ReadOnlySpan<uint> slots) => _leaves.Prefetch(slots);
+
+    /// <summary>Prepares to collect the leaves of some series.</summary>
+    public void PrefetchLeaves(ReadOnlySpan<uint> slots) => _list.Prefetch(slots);
+
     public bool Contains(uint slot) => _list.First(slot) != 0;
 
     /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>

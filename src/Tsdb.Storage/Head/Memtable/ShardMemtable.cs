@@ -117,7 +117,7 @@ internal sealed unsafe class ShardMemtable
         for (int start = 0; start < slots.Length; start += GroupLength)
         {
             ReadOnlySpan<uint> group = slots.Slice(start, Math.Min(GroupLength, slots.Length - start));
-            _inOrder.Fetch(group, hot);
+            _inOrder.Fetch(group, timestampsNs[start..], hot);
             for (int i = 0; i < group.Length; i++)
             {
                 long timestampNs = timestampsNs[start + i];
@@ -143,6 +143,11 @@ internal sealed unsafe class ShardMemtable
         OpaqueLeaves leaves = _opaque ?? CreateOpaqueLeaves();
         for (int i = 0; i < opaque.Count; i++)
         {
+            if (i % GroupLength == 0)
+            {
+                leaves.PrefetchEnds(opaque.Series.Slice(i, Math.Min(GroupLength, opaque.Count - i)));
+            }
+
             long timestampNs = opaque.TimestampsNs[i];
             if (timestampNs > _maxTimeNs || timestampNs < _minTimeNs)
             {
@@ -232,13 +237,15 @@ internal sealed unsafe class ShardMemtable
         _inOrder.MayReach(slot, timeNs) || _lanes[1]?.MayReach(slot, timeNs) == true || _lanes[2]?.MayReach(slot, timeNs) == true
         || Volatile.Read(ref _opaque)?.Contains(slot) == true;
 
-    /// <summary>Prefetches the chunks of series that are about to be collected.</summary>
+    /// <summary>Prefetches the chunks and opaque leaves of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
     {
         for (int lane = 0; lane < LaneCount; lane++)
         {
             Volatile.Read(ref _lanes[lane])?.PrefetchChunks(slots);
         }
+
+        Volatile.Read(ref _opaque)?.PrefetchLeaves(slots);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Collections;
 
 namespace Tsdb.Storage.Head.Memtable;
 
@@ -18,6 +19,8 @@ internal sealed unsafe class SkipList
 
     private const int Alignment = 8;
     private const int MaxLinearSteps = 16; // linear steps from a series' first node before switching to a search
+    private const int NodesPrefetched = 2; // per series: a memtable rarely spans more time windows
+    private const int SampleBytesPrefetched = 3 * CpuCache.LineBytes; // per node; the hardware prefetcher takes over after that
 
     private readonly NativeArena _arena;
     private readonly SlotPages<uint> _first; // each series' first node; 0 = none yet
@@ -47,14 +50,53 @@ internal sealed unsafe class SkipList
     /// <summary>The node after <paramref name="node"/>, or the first of the list after 0; 0 at the end.</summary>
     public uint After(uint node) => ChunkNode.Next(At(node == 0 ? _head : node), 0);
 
-    /// <summary>The address of the entry for a series' first node, for prefetching; null if the entry is not allocated.</summary>
-    public uint* FirstEntryOf(uint series) => _first.Find(series);
-
     /// <summary>The first node of a series; 0 when it has none.</summary>
     public uint First(uint series)
     {
-        uint* entry = FirstEntryOf(series);
+        uint* entry = _first.Find(series);
         return entry is null ? 0 : Volatile.Read(ref *entry);
+    }
+
+    /// <summary>
+    /// Prefetches the first nodes of some series, and their samples. Each level of indirection is prefetched for all series before the next, so that the cache
+    /// misses overlap.
+    /// </summary>
+    public void Prefetch(ReadOnlySpan<uint> series)
+    {
+        foreach (uint slot in series)
+        {
+            CpuCache.Prefetch(_first.Find(slot));
+        }
+
+        Span<uint> nodes = stackalloc uint[series.Length];
+        for (int i = 0; i < series.Length; i++)
+        {
+            nodes[i] = First(series[i]);
+            PrefetchNode(nodes[i]);
+        }
+
+        for (int step = 0; step < NodesPrefetched; step++)
+        {
+            for (int i = 0; i < series.Length; i++)
+            {
+                if (nodes[i] != 0 && At(nodes[i])->Series == series[i])
+                {
+                    PrefetchSamples(At(nodes[i])->State);
+                    nodes[i] = After(nodes[i]);
+                    PrefetchNode(nodes[i]);
+                }
+            }
+        }
+    }
+
+    /// <summary>Prefetches a node up to its first link, which may be in another cache line than its start. Does nothing for 0.</summary>
+    public void PrefetchNode(uint node)
+    {
+        if (node != 0)
+        {
+            CpuCache.Prefetch(At(node));
+            CpuCache.Prefetch((byte*)At(node) + ChunkNode.BytesOf(height: 1) - 1);
+        }
     }
 
     /// <summary>The node where a read starts: the series' last node that starts at or before a time, else its first; 0 if it has none.</summary>
@@ -205,6 +247,15 @@ internal sealed unsafe class SkipList
         }
 
         return offset;
+    }
+
+    private void PrefetchSamples(ChunkState state)
+    {
+        int lengthBytes = Math.Min(PieceAllocator.BytesOf(state.SizeClass), SampleBytesPrefetched);
+        for (int offset = 0; offset < lengthBytes; offset += CpuCache.LineBytes)
+        {
+            CpuCache.Prefetch(_arena.At(state.Piece) + offset);
+        }
     }
 
     private bool IsBetween(uint node, int level, uint series, long startNs, NodeKind kind)
