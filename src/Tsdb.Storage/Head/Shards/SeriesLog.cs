@@ -27,8 +27,8 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
 
     private readonly WalSeriesBatch _batch = new();
     private readonly ArrayBufferWriter<byte> _labels = new(512);
-    private List<uint> _named = []; // since the WAL was at _namedFrom
-    private List<uint> _repeated = []; // the slots that are logged again next
+    private WalSeriesBatch _named = new(); // since the WAL was at _namedFrom
+    private WalSeriesBatch _repeated = new(); // the series that are logged again next
     private long _namedFrom;
 
     /// <summary>Logs the series of the given slots, unless this WAL generation already defines them.</summary>
@@ -56,15 +56,19 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
 
     private void Repeat(TenantId tenant, SequenceNumber sequence, SeriesTable series)
     {
-        foreach (uint slot in _repeated.Where(series.Contains)) // evicted series need no copy
+        for (int i = 0; i < _repeated.Count; i++)
         {
-            Add(slot, series);
-            FlushFull(tenant, sequence);
+            if (series.Contains(_repeated.SlotAt(i))) // evicted series need no copy
+            {
+                _batch.Add(_repeated.SlotAt(i), _repeated.LabelsAt(i));
+                FlushFull(tenant, sequence);
+            }
         }
 
         Flush(tenant, sequence);
+        bool isBurstOver = _named.Count == 0 && _repeated.Count > 0; // its buffers may be large
         _repeated.Clear();
-        (_repeated, _named) = (_named, _repeated);
+        (_repeated, _named) = isBurstOver ? (new(), new()) : (_named, _repeated);
         _namedFrom = wal.Position;
     }
 
@@ -75,7 +79,6 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         {
             marks.TryMark(slots[i]); // always succeeds, so the next count passes this slot
             Add(slots[i], series);
-            _named.Add(slots[i]);
             written++;
             FlushFull(tenant, sequence);
         }
@@ -95,6 +98,7 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         _labels.ResetWrittenCount();
         series.CopyLabels(slot, _labels);
         _batch.Add(slot, _labels.WrittenSpan);
+        _named.Add(slot, _labels.WrittenSpan);
     }
 
     private void FlushFull(TenantId tenant, SequenceNumber sequence)
