@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
-using Tsdb.Storage.Blocks.Packs;
+using Tsdb.Storage.Blocks.Writing.Lookup;
 using Tsdb.Storage.Blocks.Writing.Packs;
 
 namespace Tsdb.Storage.Packing;
@@ -13,7 +13,7 @@ internal sealed class PackJob
     private readonly MergedRows _rows;
     private readonly PackWriter _writer;
     private readonly int[] _codes; // of the last tag set
-    private readonly (TagColumn? Tag, int Code)[] _origins; // of those codes
+    private readonly TagValues[][] _values; // by tag and input
     private readonly List<int> _kept = [];
     private readonly List<int> _tagSets = [];
     private int _piece;
@@ -29,8 +29,8 @@ internal sealed class PackJob
         RowField[] fields = [.. inputs.SelectMany(input => FieldsWithSamples(input.Source)).Distinct()];
         _rows = new MergedRows(new MergePlan(inputs, fields));
         _writer = new PackWriter(tenant, fields, groupRows, output);
-        Array.ForEach(_rows.Plan.TagNames, name => _writer.TagSets.TagOf(System.Text.Encoding.UTF8.GetBytes(name)));
-        (_codes, _origins) = (new int[_rows.Plan.TagNames.Length], new (TagColumn?, int)[_rows.Plan.TagNames.Length]);
+        _codes = new int[_rows.Plan.TagNames.Length];
+        _values = [.. _rows.Plan.TagNames.Select(MergeValues)];
     }
 
     /// <summary>Writes the next piece, or else completes the pack and returns false.</summary>
@@ -68,6 +68,24 @@ internal sealed class PackJob
         return false;
     }
 
+    // Reads each dictionary once and in order, so that the writer need not hash or sort the values.
+    private TagValues[] MergeValues(string name, int column)
+    {
+        int tag = _writer.TagSets.TagOf(System.Text.Encoding.UTF8.GetBytes(name));
+        TagValues[] inputs = Array.ConvertAll(_rows.Plan.Tags, tags => new TagValues(tags[column]));
+        var merge = new KeyMerge<TagValues>(inputs);
+        while (merge.MoveNext())
+        {
+            int code = _writer.TagSets.CodeOf(tag, merge.Key);
+            foreach (int holder in merge.Holders)
+            {
+                inputs[holder].MapTo(code);
+            }
+        }
+
+        return inputs;
+    }
+
     // A row whose values are all masked is dropped, and so is a tag set without rows.
     private void ListRows(RowColumn[] columns)
     {
@@ -99,12 +117,7 @@ internal sealed class PackJob
         TagSetsBuilder tagSets = _writer.TagSets;
         for (int i = 0; i < _codes.Length; i++)
         {
-            TagColumn? tag = _rows.Plan.Tags[run.Input][i];
-            int code = tag?.CodeOf(run.TagSet) ?? 0;
-            if (_origins[i].Tag != tag || _origins[i].Code != code)
-            {
-                (_origins[i], _codes[i]) = ((tag, code), tag is null ? 0 : tagSets.CodeOf(i, tag.ValueOf(code)));
-            }
+            _codes[i] = _values[i][run.Input].NewCodeOf(run.TagSet);
         }
 
         if (!tagSets.IsLast(_codes))

@@ -29,7 +29,7 @@ internal sealed class TagSetsBuilder
         return _tags.Count - 1;
     }
 
-    /// <summary>Returns the code of a value that a tag set is about to have.</summary>
+    /// <summary>Returns the code of a value. One that no tag set gets is not written.</summary>
     public int CodeOf(int tag, ReadOnlySpan<byte> value) => _tags[tag].Values.GetOrAdd(value);
 
     /// <summary>Returns true if these are the codes of the last tag set.</summary>
@@ -61,7 +61,7 @@ internal sealed class TagSetsBuilder
     /// <returns>The indexes of all that were added, sorted; and where in that list each distinct one starts, followed by its end.</returns>
     public (int[] Sorted, int[] Starts) Write(PayloadBuilder payload)
     {
-        Tag[] tags = [.. _tags.Where(tag => tag.Values.Count > 1).OrderBy(tag => tag.Name, TagSets.ByName)];
+        Tag[] tags = [.. _tags.Where(tag => CollectionsMarshal.AsSpan(tag.Codes).ContainsAnyExcept(0)).OrderBy(tag => tag.Name, TagSets.ByName)];
         int[][] values = Array.ConvertAll(tags, SortValues);
         int[] sorted = [.. Enumerable.Range(0, Count)];
         if (!AreInOrder(tags))
@@ -109,11 +109,17 @@ internal sealed class TagSetsBuilder
         return true;
     }
 
-    // Also replaces the codes by the ranks of their values.
+    // Returns the empty value and those in use. Also replaces the codes by the ranks of their values.
     private static int[] SortValues(Tag tag)
     {
-        int[] order = tag.Values.Sort();
-        int[] ranks = new int[order.Length];
+        bool[] isUsed = new bool[tag.Values.Count];
+        foreach (int code in tag.Codes)
+        {
+            isUsed[code] = true;
+        }
+
+        int[] order = Array.FindAll(tag.Values.Sort(), code => code == 0 || isUsed[code]);
+        int[] ranks = new int[isUsed.Length];
         for (int rank = 0; rank < order.Length; rank++)
         {
             ranks[order[rank]] = rank;

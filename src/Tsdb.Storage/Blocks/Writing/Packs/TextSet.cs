@@ -6,13 +6,14 @@ using Tsdb.Storage.Records;
 namespace Tsdb.Storage.Blocks.Writing.Packs;
 
 /// <summary>Numbers distinct texts in the order of their appearance. The empty text has the number 0. Not thread-safe.</summary>
+/// <remarks>Texts that appear in ascending order are neither hashed nor sorted.</remarks>
 internal sealed class TextSet
 {
     private const int PrefixBytes = 7; // of a sort key, whose last byte tells a text that ends from one that goes on
 
     private readonly PayloadBuilder _bytes = new();
     private readonly List<int> _bounds = [0, 0];
-    private readonly HashIndex _index = new();
+    private HashIndex? _index; // null while the texts ascend
 
     public int Count => _bounds.Count - 1;
 
@@ -25,7 +26,13 @@ internal sealed class TextSet
             return 0;
         }
 
-        uint hash = (uint)XxHash3.HashToUInt64(text);
+        if (_index is null && text.SequenceCompareTo(this[Count - 1]) > 0)
+        {
+            return Add(text);
+        }
+
+        _index ??= CreateIndex();
+        uint hash = HashOf(text);
         HashIndex.Candidates candidates = _index.Find(hash);
         while (candidates.TryNext(out uint number))
         {
@@ -36,9 +43,7 @@ internal sealed class TextSet
         }
 
         _index.Add(hash, (uint)Count);
-        _bytes.Write(text);
-        _bounds.Add(_bytes.LengthBytes);
-        return Count - 1;
+        return Add(text);
     }
 
     /// <summary>Returns the numbers in the bytewise order of their texts.</summary>
@@ -46,6 +51,11 @@ internal sealed class TextSet
     public int[] Sort()
     {
         int[] numbers = [.. Enumerable.Range(0, Count)];
+        if (_index is null)
+        {
+            return numbers;
+        }
+
         ulong[] keys = new ulong[Count];
         var ties = new Stack<(int Start, int End, int Depth)>([(0, Count, 0)]);
         while (ties.TryPop(out (int Start, int End, int Depth) tie))
@@ -74,6 +84,26 @@ internal sealed class TextSet
 
         return numbers;
     }
+
+    private int Add(ReadOnlySpan<byte> text)
+    {
+        _bytes.Write(text);
+        _bounds.Add(_bytes.LengthBytes);
+        return Count - 1;
+    }
+
+    private HashIndex CreateIndex()
+    {
+        var index = new HashIndex();
+        for (int number = 1; number < Count; number++)
+        {
+            index.Add(HashOf(this[number]), (uint)number);
+        }
+
+        return index;
+    }
+
+    private static uint HashOf(ReadOnlySpan<byte> text) => (uint)XxHash3.HashToUInt64(text);
 
     private static ulong KeyOf(ReadOnlySpan<byte> text)
     {
