@@ -47,7 +47,7 @@ public sealed record StorageOptions
 
     /// <summary>
     /// The maximum uncompressed WAL bytes, over all shards, to replay after a crash. A shard checkpoints its memtable when it has written its share. 8 MiB to 8
-    /// GiB. Default: 128 MiB, or 64 bytes per series if that is more.
+    /// GiB. Default: 128 MiB, or 64 bytes per series if that is more, plus up to 256 MiB of records that define series.
     /// </summary>
     /// <remarks>May change between runs.</remarks>
     public long MaxReplayBytes

@@ -47,7 +47,8 @@ internal static class StorageSettings
 
     public static Setting<long> MaxReplayBytes { get; } = SettingTypes.Size(
         "Storage:MaxReplayBytes", Defaults.MaxReplayBytes, 8L << 20, 8L << 30,
-        "Maximum WAL to replay after a crash, uncompressed. Less means more checkpoints and flushes. The default grows to 64 bytes per series.");
+        "Maximum WAL to replay after a crash, uncompressed. Less means more checkpoints and flushes. "
+        + "The default grows to 64 bytes per series, plus up to 256MiB of their labels.");
 
     public static Setting<TimeSpan> WalSyncInterval { get; } = SettingTypes.Duration(
         "Storage:WalSyncInterval", Defaults.WalSyncInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1),

@@ -15,4 +15,8 @@ internal sealed record ShardServices(TimeProvider Time, Func<ShardMemtable> NewM
     /// faster than the memtable.
     /// </summary>
     public SizeLimit MaxGenerationBytes { get; } = new(4 * CheckpointBytes.MinBytes, 64 * CheckpointBytes.BytesPerSeries);
+
+    /// <summary>The bytes of SERIES records that do not count toward <see cref="CheckpointBytes"/>; none if that limit is fixed.</summary>
+    /// <remarks>A checkpoint stores every series again, so it saves a restart little of their cost. The bound keeps that cost to a few seconds.</remarks>
+    public long UncountedSeriesBytes { get; } = CheckpointBytes.BytesPerSeries > 0 ? 2 * CheckpointBytes.MinBytes : 0;
 }

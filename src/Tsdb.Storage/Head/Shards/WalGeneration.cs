@@ -15,6 +15,7 @@ internal sealed class WalGeneration(RecoveredShard recovered, ShardServices serv
     private long _start = -recovered.LogBytes; // a WAL position; negative if the memtable was recovered
     private long _tailStart = -recovered.TailBytes; // the WAL position from which a restart replays
     private long _seriesBytes;
+    private long _tailSeriesBytes;
     private long _blockedAt;
     private volatile bool _isBlocked;
     private volatile bool _isCheckpointDue;
@@ -34,10 +35,14 @@ internal sealed class WalGeneration(RecoveredShard recovered, ShardServices serv
     }
 
     /// <summary>Records that a checkpoint covers the WAL up to a position.</summary>
-    public void BeginCheckpoint(long position) => (_tailStart, _isCheckpointDue) = (position, false);
+    public void BeginCheckpoint(long position) => (_tailStart, _tailSeriesBytes, _isCheckpointDue) = (position, 0, false);
 
     /// <summary>Counts records that define series.</summary>
-    public void AddSeries(long lengthBytes) => _seriesBytes += lengthBytes;
+    public void AddSeries(long lengthBytes)
+    {
+        _seriesBytes += lengthBytes;
+        _tailSeriesBytes += lengthBytes;
+    }
 
     /// <summary>Returns true if the memtable should be frozen, so that its WAL can be released.</summary>
     public bool IsFull(long position, MemtableSet memtables) =>
@@ -46,7 +51,8 @@ internal sealed class WalGeneration(RecoveredShard recovered, ShardServices serv
     /// <summary>Call after each write.</summary>
     public void OnWritten(long position, MemtableSet memtables)
     {
-        if (!_isCheckpointDue && position - _tailStart >= services.CheckpointBytes.For(memtables.Active.SeriesCount))
+        long countedBytes = position - _tailStart - Math.Min(_tailSeriesBytes, services.UncountedSeriesBytes);
+        if (!_isCheckpointDue && countedBytes >= services.CheckpointBytes.For(memtables.Active.SeriesCount))
         {
             _isCheckpointDue = true;
             services.OnWork();
