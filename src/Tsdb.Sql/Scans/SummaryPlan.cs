@@ -39,7 +39,9 @@ internal sealed record SummaryPlan(TableSelection Selection, IReadOnlyList<Proje
     {
         using var memory = new BatchMemory(context.Budget);
         MeasurementTable[] tables = Selection.Open(Fields, memory, context);
-        TableSelection selection = HasKeys || Summaries.Any(summary => summary.Field is null) ? Selection.Narrow(tables) : Selection;
+        bool countsRows = Summaries.Any(summary => summary.Field is null);
+        bool hasManySeries = Tags.Count > 0 && Selection.Matchers is [];
+        TableSelection selection = HasKeys || countsRows ? Selection.Narrow(tables, hasManySeries) : Selection;
         using var rows = new TableScan((ScanPlan)OverRows.Input with { Selection = selection }, tables, memory, context);
         IEnumerable<RowBatch> batches = rows.IsPacked
             ? Operators.Grouping.Run(OverRows, rows.Read(), context)

@@ -19,9 +19,9 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
 
     private readonly GroupCoverage _coverage = new(plan.Tags.Select(tag => (ColumnRef)tag.Value), plan.Bins, plan.Selection.Range, memory);
     private readonly Summarizer[] _summarizers = [.. plan.Summaries.Select(summary => new Summarizer(summary, memory))];
-    private readonly Dictionary<Group, Dictionary<long, int>> _rowsByBin = [];
+    private readonly ScanField[] _otherFields = plan.OtherFields;
+    private readonly List<BinRows> _groups = []; // by number
     private readonly List<(Group Group, long BinNs)> _rows = [];
-    private (SourceSeries? Series, Dictionary<long, int> RowsByBin) _current;
 
     private long SummaryStepNs => plan.Bins switch
     {
@@ -49,7 +49,7 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
             }
         }
 
-        foreach ((SourceSeries series, long timeNs) in _coverage.FindOthers(tables, plan.OtherFields, context))
+        foreach ((SourceSeries series, long timeNs) in _coverage.FindOthers(tables, _otherFields, context))
         {
             RowOf(series, timeNs);
         }
@@ -130,19 +130,21 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
     private int RowOf(SourceSeries series, long timeNs)
     {
         Group group = _coverage.GroupOf(series);
-        if (series != _current.Series)
+        while (_groups.Count <= group.Number)
         {
-            _current = (series, CollectionsMarshal.GetValueRefOrAddDefault(_rowsByBin, group, out bool isKnown) ??= []);
-            memory.Take(isKnown ? 0 : GroupBytes);
+            _groups.Add(default);
         }
 
+        ref BinRows rows = ref CollectionsMarshal.AsSpan(_groups)[group.Number];
         long binNs = _coverage.BinOf(timeNs).MinTimeNs;
-        ref int row = ref CollectionsMarshal.GetValueRefOrAddDefault(_current.RowsByBin, binNs, out bool exists);
-        if (!exists)
+        int row = rows.First is { } first && _rows[first].BinNs == binNs ? first : rows.Add(binNs, _rows.Count, memory);
+        if (row == _rows.Count)
         {
-            row = _rows.Count;
             AddRow(group, binNs);
-            _coverage.Add(series, [timeNs]);
+            if (_otherFields is not [])
+            {
+                _coverage.Add(series, [timeNs]);
+            }
         }
 
         return row;
@@ -200,6 +202,33 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
             }
 
             start = end;
+        }
+    }
+
+    /// <summary>The rows of a group. Many groups have only one, which needs no table.</summary>
+    private struct BinRows
+    {
+        private Dictionary<long, int>? _others; // by bin
+
+        public int? First { get; private set; }
+
+        /// <summary>Adds the row of a bin that is not that of the first row, unless it has one. Returns the row that it has then.</summary>
+        public int Add(long binNs, int row, BatchMemory memory)
+        {
+            if (First is null)
+            {
+                First = row;
+                return row;
+            }
+
+            if (_others is null)
+            {
+                memory.Take(GroupBytes);
+                _others = [];
+            }
+
+            ref int known = ref CollectionsMarshal.GetValueRefOrAddDefault(_others, binNs, out bool exists);
+            return known = exists ? known : row;
         }
     }
 }

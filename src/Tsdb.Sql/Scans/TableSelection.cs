@@ -51,8 +51,12 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
     }
 
     /// <summary>Returns a selection of the same rows, which fewer fields of a wide table show to exist.</summary>
-    public TableSelection Narrow(MeasurementTable[] opened) =>
-        opened is [var only] && Table.Fields.Length >= MinWideFields ? this with { Table = Table with { Fields = only.CoverOf(Table.Fields) } } : this;
+    /// <param name="opened">The parts of the table.</param>
+    /// <param name="hasManySeries">True if the search is likely to pay for a narrow table too.</param>
+    public TableSelection Narrow(MeasurementTable[] opened, bool hasManySeries = false) =>
+        opened is [var only] && Table.Fields.Length >= (hasManySeries ? 2 : MinWideFields)
+            ? this with { Table = Table with { Fields = only.CoverOf(Table.Fields) } }
+            : this;
 
     /// <summary>Looks for NaN and native histograms now, which a scan notes only when it meets them. Line protocol can write neither.</summary>
     public void FindOmissions(StatementContext context)

@@ -1,3 +1,4 @@
+using System.Text;
 using Tsdb.Model.Labels;
 using Tsdb.Tables.Batches;
 using Tsdb.Tables.Values;
@@ -10,6 +11,9 @@ internal sealed class Group(string name, Label[] tags)
     public string Name => name;
 
     public Label[] Tags => tags;
+
+    /// <summary>The number of groups that its <see cref="Grouping"/> had before it.</summary>
+    public int Number { get; init; }
 
     /// <summary>Sorts groups, takes a page of them if there is one, and then applies the direction.</summary>
     public static List<Group> Arrange(IEnumerable<Group> groups, Func<List<Group>, List<Group>>? paging, bool isDescending)
@@ -42,7 +46,8 @@ internal sealed class Grouping(IReadOnlyList<string> keys, BatchMemory memory)
 {
     private const int GroupBytes = 200;
 
-    private readonly Dictionary<string, Group> _groups = [];
+    private readonly HashSet<Group> _groups = new(EqualityComparer<Group>.Create(AreEqual, HashOf));
+    private (Table? Table, byte[][] Names) _labels; // of the keys, in the table of the last series
 
     public IReadOnlyList<string> Keys => keys;
 
@@ -54,15 +59,42 @@ internal sealed class Grouping(IReadOnlyList<string> keys, BatchMemory memory)
 
     public Group Of(SourceSeries series) => series.Group ??= Find(series);
 
-    private Group Find(SourceSeries series)
+    private static bool AreEqual(Group? a, Group? b) => a!.Name == b!.Name && a.Tags.AsSpan().SequenceEqual(b.Tags);
+
+    private static int HashOf(Group group)
     {
-        string key = $"{KeyOf(series, keys)}/{series.Name}";
-        if (!_groups.TryGetValue(key, out Group? group))
+        int hash = group.Name.GetHashCode(StringComparison.Ordinal);
+        foreach (Label tag in group.Tags)
         {
-            memory.Take(GroupBytes + (4L * key.Length));
-            _groups.Add(key, group = new Group(series.Name, [.. keys.Select(tag => new Label(tag, series.Tag(tag)))]));
+            hash = HashCode.Combine(hash, tag.Value.GetHashCode(StringComparison.Ordinal));
         }
 
-        return group;
+        return hash;
+    }
+
+    private Group Find(SourceSeries series)
+    {
+        if (_labels.Table != series.Table)
+        {
+            _labels = (series.Table, [.. keys.Select(series.Table.LabelOf).Select(Encoding.UTF8.GetBytes)]);
+        }
+
+        var tags = new Label[_labels.Names.Length];
+        long length = series.Name.Length;
+        for (int i = 0; i < tags.Length; i++)
+        {
+            tags[i] = new Label(keys[i], Encoding.UTF8.GetString(CanonicalLabels.ValueOf(series.Labels.Canonical, _labels.Names[i])));
+            length += tags[i].Value.Length;
+        }
+
+        var group = new Group(series.Name, tags) { Number = _groups.Count };
+        if (_groups.Add(group))
+        {
+            memory.Take(GroupBytes + (4 * length));
+            return group;
+        }
+
+        _groups.TryGetValue(group, out Group? known);
+        return known!;
     }
 }
