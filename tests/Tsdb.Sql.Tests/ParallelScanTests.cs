@@ -42,6 +42,7 @@ public sealed class ParallelScanTests(int seriesCount)
     }
 
     [TestCase("SELECT id, sum(x * y), avg(x * x), sum(y), count(*) FROM m GROUP BY 1")]
+    [TestCase("SELECT date_bin(INTERVAL '1 microsecond', time), avg(x), max(x), count(x) FROM m GROUP BY 1")]
     [TestCase("SELECT n % 7, sum(x), count(y), min(s) FROM m WHERE x < 0.9 GROUP BY 1")]
     [TestCase("SELECT s, sum(x), max(w) FROM m WHERE s LIKE '%77%' GROUP BY 1")]
     public void Query_WithAnyNumberOfWorkers_HasTheSameBitsAndOrder(string query) => Assert.That(QueryAll(query), Is.Not.Empty);

@@ -76,6 +76,8 @@ internal sealed class SummaryScan(SummaryPlan plan, BatchMemory memory, Statemen
         var request = new ScanRequest(plan.Selection.Range)
         {
             IsByColumn = true,
+            IsDrained = edge is null,
+            MaxShortcutNs = !takesStatistics.Contains(true) ? 0 : plan.Bins is { IsFixed: true } bins ? bins.StepNs : null,
             Tags = edge is null ? Tags : null,
             Shortcut = (series, field, in run, plainType) => takesStatistics[field] && plainType != FieldType.None && TryAdd(series, run, byField[field]),
             SummaryStepNs = field => takesStatistics[field] ? SummaryStepNs : 0,

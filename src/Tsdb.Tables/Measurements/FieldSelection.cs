@@ -85,7 +85,7 @@ internal sealed class FieldSelection : IDisposable
                 yield break;
             }
 
-            StoredReader reader = CreateReader();
+            StoredReader reader = CreateReader(_request.Shortcut);
             while (!_selection.Range.IsEmpty && Cursor.MoveNext())
             {
                 if (Identify(Cursor.Labels) is (var series, var field) && _request.IsWanted(series, field.Column))
@@ -112,13 +112,26 @@ internal sealed class FieldSelection : IDisposable
     /// <inheritdoc cref="ISeriesCursor.DescribeChunks"/>
     public void DescribeChunks(int position, List<(TimeRange Range, int Count)> chunks) => Cursor.DescribeChunks(position, chunks);
 
+    /// <summary>Estimates, from one series, how many more samples of a local selection are in chunks longer than a span than in the others.</summary>
+    public double EstimateSamplesInLongChunks(long spanNs)
+    {
+        List<(TimeRange Range, int Count)> chunks = [];
+        if (Cursor.CountEstimate > 0)
+        {
+            DescribeChunks(Cursor.CountEstimate / 2, chunks);
+        }
+
+        return Cursor.CountEstimate * chunks.Sum(chunk =>
+            SeriesPieces.RowsWithin(_selection.Range, chunk.Range, chunk.Count) * (SeriesPieces.LengthOf(chunk.Range) > spanNs ? 1 : -1));
+    }
+
     /// <summary>Returns the same local selection for another thread.</summary>
     public FieldSelection Fork(RecentTimestamps recent) => new(this, _selection.RecentTimestamps is null ? null : recent);
 
     /// <summary>Returns a function that opens a field of a series at its listed position, independently of the other fields.</summary>
     public Func<SourceSeries, int, TimeRange?, FieldReader> OpenerOf(StoredField field)
     {
-        (ISeriesCursor fork, StoredReader reader) = (Cursor.Fork()!, CreateReader());
+        (ISeriesCursor fork, StoredReader reader) = (Cursor.Fork()!, CreateReader(shortcut: null));
         _cursors.Add(fork);
         return (series, position, part) =>
         {
@@ -149,9 +162,9 @@ internal sealed class FieldSelection : IDisposable
         return _table.SeriesOf(labels, out ReadOnlySpan<byte> own) is { } series && _byLabels.TryGetValue(own, out StoredField? field) ? (series, field) : null;
     }
 
-    private StoredReader CreateReader() => _fields[0].IsTyped
-        ? new OpaqueReader(_memory, _context) { Shortcut = _request.Shortcut }
-        : new NumberReader(FindExact, _memory, _context) { Shortcut = _request.Shortcut, ReadsEnds = _request.Ends is not null };
+    private StoredReader CreateReader(RunShortcut? shortcut) => _fields[0].IsTyped
+        ? new OpaqueReader(_memory, _context) { Shortcut = shortcut }
+        : new NumberReader(FindExact, _memory, _context) { Shortcut = shortcut, ReadsEnds = _request.Ends is not null };
 
     private FieldValue FindExact(SourceSeries series, StoredField field, long timeNs, double number)
     {

@@ -16,6 +16,7 @@ internal sealed class MeasurementScan : SeriesScan
 {
     private const int MaxEndRows = 4096;
     private const int MaxFieldsInPlace = 64;
+    private const int MinSamplesWithoutShortcut = 1 << 17;
 
     private readonly MeasurementTable _table;
     private readonly StoredField[] _fields;
@@ -73,8 +74,10 @@ internal sealed class MeasurementScan : SeriesScan
     }
 
     // A shortcut changes the state of the caller, so it must run on that thread.
-    private bool SuitsWorkers(ScanRequest request, FieldSelection[] selections) => request is { IsDrained: true, Shortcut: null, RowShortcut: null }
-        && IndexedFields.Suits(_fields.Length, Context.Budget) && selections.Length > 0 && selections.All(selection => selection.HasRandomAccess);
+    private bool SuitsWorkers(ScanRequest request, FieldSelection[] selections) =>
+        request is { IsDrained: true, RowShortcut: null } and ({ Shortcut: null } or { MaxShortcutNs: not null })
+        && IndexedFields.Suits(_fields.Length, Context.Budget) && selections.Length > 0 && selections.All(selection => selection.HasRandomAccess)
+        && (request.Shortcut is null || selections[0].EstimateSamplesInLongChunks(request.MaxShortcutNs!.Value) >= MinSamplesWithoutShortcut);
 
     private IEnumerable<SeriesRows> ReadFields(ScanRequest request)
     {

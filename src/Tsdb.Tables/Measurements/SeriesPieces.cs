@@ -55,7 +55,11 @@ internal sealed class SeriesPieces
 
     public IEnumerable<SeriesPart> this[int piece] => _parts.Take(_starts[piece]..(piece + 1 < Count ? _starts[piece + 1] : _parts.Count));
 
-    private static double LengthOf(TimeRange range) => (double)((Int128)range.MaxTimeNs - range.MinTimeNs + 1);
+    /// <summary>Estimates the rows of a chunk in a range, as if they were evenly spaced.</summary>
+    public static double RowsWithin(TimeRange range, TimeRange bounds, int count) =>
+        bounds.Overlaps(range) ? count * LengthOf(bounds.Intersect(range)) / LengthOf(bounds) : 0;
+
+    public static double LengthOf(TimeRange range) => (double)((Int128)range.MaxTimeNs - range.MinTimeNs + 1);
 
     private void Add(SeriesPart part)
     {
@@ -83,7 +87,7 @@ internal sealed class SeriesPieces
                 Add(last with { Range = last.Range with { MinTimeNs = bounds.MinTimeNs } });
             }
 
-            double rows = bounds.Overlaps(range) ? count * LengthOf(bounds.Intersect(range)) / LengthOf(bounds) : 0;
+            double rows = RowsWithin(range, bounds, count);
             (_rows, total) = (_rows + rows, total + rows);
         }
 

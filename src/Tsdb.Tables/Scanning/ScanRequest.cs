@@ -41,6 +41,9 @@ internal sealed record ScanRequest(TimeRange Range)
     /// <summary>May be called if fields are not joined.</summary>
     public RunShortcut? Shortcut { get; init; }
 
+    /// <summary>Set if the <see cref="Shortcut"/> takes no longer run than this. Where most are longer, workers may decode them all instead.</summary>
+    public long? MaxShortcutNs { get; init; }
+
     /// <summary>Like <see cref="Shortcut"/>, for a run of whole rows. Requires a scan without a condition.</summary>
     public Func<SourceSeries, ColumnRun, bool>? RowShortcut { get; init; }
 
