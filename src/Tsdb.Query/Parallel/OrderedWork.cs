@@ -15,10 +15,6 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
 {
     private readonly object _gate = new(); // guards the ring and its slots; pulsed when a piece is ready or a worker exits
     private readonly PieceRing<Slot> _ring = new(Array.ConvertAll(slots, result => new Slot(result)), pieceCount);
-    private int _computing;
-
-    /// <summary>True if a piece continues the one before it, so that only one is computed at a time.</summary>
-    public bool IsSequential { private get; init; }
 
     /// <summary>Schedules workers at once, for a caller that has other work before it takes the first piece.</summary>
     public void Start()
@@ -80,7 +76,7 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
             ScheduleWorkers(keptPieces: _ring.IsClaimed(piece) ? 0 : 1);
             while (_ring[piece].Ready != piece)
             {
-                if (TryClaim(out int claimed))
+                if (_ring.TryClaim(out int claimed))
                 {
                     return claimed;
                 }
@@ -105,7 +101,7 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
     {
         lock (_gate)
         {
-            if (TryClaim(out int claimed))
+            if (_ring.TryClaim(out int claimed))
             {
                 return claimed;
             }
@@ -114,14 +110,6 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
             Monitor.PulseAll(_gate);
             return null;
         }
-    }
-
-    private bool TryClaim(out int piece)
-    {
-        piece = 0;
-        bool isClaimed = !(IsSequential && _computing > 0) && _ring.TryClaim(out piece);
-        _computing += isClaimed ? 1 : 0;
-        return isClaimed;
     }
 
     private void Compute(int piece)
@@ -139,7 +127,6 @@ internal sealed class OrderedWork<T>(T[] slots, int pieceCount, Action<T, int> c
         lock (_gate)
         {
             slot.Ready = piece;
-            _computing--;
             Monitor.PulseAll(_gate);
         }
     }
