@@ -5,7 +5,7 @@ using Tsdb.Tables.Batches;
 namespace Tsdb.Sql.Aggregates;
 
 /// <summary>Computes an aggregate function, either for groups or for the frames of a window. It sees only the rows that count.</summary>
-internal abstract class Accumulator : IDisposable
+internal abstract class Accumulator
 {
     /// <summary>Adds empty groups, up to a total.</summary>
     public abstract void Grow(int groupCount);
@@ -17,9 +17,4 @@ internal abstract class Accumulator : IDisposable
 
     /// <summary>Adds the result of each frame to a buffer.</summary>
     public abstract void Slide(in RowBatch rows, ReadOnlySpan<RowRange> frames, ColumnBuffer results);
-
-    /// <summary>Releases what is not in the memory of its operator.</summary>
-    public virtual void Dispose()
-    {
-    }
 }

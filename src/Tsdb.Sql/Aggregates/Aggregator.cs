@@ -107,7 +107,7 @@ internal sealed class Aggregator : IDisposable
         _accumulator.Slide(inputs, frames, results);
     }
 
-    public void Dispose() => _accumulator.Dispose();
+    public void Dispose() => (_accumulator as IDisposable)?.Dispose();
 
     private bool MaySkipRows(RowBatch inputs) => _hasFilter || Array.FindIndex(inputs.Columns, 0, _requiredCount, column => column.MayHaveNulls) >= 0;
 

@@ -15,7 +15,7 @@ namespace Tsdb.Sql.Aggregates;
 /// <param name="budget">The query's budget.</param>
 /// <param name="workers">The context whose workers it may use; null if it runs on a worker itself.</param>
 internal sealed class DistinctCounter(FieldType[] valueTypes, FieldType resultType, BatchMemory memory, QueryBudget budget, StatementContext? workers)
-    : Accumulator
+    : Accumulator, IDisposable
 {
     private readonly ColumnBuffer _groups = new(memory);
     private readonly Seen _first = new([FieldType.Signed64, .. valueTypes], budget);
@@ -61,7 +61,7 @@ internal sealed class DistinctCounter(FieldType[] valueTypes, FieldType resultTy
     public override void Slide(in RowBatch rows, ReadOnlySpan<RowRange> frames, ColumnBuffer results) =>
         throw new StatementException(Aggregator.NoDistinctOver);
 
-    public override void Dispose()
+    public void Dispose()
     {
         _partitions?.Dispose();
         _first.Dispose();

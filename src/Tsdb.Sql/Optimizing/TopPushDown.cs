@@ -8,7 +8,7 @@ using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Optimizing;
 
-/// <summary>Gives the scan of a top N a condition on its first key, so that workers drop the rows that cannot win before they read their other columns.</summary>
+/// <summary>Gives the scan of a top N a condition on its first key, so that workers drop the rows that cannot win before they read other columns.</summary>
 internal static class TopPushDown
 {
     public static SortPlan Apply(SortPlan sort, ScanPath path)

@@ -15,7 +15,7 @@ internal sealed class HashedRows(int columnCount, int[] keyColumns, BatchMemory 
     private readonly RowStore _store = new(columnCount, memory);
     private readonly int[] _bounds = new int[PartitionCount + 1];
     private long[] _hashes = [];
-    private int[] _byCode = [];
+    private long[] _byCode = [];
     private int[] _rows = [];
 
     public int Count => _store.Count;
@@ -67,10 +67,10 @@ internal sealed class HashedRows(int columnCount, int[] keyColumns, BatchMemory 
     // Values that a KeyTable takes for equal, such as 0 and -0, get equal hashes.
     private void Mix(in ColumnVector column, Span<long> hashes)
     {
-        Span<int> byCode = column.MayHave(FieldType.Text) ? memory.Reserve(ref _byCode, column.Strings!.Count) : [];
+        Span<long> byCode = column.MayHave(FieldType.Text) ? memory.Reserve(ref _byCode, column.Strings!.Count) : [];
         for (int code = 0; code < byCode.Length; code++)
         {
-            byCode[code] = StringSet.HashOf(column.Strings![code]);
+            byCode[code] = StringSet.HashOf(column.Strings!, code);
         }
 
         ReadOnlySpan<long> bits = column.Bits;

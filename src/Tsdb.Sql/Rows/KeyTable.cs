@@ -103,7 +103,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
             else
             {
                 values.Extend(1, types[column])[0] =
-                    _strings[column] is { } set ? values.Strings.Add(set.Strings[key[column]]) : ValueOrder.BitsOf(key[column], types[column]);
+                    _strings[column] is { } set ? set.CopyTo(values.Strings, key[column]) : ValueOrder.BitsOf(key[column], types[column]);
             }
         }
     }
@@ -240,17 +240,18 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
         }
     }
 
-    // The codes of new strings are consecutive. Left unmixed, they lead to adjacent buckets, which are in the cache.
+    // The codes of new long strings are consecutive. Left unmixed, they lead to adjacent buckets, which are in the cache.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int HashOf(ReadOnlySpan<long> key)
     {
+        int unmixed = _lastText >= 0 && key[_lastText] < 0 ? _lastText : -1;
         long hash = 0;
         for (int i = 0; i < key.Length; i++)
         {
-            hash = i == _lastText ? hash : HashChains.Mix(hash, key[i]);
+            hash = i == unmixed ? hash : HashChains.Mix(hash, key[i]);
         }
 
-        return (int)(_lastText < 0 ? hash : hash + key[_lastText]);
+        return (int)(unmixed < 0 ? hash : hash + key[unmixed]);
     }
 
     // For so few words, a loop is faster than SequenceEqual.
@@ -277,7 +278,7 @@ internal sealed class KeyTable(FieldType[] types, BatchMemory memory, QueryBudge
     private void Encode(in ColumnVector values, int column, ReadOnlySpan<int> rows, bool adds)
     {
         ReadOnlySpan<long> bits = values.Bits;
-        ReadOnlySpan<int> words = values.MayHave(FieldType.Text) ? _strings[column]!.CodesOf(values.Strings!, ListCodes(values, rows), adds) : [];
+        ReadOnlySpan<long> words = values.MayHave(FieldType.Text) ? _strings[column]!.WordsOf(values.Strings!, ListCodes(values, rows), adds) : [];
         long code = -1;
         int run = -1;
         for (int i = 0; i < rows.Length; i++)

@@ -21,5 +21,5 @@ internal static class Partitioning
 
     /// <summary>Returns true if a table has so many keys, in so little order, that looking them up costs more than copying and hashing the rows.</summary>
     public static bool Pays(KeyTable keys, StatementContext context) =>
-        keys.RowCount >= MinRows(context) && keys.Count > context.BatchRows / 2 && keys.LooksUpManyRows;
+        keys.RowCount >= MinRows(context) && keys.Count > 2 * context.BatchRows && keys.LooksUpManyRows;
 }

@@ -1,31 +1,75 @@
+using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Collections;
 using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Rows;
 
-/// <summary>Gives equal strings the same code.</summary>
+/// <summary>Gives equal strings the same word. A short string is its own word, and needs no lookup. That of any other is negative, and holds its code.</summary>
 internal sealed class StringSet(BatchMemory memory, Checkpoint checkpoint)
 {
     private const int SparseFactor = 4; // with fewer of its strings, the CPU cannot foresee the reads of a table
 
     private readonly HashChains _chains = new(memory);
-    private int[] _found = [];
+    private readonly StringTable _strings = new(memory);
+    private long[] _words = [];
+    private int[] _longOnes = [];
+    private int[] _hashes = [];
 
-    public StringTable Strings { get; } = new(memory);
+    /// <summary>Returns a number that is the same for equal strings of any table.</summary>
+    public static long HashOf(StringTable strings, int code) => strings.TryPack(code, out long word) ? word : HashOfLong(strings[code]);
 
-    public static int HashOf(ReadOnlySpan<byte> text)
+    /// <summary>Returns the words of some strings of a table, valid until the next call. One that is new and not to be added gets an unused word.</summary>
+    public ReadOnlySpan<long> WordsOf(StringTable strings, ReadOnlySpan<int> codes, bool adds)
     {
-        long hash = text.Length;
-        if (text.Length < sizeof(long))
+        Span<long> words = memory.Reserve(ref _words, codes.Length);
+        Span<int> longOnes = memory.Reserve(ref _longOnes, codes.Length);
+        int count = 0;
+        for (int i = 0; i < codes.Length; i++)
         {
-            // The reads overlap, so that no loop depends on the length.
-            long word = text.Length >= sizeof(uint) ? MemoryMarshal.Read<uint>(text) | ((long)MemoryMarshal.Read<uint>(text[^sizeof(uint)..]) << 32)
-                : text.IsEmpty ? 0
-                : text[0] | (text[text.Length / 2] << 8) | (text[^1] << 16);
-            return (int)HashChains.Mix(HashChains.Mix(0, hash), word);
+            longOnes[count] = i;
+            count += strings.TryPack(codes[i], out words[i]) ? 0 : 1;
         }
 
+        longOnes = longOnes[..count];
+        foreach (int i in codes.Length < strings.Count / SparseFactor ? longOnes : [])
+        {
+            CpuCache.Prefetch(in MemoryMarshal.GetReference(strings[codes[i]]));
+        }
+
+        Span<int> hashes = memory.Reserve(ref _hashes, count);
+        for (int i = 0; i < count; i++)
+        {
+            ReadOnlySpan<byte> text = strings[codes[longOnes[i]]];
+            checkpoint.Pass(text.Length / sizeof(long));
+            hashes[i] = HashOfLong(text);
+        }
+
+        for (int i = 0; i < count; i++)
+        {
+            _chains.PrefetchAfter(hashes, i);
+            words[longOnes[i]] = long.MinValue | (uint)CodeOf(strings[codes[longOnes[i]]], hashes[i], adds);
+        }
+
+        return words;
+    }
+
+    /// <summary>Adds the string of a word to a table, and returns its code there.</summary>
+    public int CopyTo(StringTable target, long word)
+    {
+        if (word < 0)
+        {
+            return target.Add(_strings[(int)word]);
+        }
+
+        Span<byte> packed = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(packed, word);
+        return target.Add(packed[..packed[^1]]);
+    }
+
+    private static int HashOfLong(ReadOnlySpan<byte> text)
+    {
+        long hash = text.Length;
         for (int i = 0; i < text.Length - sizeof(long); i += sizeof(long))
         {
             hash = HashChains.Mix(hash, MemoryMarshal.Read<long>(text[i..]));
@@ -34,36 +78,11 @@ internal sealed class StringSet(BatchMemory memory, Checkpoint checkpoint)
         return (int)HashChains.Mix(hash, MemoryMarshal.Read<long>(text[^sizeof(long)..]));
     }
 
-    /// <summary>Returns the code here of each string with a code of another table; -1 if it is new and not to be added. Valid until the next call.</summary>
-    public ReadOnlySpan<int> CodesOf(StringTable strings, ReadOnlySpan<int> codes, bool adds)
-    {
-        Span<int> found = memory.Reserve(ref _found, codes.Length); // first their hashes
-        foreach (int code in codes.Length < strings.Count / SparseFactor ? codes : [])
-        {
-            CpuCache.Prefetch(in MemoryMarshal.GetReference(strings[code]));
-        }
-
-        for (int i = 0; i < codes.Length; i++)
-        {
-            ReadOnlySpan<byte> text = strings[codes[i]];
-            checkpoint.Pass(text.Length / sizeof(long));
-            found[i] = HashOf(text);
-        }
-
-        for (int i = 0; i < codes.Length; i++)
-        {
-            _chains.PrefetchAfter(found, i);
-            found[i] = CodeOf(strings[codes[i]], found[i], adds);
-        }
-
-        return found;
-    }
-
     private int CodeOf(ReadOnlySpan<byte> text, int hash, bool adds)
     {
         for (int code = _chains.First(hash); code >= 0; code = _chains.Next(code))
         {
-            if (text.SequenceEqual(Strings[code]))
+            if (text.SequenceEqual(_strings[code]))
             {
                 return code;
             }
@@ -74,7 +93,7 @@ internal sealed class StringSet(BatchMemory memory, Checkpoint checkpoint)
             return -1;
         }
 
-        Strings.Add(text);
+        _strings.Add(text);
         return _chains.Add(hash);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using System.Text;
@@ -34,6 +35,24 @@ internal sealed class StringTable(BatchMemory memory)
             (int start, int length) = _entries[code];
             return new ReadOnlySpan<byte>(_bytes, start, length);
         }
+    }
+
+    /// <summary>Packs a string of up to 7 bytes into a word: its bytes from the lowest on, and its length in the highest. False for a longer one.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryPack(int code, out long word)
+    {
+        (int start, int length) = _entries[code];
+        if (length >= sizeof(long))
+        {
+            word = 0;
+            return false;
+        }
+
+        // One read without a branch on the length, which the CPU could not predict. The array is never shorter than a word.
+        int from = Math.Min(start, _bytes.Length - sizeof(long));
+        long bits = length == 0 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(_bytes.AsSpan(from)) >>> (8 * (start - from));
+        word = (bits & ((1L << (8 * length)) - 1)) | ((long)length << 56);
+        return true;
     }
 
     /// <summary>Returns the bytes of some strings together.</summary>

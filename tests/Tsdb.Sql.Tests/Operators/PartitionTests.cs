@@ -1,5 +1,4 @@
 using Tsdb.Query;
-using Tsdb.Query.Evaluation.Memory;
 
 namespace Tsdb.Sql.Tests.Operators;
 
@@ -86,6 +85,17 @@ public sealed class PartitionTests
                 stop.Cancel();
             }
         }
+    }
+
+    [Test]
+    public void Query_StringsOfEveryShortLength_AreKeysOfTheirOwn()
+    {
+        string[] texts = ["", .. from length in Enumerable.Range(1, 9) from last in "ab\u00e9" select new string('a', length - 1) + last];
+        string rows = string.Join(", ", texts.Concat(texts).Select(text => $"('{text}')"));
+
+        Answer groups = _byWorkers[1].Query($"SELECT '<' || t || '>', count(*) FROM (VALUES {rows}) AS v(t) GROUP BY t");
+
+        Assert.That(groups.ToString(), Is.EqualTo(string.Join(", ", texts.Select(text => $"<{text}> 2i"))));
     }
 
     [Test]
