@@ -150,7 +150,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
             Changes = changes,
             Retained = retained,
             Epochs = epochs,
-            Rows = new RowSelector(published.Files.Packer, _changes),
+            Rows = new RowSelector(published.Files.Packer),
         };
         var deletedSeries = new DeletedSeries(shards, series, tombstones.All);
         var statistics = new StatisticsReader(shards, published, tombstones, deletedSeries, new BlockShares(published, masks, tombstones, services.Time))

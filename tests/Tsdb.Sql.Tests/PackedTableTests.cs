@@ -40,7 +40,11 @@ public sealed class PackedTableTests
                 Func<TestDatabase, Task> change = step == 0 ? Write(random, step) : NextChange(random, step);
                 await change(packed);
                 await change(plain);
-                foreach ((string name, Func<TestDatabase, Task<string>> read) in Reads(random))
+
+                // The order decides in which steps the fields are added to the packs in memory.
+                (string, Func<TestDatabase, Task<string>>)[] reads = [.. Reads(random)];
+                random.Shuffle(reads);
+                foreach ((string name, Func<TestDatabase, Task<string>> read) in reads)
                 {
                     Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, {workers} workers, step {step}: {name}");
                 }

@@ -17,6 +17,9 @@ internal sealed class FieldPostings(TableFields table, IReadOnlyList<LabelMatche
 
     public TableFields Table => table;
 
+    /// <summary>Returns the ascending series of a field that <see cref="Select"/> finds in an index; null to search for all.</summary>
+    public Func<ILabelIndex, int, IEnumerable<uint>>? Listed { private get; init; }
+
     public SeriesNamespace NamespaceOf(RowField field) => _namespaces[field.IsTyped ? 1 : 0];
 
     /// <summary>Returns an upper bound of the series of the field that has the most, and that field. Reads no posting list.</summary>
@@ -47,6 +50,17 @@ internal sealed class FieldPostings(TableFields table, IReadOnlyList<LabelMatche
     /// <summary>Replaces the contents of a buffer by the ascending series of a field.</summary>
     public void Select(ILabelIndex index, int column, PostingBuffer series, CancellationToken cancellationToken)
     {
+        if (Listed is not null)
+        {
+            series.Clear();
+            foreach (uint listed in Listed(index, column))
+            {
+                series.Add(listed);
+            }
+
+            return;
+        }
+
         RowField field = table.Fields[column];
         LabelMatcher[] matchers =
             [new(MatchType.Equal, LabelNames.MetricName, field.MetricName), new(MatchType.Equal, SchemaNames.FieldLabel, field.FieldLabel), .. onTags];

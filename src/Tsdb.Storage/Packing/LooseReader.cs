@@ -99,30 +99,31 @@ internal sealed class LooseReader(
         _read.Clear();
         foreach (LooseSeries series in ofTagSet)
         {
-            if (!series.Range.Overlaps(range))
+            TimeRange own = sources[series.Source].RangeOf?.Invoke(series.Series).Intersect(range) ?? range;
+            if (!series.Range.Overlaps(own))
             {
                 continue;
             }
 
             (int first, bool isTyped) = (_sampleBits.Count, fields[series.Column].IsTyped);
             _chunks.Clear();
-            sources[series.Source].Find(series.Series, isTyped ? SampleKind.Histogram : SampleKind.Float, range, _chunks);
+            sources[series.Source].Find(series.Series, isTyped ? SampleKind.Histogram : SampleKind.Float, own, _chunks);
             if (isTyped)
             {
-                ReadOpaque(_columns[series.Column]);
+                ReadOpaque(_columns[series.Column], own);
             }
             else
             {
-                ReadFloats();
+                ReadFloats(own);
             }
 
             _read.Add((series.Column, first.._sampleBits.Count));
         }
     }
 
-    private void ReadFloats()
+    private void ReadFloats(TimeRange own)
     {
-        _floats.Reset(_chunks, range);
+        _floats.Reset(_chunks, own);
         while (_floats.MoveNext())
         {
             int first = _sampleBits.Count;
@@ -133,9 +134,9 @@ internal sealed class LooseReader(
         }
     }
 
-    private void ReadOpaque(RowColumn column)
+    private void ReadOpaque(RowColumn column, TimeRange own)
     {
-        _opaque.Reset(_chunks, range);
+        _opaque.Reset(_chunks, own);
         while (_opaque.MoveNext())
         {
             ReadOnlySpan<byte> stored = _opaque.Stored;

@@ -16,4 +16,11 @@ internal sealed record LooseSource(ILabelIndex Index, ChunkFinder Find)
 {
     /// <summary>Prepares to read some series that are scattered in memory; null if that gains nothing.</summary>
     public Action<ReadOnlySpan<uint>>? Prefetch { get; init; }
+
+    /// <summary>Returns the times to read of a series; null for all. Its chunks may reach beyond them, with values that were overwritten.</summary>
+    public Func<uint, TimeRange>? RangeOf { get; private init; }
+
+    /// <summary>Returns a source that has only some times of each series.</summary>
+    public LooseSource Within(Func<uint, TimeRange> rangeOf) =>
+        this with { RangeOf = rangeOf, Find = (series, kind, range, into) => Find(series, kind, range.Intersect(rangeOf(series)), into) };
 }

@@ -18,6 +18,9 @@ internal sealed class MemoryPack : IPackOutput, IPackStore
     /// <summary>Null if no row was written.</summary>
     public Pack? Pack { get; private set; }
 
+    /// <summary>The pack as a source; empty if no row was written.</summary>
+    public RowSource[] Rows => Pack is null ? [] : [new PackedRows(Pack, this)];
+
     public long SizeBytes { get; private set; }
 
     /// <inheritdoc/>

@@ -9,6 +9,9 @@ namespace Tsdb.Storage.Packing;
 /// <summary>The rows of a pack.</summary>
 internal sealed class PackedRows(Pack pack, IPackStore store) : RowSource
 {
+    /// <summary>The fields that a new pack takes from this one; null for all. The others count as empty.</summary>
+    public RowField[]? Wanted { private get; init; }
+
     public override TagSets TagSets => pack.TagSets;
 
     public override RowField[] Fields { get; } = Array.ConvertAll(pack.Columns, column => column.Field);
@@ -17,7 +20,7 @@ internal sealed class PackedRows(Pack pack, IPackStore store) : RowSource
 
     public override int GroupCount => pack.GroupCount;
 
-    public override long CountSamples(int column) => pack.Columns[column].SampleCount;
+    public override long CountSamples(int column) => Wanted?.Contains(Fields[column]) == false ? 0 : pack.Columns[column].SampleCount;
 
     public override GroupEntry GroupAt(int group) => pack.GroupAt(group);
 

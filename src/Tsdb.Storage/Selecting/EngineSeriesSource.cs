@@ -43,7 +43,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private IReadOnlyCollection<Block>? Omitted { get; init; }
 
     /// <inheritdoc/>
-    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs, Changes!.Mark());
+    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs);
 
     /// <inheritdoc/>
     IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)

@@ -19,14 +19,14 @@ internal sealed class ReadPoint : IReadPoint
     {
         Memtables = Array.ConvertAll(shards, HeldMemtables.Hold);
         Later = Array.ConvertAll(Memtables, held => new LaterSamples(held[^1]));
-        long epoch = epochs.Advance();
-        Array.ForEach(Later, later => later.FirstEpoch = epoch);
+        Epoch = epochs.Advance();
+        Array.ForEach(Later, later => later.FirstEpoch = Epoch);
         Series = Array.ConvertAll(shards, shard => shard.Series);
         blocks.Hold(TimeRange.All, _blocks);
     }
 
-    /// <summary>A mark of the change journal from just before this moment.</summary>
-    public long Mark { get; private init; }
+    /// <summary>It sees the batches of the epochs before this one.</summary>
+    public long Epoch { get; }
 
     /// <summary>By shard, oldest first.</summary>
     public List<ShardMemtable>[] Memtables { get; }
@@ -41,12 +41,12 @@ internal sealed class ReadPoint : IReadPoint
     public IReadOnlyList<Block> Blocks => _blocks;
 
     /// <summary>Returns the present moment. Waits for the batches that are being applied, but never for the disk.</summary>
-    public static ReadPoint Take(Shard[] shards, BlockSet blocks, WriteEpochs epochs, long mark)
+    public static ReadPoint Take(Shard[] shards, BlockSet blocks, WriteEpochs epochs)
     {
         while (true)
         {
             // After a rotation, an earlier batch may be in a memtable that is not held, or a later one in a block.
-            var point = new ReadPoint(shards, blocks, epochs) { Mark = mark };
+            var point = new ReadPoint(shards, blocks, epochs);
             if (Array.TrueForAll(shards, shard => shard.Memtables.Active == point.Memtables[shard.Index][^1]))
             {
                 return point;

@@ -2,15 +2,14 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Blocks.Reading;
-using Tsdb.Storage.Changes;
 using Tsdb.Storage.Packing;
 
 namespace Tsdb.Storage.Selecting;
 
 /// <summary>Implements <see cref="ISeriesSource.SelectRows"/>. Safe for concurrent use.</summary>
-internal sealed class RowSelector(TablePacker packer, ChangeJournal journal)
+internal sealed class RowSelector(TablePacker packer)
 {
-    private readonly RecentPacks _recent = new(packer, journal);
+    private readonly RecentPacks _recent = new(packer);
 
     /// <summary>Returns null if no source has the table as many short series. Otherwise the result shares the snapshot.</summary>
     /// <param name="snapshot">The sources, which include the recent blocks.</param>
@@ -25,7 +24,9 @@ internal sealed class RowSelector(TablePacker packer, ChangeJournal journal)
             return null;
         }
 
-        var sources = new RowSources(snapshot, recentBlocks, query, packer, cancellationToken);
+        // A masked block is read like the older ones, so that the rows after it can still be kept.
+        int unmasked = Enumerable.Range(1, recentBlocks.Length).TakeWhile(fromEnd => snapshot.MaskOf(snapshot.FirstRollup - fromEnd) is null).Count();
+        var sources = new RowSources(snapshot, recentBlocks[^unmasked..], query, packer, cancellationToken);
         try
         {
             bool hasShortHead = _recent.Has(sources) || sources.HasShortHead();

@@ -11,7 +11,7 @@ namespace Tsdb.Storage.Selecting;
 /// <summary>Sorts the sources of a snapshot into those whose rows a query merges, and those that it must read series by series. Not thread-safe.</summary>
 /// <remarks>Series outside of packs are packed in memory if they are short or few. So one late row does not slow down the blocks around it.</remarks>
 /// <param name="snapshot">The sources.</param>
-/// <param name="recentBlocks">The last of its blocks, which are read together with the memtables.</param>
+/// <param name="recentBlocks">The last of its blocks, which are read together with the memtables. They have no mask.</param>
 /// <param name="query">The query.</param>
 /// <param name="packer">Lists the series outside of packs.</param>
 /// <param name="cancellationToken">Cancels the work.</param>
@@ -36,8 +36,7 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     /// <summary>The ranges in which a source has long series of the table, or tiered ones.</summary>
     public List<TimeRange> BySeries { get; } = [];
 
-    public bool AreRecentMasked => Enumerable.Range(0, snapshot.Series.Length).Concat(Enumerable.Range(_firstRecent, recentBlocks.Length))
-        .Any(source => snapshot.MaskOf(source) is not null);
+    public bool IsHeadMasked => Enumerable.Range(0, snapshot.Series.Length).Any(shard => snapshot.MaskOf(shard) is not null);
 
     /// <summary>Returns true if the query reads many short series from the memtables.</summary>
     public bool HasShortHead() => SeemsShort(ShardsWith(_selection.Range));
@@ -49,9 +48,10 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     /// <summary>Adds the blocks before the recent ones.</summary>
     public void AddOlder() => AddBlocks(_selection.Range, snapshot.Series.Length, _firstRecent);
 
-    /// <summary>Adds a range of the recent blocks and of the memtables.</summary>
-    public void AddRecent(TimeRange range)
+    /// <summary>Adds the recent blocks and the memtables.</summary>
+    public void AddRecent()
     {
+        TimeRange range = _selection.Range;
         AddBlocks(range, _firstRecent, snapshot.FirstRollup);
         int[] shards = ShardsWith(range);
         if (shards.Length > 0 && !TryAddLoose(shards, range))
@@ -71,11 +71,11 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         }
     }
 
-    /// <summary>Packs all rows of a table that the recent blocks and the memtables have; returns null if its series are long.</summary>
+    /// <summary>Packs all rows of some fields that the recent blocks and the memtables have; returns null if their series are long.</summary>
     /// <exception cref="CorruptionException">Some are corrupt.</exception>
-    public MemoryPack? TryPackRecent(TableFields table)
+    public MemoryPack? TryPackRecent(RowField[] fields)
     {
-        var whole = new RowQuery(_selection with { Matchers = [], Range = TimeRange.All, Notes = null }, table.Fields);
+        var whole = new RowQuery(_selection with { Matchers = [], Range = TimeRange.All, Notes = null }, fields);
         var recent = new RowSources(snapshot, recentBlocks, whole, packer, cancellationToken);
         try
         {
@@ -88,6 +88,44 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         {
             recent.GiveBack();
         }
+    }
+
+    /// <summary>Packs some times of some series of the memtables; returns null if they do not suit a pack.</summary>
+    /// <remarks>Few series are listed at once, and they may be of fields that the query does not read. So it is not charged for them.</remarks>
+    public RowSource[]? TryPackWritten(TableFields table, Dictionary<uint, TimeRange>[] written)
+    {
+        List<RowSource> packs = [];
+        foreach ((FieldPostings postings, LooseSource[] sources) in ChangedSeries.Of(snapshot, table, written))
+        {
+            LooseRows? rows = packer.TryList(postings, sources, TimeRange.All, packer.Options.MaxCompactedSamples, _ => GiveWay(), cancellationToken);
+            if (rows is null || TryPack([rows], TimeRange.All) is not { } packed)
+            {
+                return null;
+            }
+
+            packs.AddRange(packed.Rows);
+        }
+
+        return [.. packs];
+    }
+
+    /// <summary>Merges a range of some sources, oldest writes first; returns null if they have too many tags.</summary>
+    public MemoryPack? TryPack(RowSource[] sources, TimeRange range)
+    {
+        if (TagSets.NamesOf(sources.Select(source => source.TagSets)).Length > TagSets.MaxTags)
+        {
+            return null;
+        }
+
+        var packed = new MemoryPack();
+        var job = new PackJob(_selection.Tenant, sources, range, packer.Options.GroupRows, packed);
+        while (job.Advance())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            GiveWay();
+        }
+
+        return packed;
     }
 
     /// <summary>Releases the memory that was charged for the inputs.</summary>
@@ -109,7 +147,11 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
 
             Action<RowField, ChunkEntry, CorruptionException>? onCorrupt =
                 _selection.Notes is null ? null : (field, frame, cause) => ReportCorrupt(block, field, frame, cause);
-            Array.ForEach(packs, pack => Add(new PackedRows(pack[0].Pack, new BlockPackStore(block, pack, snapshot.MaskOf(source), onCorrupt)), range));
+            foreach (PackedField[] pack in packs)
+            {
+                Add(new PackedRows(pack[0].Pack, new BlockPackStore(block, pack, snapshot.MaskOf(source), onCorrupt)) { Wanted = query.Fields }, range);
+            }
+
             block.ConfirmIndex();
         }
     }
@@ -120,10 +162,10 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         long heldBytes = _heldBytes;
         MemoryPack? packed = TryList(sources, range) is { } rows ? TryPack([rows], range) : null;
         GiveBackTo(heldBytes);
-        if (packed?.Pack is { } pack)
+        if (packed?.Rows is [var pack])
         {
             Take(packed.SizeBytes);
-            Add(new PackedRows(pack, packed), range);
+            Add(pack, range);
         }
 
         return packed is not null;
@@ -136,27 +178,9 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
 
         void Charge(int seriesCount)
         {
-            _selection.GiveWay?.Invoke(cancellationToken);
+            GiveWay();
             Take(heldBytes + ((long)LooseRows.BytesPerSeries * seriesCount) - _heldBytes);
         }
-    }
-
-    private MemoryPack? TryPack(RowSource[] sources, TimeRange range)
-    {
-        if (TagSets.NamesOf(sources.Select(source => source.TagSets)).Length > TagSets.MaxTags)
-        {
-            return null;
-        }
-
-        var packed = new MemoryPack();
-        var job = new PackJob(_selection.Tenant, sources, range, packer.Options.GroupRows, packed);
-        while (job.Advance())
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            _selection.GiveWay?.Invoke(cancellationToken);
-        }
-
-        return packed;
     }
 
     private void ReportCorrupt(Block block, RowField field, ChunkEntry frame, CorruptionException cause) => _selection.Notes!.ReportCorrupt(
@@ -181,6 +205,8 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     private Block BlockOf(int source) => snapshot.Blocks[source - snapshot.Series.Length];
 
     private IEnumerable<PackedField[]> PacksOf(int source) => BlockOf(source).Packs?.Of(_selection.Tenant, query.Fields) ?? [];
+
+    private void GiveWay() => _selection.GiveWay?.Invoke(cancellationToken);
 
     private void Take(long bytes)
     {

@@ -59,10 +59,13 @@ internal static class Fleet
     }
 
     /// <summary>Reads the series of both fields, and joins them.</summary>
-    public static List<FleetRow> ReadBySeries(this TenantStore tenant, ReadingNotes? notes = null)
+    public static List<FleetRow> ReadBySeries(this TenantStore tenant, ReadingNotes? notes = null) =>
+        tenant.ReadBySeries(new SeriesSelection([], TimeRange.All) { Notes = notes });
+
+    /// <summary>Like the other overload, for a selection that has only series of this table.</summary>
+    public static List<FleetRow> ReadBySeries(this TenantStore tenant, SeriesSelection all)
     {
         List<FleetRow> values = [];
-        var all = new SeriesSelection([], TimeRange.All) { Notes = notes };
         using (ISeriesCursor cursor = tenant.Series.Select(all, CancellationToken.None))
         {
             while (cursor.MoveNext())
@@ -93,18 +96,26 @@ internal static class Fleet
     /// <summary>Reads the table as rows, all of which must be packed.</summary>
     public static List<FleetRow> ReadByRows(this TenantStore tenant, ReadingNotes? notes = null)
     {
-        using IRowSet rows = tenant.SelectRows(notes) ?? throw new AssertionException("The table is not packed.");
+        using IReadPoint? point = tenant.Series.TakeReadPoint();
+        return tenant.ReadByRows(new RowQuery(new SeriesSelection([], TimeRange.All) { ReadPoint = point, Notes = notes }, Fields));
+    }
+
+    /// <summary>Like the other overload, for any of <see cref="Fields"/>.</summary>
+    public static List<FleetRow> ReadByRows(this TenantStore tenant, RowQuery query)
+    {
+        using IRowSet rows = tenant.Series.SelectRows(query, CancellationToken.None) ?? throw new AssertionException("The table is not packed.");
         Assert.That(rows.Periods.Any(period => period.IsBySeries), Is.False);
         List<FleetRow> found = [];
         IRowReader reader = rows.OpenReader();
         foreach (int piece in rows.Periods.SelectMany(period => Enumerable.Range(period.FirstPiece, period.PieceCount)))
         {
             int count = reader.MoveTo(piece);
-            (RowColumn speeds, RowColumn statuses, RowColumn tags) = (reader.ReadField(0), reader.ReadField(1), reader.ReadTagSets(names: null));
+            RowColumn?[] columns = Array.ConvertAll(Fields, field => Array.IndexOf(query.Fields, field) is >= 0 and int index ? reader.ReadField(index) : null);
+            (RowColumn? speeds, RowColumn? statuses, RowColumn tags) = (columns[0], columns[1], reader.ReadTagSets(names: null));
             found.AddRange(Enumerable.Range(0, count).Select(row => RowOf(EntryOf(tags, row).AsSpan(1), reader.ReadTimes()[row]) with
             {
-                Speed = speeds.IsPresent[row] ? BitConverter.Int64BitsToDouble(speeds.Bits[row]) : null,
-                Status = statuses.IsPresent[row] ? OpaqueValue.Decode(EntryOf(statuses, row)).AsString() : null,
+                Speed = speeds?.IsPresent[row] == true ? BitConverter.Int64BitsToDouble(speeds.Bits[row]) : null,
+                Status = statuses?.IsPresent[row] == true ? OpaqueValue.Decode(EntryOf(statuses, row)).AsString() : null,
             }));
         }
 
@@ -113,13 +124,6 @@ internal static class Fleet
         return Merge(found);
 
         static byte[] EntryOf(RowColumn column, int row) => column.Entries.EntryAt((int)column.Bits[row]).ToArray();
-    }
-
-    public static IRowSet? SelectRows(this TenantStore tenant, ReadingNotes? notes = null)
-    {
-        using IReadPoint? point = tenant.Series.TakeReadPoint();
-        var all = new SeriesSelection([], TimeRange.All) { ReadPoint = point, Notes = notes };
-        return tenant.Series.SelectRows(new RowQuery(all, Fields), CancellationToken.None);
     }
 
     /// <summary>Returns the rows that some writes leave, sorted.</summary>

@@ -16,6 +16,7 @@ internal sealed class LaterSamples
 
     private readonly ShardMemtable _memtable;
     private readonly long _start;
+    private readonly AdditionLog.Page _firstPage;
     private readonly ReferenceCount _holders = new();
     private readonly Lock _gate = new(); // guards the fields below
     private readonly Dictionary<uint, int> _lastBySlot = [];
@@ -29,7 +30,7 @@ internal sealed class LaterSamples
     {
         _memtable = memtable;
         (_page, _start) = memtable.Additions.Watch();
-        _next = _start;
+        (_firstPage, _next) = (_page, _start);
     }
 
     /// <summary>The first hidden epoch. It must begin after this object is created, and be set before any read.</summary>
@@ -89,6 +90,34 @@ internal sealed class LaterSamples
         Hide(Find(slot)?[AdditionLog.OpaqueLeaves], range, rank, into, first);
     }
 
+    /// <summary>Adds the samples that are hidden so far to a watch.</summary>
+    public void CopyHidden(WriteWatch watch)
+    {
+        (AdditionLog.Page page, long epoch) = (_firstPage, -1);
+        for (long next = _start, count = _memtable.Additions.Count; next < count; next++)
+        {
+            AdditionLog.Entry entry = EntryAt(ref page, next);
+            if (entry.Part == AdditionLog.EpochStart)
+            {
+                epoch = entry.TimeNs;
+            }
+            else if (epoch >= FirstEpoch)
+            {
+                watch.Add(epoch, new WrittenSample(entry.TimeNs, entry.Slot, IsOpen: entry.Part < AdditionLog.FloatLeaves));
+            }
+        }
+    }
+
+    private static AdditionLog.Entry EntryAt(ref AdditionLog.Page page, long index)
+    {
+        while (index >= page.End)
+        {
+            page = page.Next!;
+        }
+
+        return page.Entries[index - page.Start];
+    }
+
     private static void Hide(List<TimeRange>? hidden, TimeRange range, long rank, List<ChunkSlice> chunks, int first)
     {
         if (hidden is not null)
@@ -140,12 +169,7 @@ internal sealed class LaterSamples
     {
         for (long count = _memtable.Additions.Count; _next < count; _next++)
         {
-            while (_next >= _page.End)
-            {
-                _page = _page.Next!;
-            }
-
-            AdditionLog.Entry entry = _page.Entries[_next - _page.Start];
+            AdditionLog.Entry entry = EntryAt(ref _page, _next);
             if (entry.Part == AdditionLog.EpochStart)
             {
                 _isInHiddenEpoch = entry.TimeNs >= FirstEpoch;

@@ -66,6 +66,7 @@ internal sealed unsafe class ShardMemtable
         _lanes[0] = _inOrder;
         _leaves = new LeafAppender(_arena, _inOrder.List, _pieces, Additions, AdditionLog.FloatLeaves);
         _decoded = new DecodedColumns(this, _lanes, _leaves, limit.MinBytes / 4);
+        Watches = new WriteWatches(limit.MinBytes / 4);
     }
 
     /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
@@ -73,6 +74,9 @@ internal sealed unsafe class ShardMemtable
 
     /// <summary>The samples that were added while readers watched.</summary>
     public AdditionLog Additions { get; } = new();
+
+    /// <summary>The readers that follow some metrics. The shard reports its changes to them.</summary>
+    public WriteWatches Watches { get; }
 
     /// <summary>True when a slow reader keeps so much of <see cref="Additions"/> alive that the memtable should be rotated, which ends that log.</summary>
     public bool HasLongAdditionLog => Additions.RetainedBytes >= _limit.For(SeriesCount) / 4;

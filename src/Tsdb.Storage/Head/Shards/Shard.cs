@@ -120,6 +120,7 @@ internal sealed class Shard : IAsyncDisposable
         foreach (ShardMemtable memtable in _memtables.OldestFirst)
         {
             memtable.Delete(slots, range);
+            memtable.Watches.OnDeleted(slots, _series);
         }
     }
 
@@ -182,13 +183,7 @@ internal sealed class Shard : IAsyncDisposable
             _activeMin = _activeMin.Value == 0 ? sequence : _activeMin;
             _activeMax = sequence;
             _oldestLogged = _oldestLogged.Value == 0 ? sequence : _oldestLogged;
-            _memtables.Active.Additions.Begin(epoch);
-            _memtables.Active.Append(columns.Series, columns.TimestampsNs, columns.Values);
-            if (opaque is { Count: > 0 })
-            {
-                _memtables.Active.Append(opaque);
-            }
-
+            _memtables.Active.Append(epoch, columns, _series);
             Appended = (Appended.Floats + columns.Count, Appended.Others + (opaque?.Count ?? 0));
             _eviction.Churn.Observe(loggedSeries, _memtables.Active.SampleCount);
             columns.LogPosition = EndWrite();
