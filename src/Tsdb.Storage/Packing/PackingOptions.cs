@@ -16,6 +16,9 @@ internal sealed record PackingOptions
     /// <summary>The same for a compaction. From here on, a series costs less to find than to decode.</summary>
     public int MaxCompactedSamples { get; init; } = 256;
 
+    /// <summary>The most series of the memtables that a query lists at once to keep them packed, unless one field has more. They take 64 MiB.</summary>
+    public int MaxListedSeries { get; init; } = 1 << 19;
+
     /// <summary>The most rows of a row group.</summary>
     public int GroupRows { get; init; } = GroupEntry.MaxRows;
 }

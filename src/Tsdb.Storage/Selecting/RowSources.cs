@@ -80,8 +80,8 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         try
         {
             recent.AddBlocks(TimeRange.All, _firstRecent, snapshot.FirstRollup);
-            return recent.BySeries.Count == 0 && recent.TryList(ShardsWith(TimeRange.All), TimeRange.All) is { } head
-                ? TryPack([.. recent.Inputs.Select(input => input.Source), head], TimeRange.All)
+            return recent.BySeries.Count == 0 && recent.TryListHead() is { } head
+                ? TryPack([.. recent.Inputs.Select(input => input.Source), .. head], TimeRange.All)
                 : null;
         }
         finally
@@ -160,7 +160,7 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
     private bool TryAddLoose(int[] sources, TimeRange range)
     {
         long heldBytes = _heldBytes;
-        MemoryPack? packed = TryList(sources, range) is { } rows ? TryPack([rows], range) : null;
+        MemoryPack? packed = TryList(Postings, sources, range, maxChargedSeries: int.MaxValue) is { } rows ? TryPack([rows], range) : null;
         GiveBackTo(heldBytes);
         if (packed?.Rows is [var pack])
         {
@@ -171,15 +171,43 @@ internal sealed class RowSources(SourceSnapshot snapshot, Block[] recentBlocks, 
         return packed is not null;
     }
 
-    private LooseRows? TryList(int[] sources, TimeRange range)
+    // SQL names all fields, because any of them makes a row exist. So a query is charged for the series of one, and the memory of the others is bounded.
+    private List<RowSource>? TryListHead()
+    {
+        int[] shards = ShardsWith(TimeRange.All);
+        int seriesOfField = Math.Max(1, shards.Sum(shard => Postings.FindLargest(snapshot.IndexOf(shard)).Count));
+        RowField[][] parts = [.. query.Fields.Chunk(Math.Max(1, packer.Options.MaxListedSeries / seriesOfField))];
+        List<RowSource> head = [];
+        foreach (RowField[] fields in parts)
+        {
+            long heldBytes = _heldBytes;
+            LooseRows? rows = TryList(new FieldPostings(Postings.Table with { Fields = fields }, []), shards, TimeRange.All, seriesOfField);
+            if (rows is not null && parts.Length == 1)
+            {
+                return [rows];
+            }
+
+            if (rows is null || TryPack([rows], TimeRange.All) is not { } packed)
+            {
+                return null;
+            }
+
+            head.AddRange(packed.Rows);
+            GiveBackTo(heldBytes);
+        }
+
+        return head;
+    }
+
+    private LooseRows? TryList(FieldPostings postings, int[] sources, TimeRange range, int maxChargedSeries)
     {
         long heldBytes = _heldBytes;
-        return packer.TryList(Postings, LooseSourcesOf(sources, _selection.Notes), range, packer.Options.MaxCompactedSamples, Charge, cancellationToken);
+        return packer.TryList(postings, LooseSourcesOf(sources, _selection.Notes), range, packer.Options.MaxCompactedSamples, Charge, cancellationToken);
 
         void Charge(int seriesCount)
         {
             GiveWay();
-            Take(heldBytes + ((long)LooseRows.BytesPerSeries * seriesCount) - _heldBytes);
+            Take(heldBytes + ((long)LooseRows.BytesPerSeries * Math.Min(seriesCount, maxChargedSeries)) - _heldBytes);
         }
     }
 

@@ -28,7 +28,8 @@ public sealed class RecentPackTests
         foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 12, full: 400, "TSDB_RECENT_HISTORIES")))
         {
             var random = new Random(seed);
-            var options = new StorageOptions { Packing = new PackingOptions { MinTagSets = 1, GroupRows = random.Next(1, 30) } };
+            var packing = new PackingOptions { MinTagSets = 1, GroupRows = random.Next(1, 30), MaxListedSeries = random.Next(200) };
+            var options = new StorageOptions { Packing = packing };
             await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), random.Next(1, 4), options);
             TenantStore[] tenants = [harness.Tenant(), harness.Tenant(5)];
             List<FleetRow>[] models = [[], []];
@@ -144,17 +145,18 @@ public sealed class RecentPackTests
     }
 
     [Test]
-    public async Task Read_OneField_IsChargedOnlyForThat()
+    public async Task Read_MoreFields_IsChargedForOne([Values(1, 2)] int fieldCount)
     {
+        RowField[] fields = Fleet.Fields[..fieldCount];
         long[] takenBytes = new long[2];
-        foreach (int unread in (int[])[0, 1])
+        foreach (int other in (int[])[0, 1])
         {
             await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), options: Large);
-            await harness.Tenant().WriteRowsAsync(Rows.Select(row => row with { Speed = 1, Status = unread == 0 ? null : "on" }));
+            await harness.Tenant().WriteRowsAsync(Rows.Select(row => row with { Speed = 1, Status = other == 0 ? null : "on" }));
             var memory = new Account();
             using IReadPoint? point = harness.Tenant().Series.TakeReadPoint();
-            harness.Tenant().ReadByRows(new RowQuery(new SeriesSelection([], TimeRange.All) { ReadPoint = point, Memory = memory }, Speed));
-            takenBytes[unread] = memory.TakenBytes;
+            harness.Tenant().ReadByRows(new RowQuery(new SeriesSelection([], TimeRange.All) { ReadPoint = point, Memory = memory }, fields));
+            takenBytes[other] = memory.TakenBytes;
         }
 
         Assert.That(takenBytes[1], Is.Positive.And.LessThan(1.1 * takenBytes[0]));
