@@ -4,7 +4,6 @@ using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Packing;
-using Tsdb.Storage.Retention;
 using Tsdb.Storage.Tests.Engine;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Samples;
