@@ -5,7 +5,7 @@ using Tsdb.Tables.Batches;
 
 namespace Tsdb.Sql.Rows;
 
-/// <summary>Gives equal strings the same word. A short string is its own word, and needs no lookup. That of any other is negative, and holds its code.</summary>
+/// <summary>Gives equal strings the same word. A short string is its own word, without a lookup. That of any other is negative, and holds its code.</summary>
 internal sealed class StringSet(BatchMemory memory, Checkpoint checkpoint)
 {
     private const int SparseFactor = 4; // with fewer of its strings, the CPU cannot foresee the reads of a table
