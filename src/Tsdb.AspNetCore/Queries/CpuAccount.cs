@@ -7,6 +7,7 @@ internal sealed class CpuAccount
     public static readonly TimeSpan LongAfter = TimeSpan.FromMilliseconds(100);
 
     private long _usedTicks;
+    private long _firstWindow; // of the scheduler, at the end of the first slice
 
     /// <summary>Set before the query starts running.</summary>
     public QueryPriority Priority { get; set; } = QueryPriority.Normal;
@@ -23,10 +24,20 @@ internal sealed class CpuAccount
     /// <summary>Adds a slice of work, and returns how long its thread must wait before the next.</summary>
     public TimeSpan Charge(TimeSpan cpuTime, QueryScheduler scheduler)
     {
-        Interlocked.Add(ref _usedTicks, cpuTime.Ticks);
+        var before = new TimeSpan(Interlocked.Add(ref _usedTicks, cpuTime.Ticks) - cpuTime.Ticks);
+        if (before == TimeSpan.Zero)
+        {
+            Volatile.Write(ref _firstWindow, scheduler.WindowNumber);
+        }
+
         if (!IsLong)
         {
             return TimeSpan.Zero;
+        }
+
+        if (Priority != QueryPriority.Background && before < LongAfter && before + cpuTime >= LongAfter)
+        {
+            scheduler.Attribute(Priority, before, Volatile.Read(ref _firstWindow));
         }
 
         Slot?.MarkLong();

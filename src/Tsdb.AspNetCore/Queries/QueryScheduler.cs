@@ -17,6 +17,22 @@ internal sealed class QueryScheduler(CpuClock clock, int processors)
     private readonly Bucket[] _buckets = [new(processors, minShare: 0.25), new(processors, minShare: 0.25), new(processors, minShare: 0.05)]; // by priority
     private TimeSpan _windowStart = clock.Now;
     private TimeSpan _processTime = clock.ProcessTime;
+    private long _windowNumber;
+
+    /// <summary>The number of load measurements so far.</summary>
+    public long WindowNumber => Volatile.Read(ref _windowNumber);
+
+    /// <summary>Takes the free CPU time of a query that has become long out of the load ahead of it, so that it does not give way to itself.</summary>
+    /// <param name="priority">Its priority.</param>
+    /// <param name="cpuTime">Its free time.</param>
+    /// <param name="windowNumber">The <see cref="WindowNumber"/> at its start. If that is past, other long queries have rightly given way to it.</param>
+    public void Attribute(QueryPriority priority, TimeSpan cpuTime, long windowNumber)
+    {
+        lock (_gate)
+        {
+            _buckets[(int)priority].UsedInWindow += windowNumber == _windowNumber ? cpuTime : TimeSpan.Zero;
+        }
+    }
 
     /// <summary>Pays for a slice of work, and returns how long its thread must wait before the next.</summary>
     public TimeSpan Charge(QueryPriority priority, TimeSpan cpuTime)
@@ -51,6 +67,7 @@ internal sealed class QueryScheduler(CpuClock clock, int processors)
             bucket.CoresAhead = wasUnused ? 0 : Math.Max(0, (bucket.CoresAhead + (usedAhead / elapsed)) / 2);
         }
 
+        Volatile.Write(ref _windowNumber, _windowNumber + 1);
         _windowStart = now;
         _processTime = processTime;
     }

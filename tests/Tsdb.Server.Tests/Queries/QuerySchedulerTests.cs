@@ -47,6 +47,27 @@ public sealed class QuerySchedulerTests
         Assert.That(scheduler.Charge(QueryPriority.Normal, TimeSpan.FromMilliseconds(100)), Is.EqualTo(TimeSpan.Zero));
     }
 
+    [Test]
+    public void Charge_QueriesOneAfterAnotherOnAllCores_NeverWait([Values(2, 16)] int cores)
+    {
+        var scheduler = new QueryScheduler(_clock, cores);
+        List<TimeSpan> waits = [];
+
+        for (int query = 0; query < 10; query++)
+        {
+            for (var account = new CpuAccount(); account.Used < 4 * CpuAccount.LongAfter;)
+            {
+                for (int thread = 0; thread < cores; thread++)
+                {
+                    _clock.Advance(Slice / cores, busyCores: cores);
+                    waits.Add(account.Charge(Slice, scheduler));
+                }
+            }
+        }
+
+        Assert.That(waits.Max(), Is.EqualTo(TimeSpan.Zero));
+    }
+
     // Returns the share of the machine that each priority got.
     private (double Rules, double Queries, double Background) Simulate(
         int cores, int writers = 0, int neighbors = 0, int rules = 0, int queries = 0, int background = 0)
