@@ -58,8 +58,8 @@ public sealed class BindingTests
         Is.EqualTo("first_value(m.n) ORDER BY [m.time DESC NULLS FIRST]"));
 
     [Test]
-    public void Query_NegativeDifferenceOfRanks_NamesTheRemedy() => Assert.That(
-        () => _test.Query("SELECT row_number() OVER (PARTITION BY host ORDER BY time) - row_number() OVER (ORDER BY time) FROM m"),
+    public void Query_NegativeDifferenceOfUnsigned_NamesTheRemedy() => Assert.That(
+        () => _test.Query("SELECT 1::bigint unsigned - 3::bigint unsigned"),
         Throws.Exception.With.Message.Contains("1 - 3 is negative, but both are unsigned: cast"));
 
     [TestCase("SELECT »TOP 5 n FROM m", "use LIMIT")]

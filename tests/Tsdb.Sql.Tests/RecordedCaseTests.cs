@@ -7,6 +7,7 @@ using Tsdb.Model.Schema;
 using Tsdb.Query.Syntax;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Values;
+using Tsdb.Testing.Influx;
 
 namespace Tsdb.Sql.Tests;
 
@@ -53,7 +54,7 @@ public sealed class RecordedCaseTests
 
     private static string? Difference(JsonElement recorded, Answer answer)
     {
-        string[] types = recorded.GetProperty("types").Deserialize<string[]>()!;
+        string[] types = RecordedSqlCases.ExpectedTypes($"{recorded.GetProperty("id")}", recorded.GetProperty("types").Deserialize<string[]>()!);
         string?[] names = recorded.GetProperty("columns").Deserialize<string?[]>()!;
         string expected = string.Join(", ", names.Select((name, i) => $"{name ?? answer.Columns.ElementAtOrDefault(i)?.Name} {types[i]}"));
         string got = string.Join(", ", answer.Columns.Select(column => $"{column.Name} {NameOf(column.Type)}"));

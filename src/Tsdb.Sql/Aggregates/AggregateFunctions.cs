@@ -32,8 +32,8 @@ internal static class AggregateFunctions
     {
         ("count", types => [SqlType.Int64, .. types]),
         ("approx_distinct", types => types is [var any] ? [SqlType.UInt64, any] : null),
-        ("sum median", types => types is [var type] && AsQuantity(type) is { } quantity ? [quantity, quantity] : null),
-        ("avg", types => types is [{ Kind: SqlKind.Duration } type] ? [type, type] : OfFloats(types, 1, SqlType.Float64)),
+        ("sum", types => types is [var type] && AsQuantity(type) is { } quantity ? [quantity, quantity] : null),
+        ("avg median", types => types is [var type] && AsDivisible(type) is { } quantity ? [quantity, quantity] : null),
         ("min max first_value last_value", types => types is [var any] ? [any, any] : null),
         ("bool_and bool_or", types => types is [{ Kind: SqlKind.Boolean or SqlKind.Null }] ? [SqlType.Boolean, SqlType.Boolean] : null),
         ("bit_and bit_or bit_xor", types => types is [var type] && AsQuantity(type) is { IsInteger: true } integer ? [integer, integer] : null),
@@ -41,7 +41,7 @@ internal static class AggregateFunctions
         ("corr covar_samp covar_pop regr_slope regr_intercept regr_r2 regr_avgx regr_avgy regr_sxx regr_syy regr_sxy percentile_cont",
             types => OfFloats(types, 2, SqlType.Float64)),
         ("regr_count", types => OfFloats(types, 2, SqlType.UInt64)),
-        ("approx_percentile_cont", types => types is [_, _] or [_, _, { IsInteger: true }] && AsQuantity(types[0]) is { } quantity
+        ("approx_percentile_cont", types => types is [_, _] or [_, _, { IsInteger: true }] && AsDivisible(types[0]) is { } quantity
             ? [quantity, quantity, SqlType.Float64, .. types[2..]]
             : null),
         ("selector_first selector_last selector_min selector_max", types => types is [var any, { Kind: SqlKind.Timestamp }] ? [any, .. types] : null),
@@ -88,6 +88,9 @@ internal static class AggregateFunctions
         { IsNumber: true } or { Kind: SqlKind.Duration } => type,
         _ => null,
     };
+
+    // The type of a result that may lie between two values.
+    private static SqlType? AsDivisible(SqlType type) => AsQuantity(type) is { IsInteger: true } ? SqlType.Float64 : AsQuantity(type);
 
     private static SqlType[]? OfFloats(SqlType[] types, int count, SqlType result) =>
         types.Length == count && types.All(type => type.IsNumber || type.Kind == SqlKind.Null) ? [result, .. types.Select(_ => SqlType.Float64)] : null;

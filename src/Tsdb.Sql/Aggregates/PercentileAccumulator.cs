@@ -10,7 +10,7 @@ using Tsdb.Tables.Kernels;
 
 namespace Tsdb.Sql.Aggregates;
 
-/// <summary>An exact percentile, interpolated between the two nearest values. One of integers is truncated.</summary>
+/// <summary>An exact percentile, interpolated between the two nearest values. Only floats and durations are interpolated.</summary>
 internal sealed class PercentileAccumulator(double fraction, FieldType type, BatchMemory memory, QueryBudget budget) : Accumulator
 {
     private const int GroupBytes = 64; // an array's header, and an element of a list that doubles
@@ -150,7 +150,6 @@ internal sealed class PercentileAccumulator(double fraction, FieldType type, Bat
         return lowKey == highKey ? low : type switch
         {
             FieldType.Float64 => FieldValue.From((low.AsDouble() * (1 - share)) + (high.AsDouble() * share)),
-            FieldType.Unsigned64 => FieldValue.From((ulong)Interpolate(low.AsUInt64(), high.AsUInt64())),
             _ => FieldValue.From((long)Interpolate(lowKey, highKey)),
         };
 

@@ -1,4 +1,5 @@
 using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Optimizing;
 
 namespace Tsdb.Sql.Binding;
 
@@ -21,10 +22,11 @@ internal static class AsOfTolerance
         // Writes a value as a multiple of the later side, plus one of the earlier side, plus a constant.
         (int Later, int Earlier)? Factors(Expr value) => value switch
         {
-            _ when value == later => (1, 0),
-            _ when value == earlier => (0, 1),
+            _ when value.WithoutZone() == later.WithoutZone() => (1, 0),
+            _ when value.WithoutZone() == earlier.WithoutZone() => (0, 1),
             Constant => (0, 0),
             Cast { Type.IsNumber: true, Operand.Type.IsNumber: true } cast => Factors(cast.Operand),
+            Call { Name: "tz", Arguments: [var instant] } => Factors(instant),
             Call { Name: "+", Arguments: [var a, var b] } => Add(Factors(a), Factors(b), sign: 1),
             Call { Name: "-", Arguments: [var a, var b] } => Add(Factors(a), Factors(b), sign: -1),
             Call { Name: "abs", Arguments: [var distance] } when Factors(distance) is (1, -1) or (-1, 1) => (1, -1),

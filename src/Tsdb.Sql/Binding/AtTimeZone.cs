@@ -2,6 +2,7 @@ using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Time;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Values;
 
@@ -18,20 +19,19 @@ internal static class AtTimeZone
     {
         Invocation call = binder.Invoke("at time zone", binder.Bind(time), binder.Bind(zone));
         SqlType zoned = TimeFunctions.ZonedType(call);
-        if (call[0].Type.Zone is not null)
+        if (call[0].Type != SqlType.Timestamp || zoned.Zone is { MinOffset.Seconds: 0, MaxOffset.Seconds: 0 })
         {
-            return TimeFunctions.InZone(call[0], zoned);
+            return call[0].To(zoned);
         }
 
-        bool isUtc = zoned.Zone is { MinOffset.Seconds: 0, MaxOffset.Seconds: 0 };
-        if (call[0].Type == SqlType.Timestamp && !isUtc && !IsClockReading(time, binder.Input))
+        if (!IsClockReading(time, binder.Input))
         {
             string name = call.TextAt(1);
             throw new StatementException($"AT TIME ZONE is ambiguous for a stored time: tz(time, '{name}') is the same instant in that zone, "
                 + $"and to_local_time(time) AT TIME ZONE '{name}' is the same clock reading there");
         }
 
-        return call[0].To(zoned);
+        return new Call("at_time_zone", [call[0]], zoned, Kernels.OfBits(zoned, (localNs, _) => WallClock.ToUtc(localNs, zoned.Zone)));
     }
 
     // True if the query spells the value out, or has it from to_local_time.

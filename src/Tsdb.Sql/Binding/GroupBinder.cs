@@ -1,6 +1,6 @@
 using Tsdb.Query.Syntax;
 using Tsdb.Sql.Expressions;
-using Tsdb.Sql.Functions;
+using Tsdb.Sql.Optimizing;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
 using Tsdb.Sql.Types;
@@ -65,7 +65,7 @@ internal sealed class GroupBinder(Relation input)
         }
 
         _fillAt = at;
-        _fills.Add(new Fill(source with { Name = at.Text }, source, kind));
+        _fills.Add(new Fill(source with { Name = at.Text, Type = kind == FillKind.Interpolate ? SqlType.Float64 : source.Type }, source, kind));
         return _fills[^1].Column;
     }
 
@@ -107,23 +107,16 @@ internal sealed class GroupBinder(Relation input)
 
     private static QuerySyntaxException MisplacedGapFill(Token at) => at.Error("date_bin_gapfill must be a key of GROUP BY by itself, and only once");
 
-    private static Expr WithoutZone(Expr time) => time switch
-    {
-        Call { Name: "tz" } call => WithoutZone(call.Arguments[0]),
-        Cast { Operand.Type.Kind: SqlKind.Timestamp } cast when cast.Type == TimeFunctions.Utc => WithoutZone(cast.Operand),
-        _ => time,
-    };
-
     // Finds the comparisons of a time with constants, also in derived tables.
     private static Compare[] BoundsOf(Expr time, Plan plan)
     {
-        time = WithoutZone(time);
+        time = time.WithoutZone();
         Expr? condition = plan switch { FilterPlan filter => filter.Condition, JoinPlan { Kind: JoinKind.Inner } join => join.Condition, _ => null };
         IReadOnlyList<Projection> items = plan switch { ProjectPlan project => project.Items, AggregatePlan aggregate => aggregate.Keys, _ => [] };
         Expr source = items.FirstOrDefault(item => item.Column == time)?.Value ?? time;
         return
         [
-            .. (condition?.Conjuncts() ?? []).OfType<Compare>().Where(compare => compare.Right is Constant && WithoutZone(compare.Left) == time),
+            .. (condition?.Conjuncts() ?? []).OfType<Compare>().Where(compare => compare.Right is Constant && compare.Left.WithoutZone() == time),
             .. plan.Inputs.SelectMany(below => BoundsOf(source, below)),
         ];
     }

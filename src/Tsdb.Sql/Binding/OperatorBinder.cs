@@ -105,7 +105,7 @@ internal static class OperatorBinder
         var others = new HashSet<Expr>();
         foreach (Compare equal in items.Select(item => Coercions.Comparison(Comparator.Equal, value, item)))
         {
-            if (equal.Right is not Constant { Value.IsNull: false } constant)
+            if (equal is not { Operator: Comparator.Equal, Right: Constant { Value.IsNull: false } constant })
             {
                 others.Add(equal);
             }

@@ -111,7 +111,7 @@ internal static class Arithmetic
 
     private static Call Difference(Expr left, Expr right)
     {
-        SqlType type = Coercions.Common([left, right, Constant.Null(SqlType.Timestamp)], SqlType.Timestamp);
+        SqlType type = Coercions.CommonTime([left, right]);
         return OfIntegers("-", left.To(type), right.To(type), SqlType.Duration);
     }
 

@@ -44,7 +44,6 @@ internal static class Casts
             (SqlKind.UInt64, _) => FromInteger(value.AsUInt64(), to),
             (SqlKind.Int64, SqlKind.Timestamp) => FromInteger((Int128)value.AsInt64() * WallClock.SecondNs, to),
             (SqlKind.Timestamp, SqlKind.Date) => FieldValue.From(DayOf(value.AsInt64(), from.Zone)),
-            (SqlKind.Timestamp, SqlKind.Timestamp) when from.Zone is null => FieldValue.From(WallClock.ToUtc(value.AsInt64(), to.Zone)),
             (SqlKind.Date, SqlKind.Timestamp) => FieldValue.From(WallClock.ToUtc(checked(value.AsInt64() * WallClock.DayNs), to.Zone)),
             _ => FromInteger(value.AsInt64(), to),
         };

@@ -9,7 +9,7 @@ namespace Tsdb.Sql.Functions;
 /// <summary>Decides which casts are implicit.</summary>
 internal static class Coercions
 {
-    /// <summary>Casts an expression; a constant at once.</summary>
+    /// <summary>Casts an expression; a constant at once. A timestamp stays the same instant in any zone.</summary>
     public static Expr To(this Expr value, SqlType type, bool isTry = false) => value switch
     {
         Constant { Interval.Months: not 0 } => throw new StatementException("an interval of months has no fixed length: it can only shift or bin a time"),
@@ -20,6 +20,7 @@ internal static class Coercions
         _ when !Casts.Exists(value.Type, type) => throw new StatementException($"cannot cast {value.Type} to {type}"),
         Constant { Value.IsNull: true } => Constant.Null(type),
         Constant constant => new Constant(Casts.Convert(constant.Value, value.Type, type, isTry), type),
+        { Type.Kind: SqlKind.Timestamp } when type.Kind == SqlKind.Timestamp => TimeFunctions.InZone(value, type),
         _ => new Cast(value, type, isTry),
     };
 
@@ -53,18 +54,26 @@ internal static class Coercions
 
     public static Compare Comparison(Comparator comparator, Expr left, Expr right)
     {
-        if (left is Constant && right is not Constant)
+        if (left is Constant && (right is not Constant || (left.Type == SqlType.Text && IsTemporal(right))))
         {
             return Comparison(new Compare(comparator, left, right).Mirror().Operator, right, left);
         }
 
+        // An open bound, such as the year 9999, is later than every time. Null still compares as null.
+        if (IsTemporal(left) && right is Constant { Value.Type: FieldType.Text } text && TimeText.SideOfRange(text.Value.AsString()) is not 0 and int side)
+        {
+            bool holds = comparator == Comparator.NotEqual || (comparator != Comparator.Equal && (comparator >= Comparator.Greater) == (side < 0));
+            return side < 0
+                ? new Compare(holds ? Comparator.GreaterOrEqual : Comparator.Less, left, new Constant(FieldValue.From(long.MinValue), left.Type))
+                : new Compare(holds ? Comparator.LessOrEqual : Comparator.Greater, left, new Constant(FieldValue.From(long.MaxValue), left.Type));
+        }
+
         // A constant takes the other side's type where it can, so that a scan can use the condition.
-        if (right is Constant { Value.IsNull: false } constant)
+        if (right is Constant { Value.IsNull: false })
         {
             right = (left.Type.Kind, right.Type.Kind) switch
             {
-                (SqlKind.Timestamp, SqlKind.Timestamp) when right.Type.Zone is not null && left is not Constant => constant with { Type = left.Type },
-                (SqlKind.Int64 or SqlKind.Float64, SqlKind.Duration) => right.To(left.Type),
+                (SqlKind.Timestamp, SqlKind.Timestamp) or (SqlKind.Int64 or SqlKind.Float64, SqlKind.Duration) => right.To(left.Type),
                 (SqlKind.Int64 or SqlKind.UInt64, SqlKind.Int64 or SqlKind.UInt64 or SqlKind.Text)
                     when right.To(left.Type, isTry: true) is Constant { Value.IsNull: false } exact => exact,
                 (SqlKind.Int64 or SqlKind.UInt64, SqlKind.Text) => right.To(SqlType.Float64),
@@ -72,9 +81,16 @@ internal static class Coercions
             };
         }
 
-        ValueList<Expr> sides = left.Type.IsInteger && right.Type.IsInteger ? [left, right] : Unify([left, right]);
+        bool needsNoCast = (left.Type.IsInteger && right.Type.IsInteger) || (left.Type.Kind, right.Type.Kind) is (SqlKind.Timestamp, SqlKind.Timestamp);
+        ValueList<Expr> sides = needsNoCast ? [left, right] : Unify([left, right]);
         return new Compare(comparator, sides[0], sides[1].To(sides[1].Type));
     }
+
+    /// <summary>Returns the type in which a function reads several times: a date or a string among them is in the zone of the others.</summary>
+    public static SqlType CommonTime(IEnumerable<Expr> values) =>
+        values.Select(value => value.Type).Where(type => type.Kind == SqlKind.Timestamp).Aggregate(SqlType.Timestamp, Common);
+
+    private static bool IsTemporal(Expr value) => value.Type.Kind is SqlKind.Timestamp or SqlKind.Date;
 
     private static SqlType Common(SqlType left, SqlType right) => (left.Kind, right.Kind) switch
     {
@@ -82,7 +98,7 @@ internal static class Coercions
         _ when left.Kind > right.Kind => Common(right, left),
         (SqlKind.Null, _) or (SqlKind.Int64 or SqlKind.UInt64, SqlKind.Float64) or (SqlKind.Text, SqlKind.Timestamp or SqlKind.Date) => right,
         (SqlKind.Int64, SqlKind.UInt64) or (SqlKind.Timestamp, SqlKind.Date) => left,
-        (SqlKind.Timestamp, SqlKind.Timestamp) => left.Zone is null ? right : left,
+        (SqlKind.Timestamp, SqlKind.Timestamp) => left.NamedZone is null && right.Zone is not null ? right : left,
         _ => throw new StatementException($"cannot compare or combine {left} with {right}: add a cast"),
     };
 }

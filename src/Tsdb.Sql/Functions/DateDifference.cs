@@ -13,8 +13,9 @@ internal static class DateDifference
     {
         string name = call.TextAt(0).ToLowerInvariant();
         SqlInterval unit = IntervalText.Unit(name) ?? throw new StatementException($"the unit '{name}' of {call.Name} is not supported");
-        (Expr start, Expr end) = (call.As(1, SqlType.Timestamp), call.As(2, SqlType.Timestamp));
-        DateTimeZone? zone = start.Type.Zone ?? end.Type.Zone;
+        SqlType type = Coercions.CommonTime([call[1], call[2]]);
+        (Expr start, Expr end) = (call.As(1, type), call.As(2, type));
+        DateTimeZone? zone = type.Zone;
 
         // Weeks are whole multiples of seven days, wherever they begin.
         Kernel kernel = Kernels.OfBits(

@@ -1,5 +1,4 @@
 using System.Text;
-using NodaTime;
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Time;
@@ -15,8 +14,6 @@ internal static class TimeFunctions
     private const long Year2000Ns = 10_957 * WallClock.DayNs; // a Saturday
     private const int MaxFormatLength = 1024;
 
-    public static readonly SqlType Utc = new(SqlKind.Timestamp, DateTimeZone.Utc);
-
     public static readonly ScalarFunction[] All =
     [
         new("now current_timestamp", 0, 0, Now),
@@ -30,7 +27,7 @@ internal static class TimeFunctions
         new("date_part datepart extract", 2, 2, DateParts.Bind),
         new("isodow", 1, 1, call => DateParts.Bind(call with { Arguments = [Constant.Of(FieldValue.From("isodow")), call.As(0, SqlType.Timestamp)] })),
         new("date_diff datediff", 3, 3, DateDifference.Bind),
-        new("tz", 1, 2, call => InZone(call.As(0, SqlType.Timestamp), call.Count > 1 ? ZonedType(call) : Utc)),
+        new("tz", 1, 2, call => InZone(call.As(0, SqlType.Timestamp), call.Count > 1 ? ZonedType(call) : SqlType.Utc)),
         new("to_local_time", 1, 1, call =>
             call.Apply(SqlType.Timestamp, Kernels.OfBits(SqlType.Timestamp, (ns, _) => WallClock.ToLocal(ns, call[0].Type.Zone)), SqlType.Timestamp)),
         new("to_timestamp", 1, int.MaxValue, call => ToTimestamp(call, call.Arguments is [{ Type.Kind: SqlKind.Float64 }] ? WallClock.SecondNs : 1)),
@@ -54,7 +51,7 @@ internal static class TimeFunctions
     /// <summary>Returns the same instant with another zone.</summary>
     public static Call InZone(Expr time, SqlType type) => new("tz", [time], type, Kernels.Copy(type));
 
-    private static Constant Now(Invocation call) => new(FieldValue.From(call.NowNs), Utc);
+    private static Constant Now(Invocation call) => new(FieldValue.From(call.NowNs), SqlType.Utc);
 
     private static TimeBin Bin(Invocation call, bool isLocal)
     {

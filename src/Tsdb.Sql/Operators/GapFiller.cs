@@ -42,7 +42,12 @@ internal sealed class GapFiller
         {
             RowRange known = slot.Group.Within(_knownBefore);
             int next = _knownBefore[slot.Row];
-            if (slot.IsPresent && !_values.IsNull(slot.Row))
+            bool isKnown = slot.IsPresent && !_values.IsNull(slot.Row);
+            if (isKnown && _fill.Kind == FillKind.Interpolate)
+            {
+                _results.Add(FieldValue.From(_values.NumberAt(slot.Row)));
+            }
+            else if (isKnown)
             {
                 Copy(slot.Row);
             }
@@ -71,13 +76,7 @@ internal sealed class GapFiller
     {
         ulong elapsedNs = (ulong)(timeNs - _times.Bits[before]);
         ulong spanNs = (ulong)(_times.Bits[after] - _times.Bits[before]);
-        if (_values.Type == FieldType.Float64)
-        {
-            return FieldValue.From(_values.Floats[before] + ((_values.Floats[after] - _values.Floats[before]) * ((double)elapsedNs / spanNs)));
-        }
-
-        Int128 from = ValueOrder.KeyOf(_values.Bits[before], _values.Type);
-        Int128 to = ValueOrder.KeyOf(_values.Bits[after], _values.Type);
-        return ValueOrder.ValueOf((long)checked(from + ((to - from) * elapsedNs / spanNs)), _values.Type);
+        double from = _values.NumberAt(before);
+        return FieldValue.From(from + ((_values.NumberAt(after) - from) * ((double)elapsedNs / spanNs)));
     }
 }

@@ -24,8 +24,10 @@ internal static class ExprFacts
     public static bool ReadsOnlyTags(this Expr expression) => expression.Columns().All(column => column.Role == ColumnRole.Tag);
 
     /// <summary>Returns true for the time of a scan, in any zone.</summary>
-    public static bool IsTime(this Expr expression) =>
-        expression is ColumnRef { Role: ColumnRole.Time } or Call { Name: "tz", Arguments: [ColumnRef { Role: ColumnRole.Time }, ..] };
+    public static bool IsTime(this Expr expression) => expression.WithoutZone() is ColumnRef { Role: ColumnRole.Time };
+
+    /// <summary>Returns the same instant without the changes of its zone, which affect neither order nor equality.</summary>
+    public static Expr WithoutZone(this Expr time) => time is Call { Name: "tz", Arguments: [var inner] } ? inner.WithoutZone() : time;
 
     public static Expr Substitute(this Expr expression, Dictionary<ColumnRef, Expr> values) =>
         expression.Replace(part => part is ColumnRef column ? values.GetValueOrDefault(column) : null);

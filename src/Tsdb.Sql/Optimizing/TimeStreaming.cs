@@ -77,6 +77,5 @@ internal sealed class TimeStreaming(long heldBytes)
         }
     }
 
-    // A time zone does not change the order.
-    private static ColumnRef? ColumnOf(Expr time) => time is Call { Name: "tz", Arguments: [var inner, ..] } ? ColumnOf(inner) : time as ColumnRef;
+    private static ColumnRef? ColumnOf(Expr time) => time.WithoutZone() as ColumnRef;
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using NodaTime;
 using Sprache;
 using Tsdb.Model.Schema;
 using Tsdb.Sql.Types;
@@ -104,7 +103,7 @@ internal static class OperandGrammar
         (_, [_, var scale], null) when name.Text is "numeric" or "decimal" => new(SqlType.Float64, scale),
         (_, [_], null) when name.Text is "numeric" or "decimal" => new(SqlType.Float64, new LiteralNode(name, FieldValue.From(0L))),
         ({ Kind: SqlKind.Int64 }, null, "unsigned") => new(SqlType.UInt64),
-        ({ Kind: SqlKind.Timestamp }, null, "with") => new(TypeOf("timestamptz")!),
+        ({ Kind: SqlKind.Timestamp }, null, "with") => new(SqlType.Utc),
         ({ Kind: SqlKind.Timestamp }, null, "without") => new(SqlType.Timestamp),
         ({ Kind: SqlKind.Timestamp } type, [LiteralNode { At.Text: "0" or "3" or "6" or "9" } digits], null) => new(type, digits),
         ({ Kind: SqlKind.Text }, [_], null) => new(SqlType.Text),
@@ -120,7 +119,7 @@ internal static class OperandGrammar
         "varchar" or "text" or "string" or "char" => SqlType.Text,
         "boolean" or "bool" => SqlType.Boolean,
         "timestamp" => SqlType.Timestamp,
-        "timestamptz" => new SqlType(SqlKind.Timestamp, DateTimeZone.Utc),
+        "timestamptz" => SqlType.Utc,
         "date" => SqlType.Date,
         "interval" => SqlType.Duration,
         _ => null,

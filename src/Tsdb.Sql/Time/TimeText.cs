@@ -56,7 +56,17 @@ internal static class TimeText
     };
 
     /// <summary>Reads a date with an optional time and zone, which defaults to the given one. Returns null if it is invalid or out of range.</summary>
-    public static long? Parse(ReadOnlySpan<char> text, DateTimeZone? zone)
+    public static long? Parse(ReadOnlySpan<char> text, DateTimeZone? zone) =>
+        ParseClock(text, ref zone) is { } localNs && localNs == (long)localNs ? WallClock.ToUtc((long)localNs, zone) : null;
+
+    /// <summary>Returns -1 for a time before the range of timestamps, 1 for one after it, and 0 for any other text.</summary>
+    public static int SideOfRange(ReadOnlySpan<char> text)
+    {
+        DateTimeZone? zone = null;
+        return ParseClock(text, ref zone) is { } localNs && localNs != (long)localNs ? Int128.Sign(localNs) : 0;
+    }
+
+    private static Int128? ParseClock(ReadOnlySpan<char> text, ref DateTimeZone? zone)
     {
         if (text.Length < DateLength || !DateOnly.TryParseExact(text[..DateLength], "yyyy-MM-dd", CultureInfo.InvariantCulture, default, out DateOnly date))
         {
@@ -77,9 +87,8 @@ internal static class TimeText
             return null;
         }
 
-        Int128 localNs = ((Int128)(date.ToDateTime(clock) - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick)
+        return ((Int128)(date.ToDateTime(clock) - DateTime.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick)
             + int.Parse(fraction.PadRight(FractionDigits, '0').AsSpan(0, FractionDigits), CultureInfo.InvariantCulture);
-        return localNs == (long)localNs ? WallClock.ToUtc((long)localNs, zone) : null;
     }
 
     // Skips a separator, and takes the characters from '0' to the given one.

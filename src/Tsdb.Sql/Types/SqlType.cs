@@ -36,12 +36,16 @@ internal sealed record SqlType(SqlKind Kind, DateTimeZone? Zone = null)
     public static readonly SqlType Float64 = new(SqlKind.Float64);
     public static readonly SqlType Text = new(SqlKind.Text);
     public static readonly SqlType Timestamp = new(SqlKind.Timestamp);
+    public static readonly SqlType Utc = new(SqlKind.Timestamp, DateTimeZone.Utc) { HasDefaultZone = true };
     public static readonly SqlType Date = new(SqlKind.Date);
     public static readonly SqlType Duration = new(SqlKind.Duration);
 
     public bool IsInteger => Kind is SqlKind.Int64 or SqlKind.UInt64;
 
     public bool IsNumber => IsInteger || Kind == SqlKind.Float64;
+
+    /// <summary>The zone if the query names it, as in <c>tz(time, 'UTC')</c>. That of <c>now()</c> is UTC only for lack of another.</summary>
+    public DateTimeZone? NamedZone => HasDefaultZone ? null : Zone;
 
     /// <summary>The zone as Arrow names it: <c>Europe/Berlin</c> or <c>+02:00</c>.</summary>
     public string? ZoneName => Zone?.Id is ['U', 'T', 'C', '+' or '-', ..] ? Zone.MinOffset.ToString("m", CultureInfo.InvariantCulture) : Zone?.Id;
@@ -55,6 +59,8 @@ internal sealed record SqlType(SqlKind Kind, DateTimeZone? Zone = null)
         SqlKind.Text => FieldType.Text,
         _ => FieldType.Signed64,
     };
+
+    private bool HasDefaultZone { get; init; }
 
     public static SqlType Of(FieldType type) => type switch
     {

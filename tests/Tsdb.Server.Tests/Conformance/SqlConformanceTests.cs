@@ -47,8 +47,9 @@ public sealed class SqlConformanceTests
             using HttpResponseMessage response = await RecordedSqlCases.SendAsync(server.Client, recorded, "arrow");
             Assert.That(response.IsSuccessStatusCode, $"{recorded["q"]}");
             (Schema schema, List<RecordBatch> batches) = FlightCall.Read(await response.Content.ReadAsByteArrayAsync());
+            string[] types = RecordedSqlCases.ExpectedTypes($"{recorded["id"]}", recorded["types"]!.AsArray().GetValues<string>());
 
-            Assert.That(schema.FieldsList.Select(NameOfType), Is.EqualTo(recorded["types"]!.AsArray().GetValues<string>()), $"{recorded["q"]}");
+            Assert.That(schema.FieldsList.Select(NameOfType), Is.EqualTo(types), $"{recorded["q"]}");
             Assert.That(batches.Sum(batch => batch.Length), Is.EqualTo(recorded["rows"]!.AsArray().Count), $"{recorded["q"]}");
         }
     }

@@ -15,9 +15,9 @@ public sealed class OperatorTests
     public async Task CloseAsync() => await _database.DisposeAsync();
 
     [TestCase("sum(x)", "9223372036854775807, 5, -6", "9223372036854775806i")]
-    [TestCase("median(x)", "9223372036854775807, 9223372036854775805", "9223372036854775806i")]
-    [TestCase("median(x), percentile_cont(x, 0.5), approx_percentile_cont(x, 1)", "-1, -4", "-2i -2.5 -1i")]
-    [TestCase("approx_percentile_cont(x, 0.3)", "0, 10", "3i")]
+    [TestCase("median(x)", "9223372036854775807, 9223372036854775805", "9.223372036854776E+18")]
+    [TestCase("median(x), percentile_cont(x, 0.5), approx_percentile_cont(x, 1)", "-1, -4", "-2.5 -2.5 -1")]
+    [TestCase("approx_percentile_cont(x, 0.3)", "0, 10", "3")]
     [TestCase("count(DISTINCT x), min(x), max(x), median(x)", $"0.0, -0.0, {NaN}, -{NaN}, -2.0", "3i -2 NaN 0")]
     [TestCase("var(x)", "1000000000000001, 1000000000000002, 1000000000000003", "1")]
     [TestCase("stddev(x), corr(x, i), regr_slope(i, x)", "0.1, 0.1, 0.1", "0 null null")]
@@ -35,13 +35,13 @@ public sealed class OperatorTests
         "'2026-02-28T12:00:00', '2026-03-30T23:00:00', '2026-03-31T01:00:00'",
         "1i, 2i, 6i")]
     [TestCase("lag(x, 2, -i) IGNORE NULLS OVER (ORDER BY i), lead(x, -1) OVER (ORDER BY i)", "5, NULL, 6, 7", "0i null, -1i 5i, -2i null, 5i 6i")]
-    [TestCase("ntile(3) OVER (ORDER BY i), nth_value(x, 2) OVER (ORDER BY i)", "5, 6, 7, 8", "1u null, 1u 6i, 2u 6i, 3u 6i")]
+    [TestCase("ntile(3) OVER (ORDER BY i), nth_value(x, 2) OVER (ORDER BY i)", "5, 6, 7, 8", "1i null, 1i 6i, 2i 6i, 3i 6i")]
     [TestCase("percent_rank() OVER (ORDER BY x), cume_dist() OVER (ORDER BY x)", "1, 1, 1, 2", "0 0.75, 0 0.75, 0 0.75, 1 1")]
     [TestCase("string_agg(x, '') OVER (ORDER BY i ROWS 1 PRECEDING), string_agg(x, '') OVER ()", "NULL, 'a', 'b'", "null ab, a ab, ab ab")]
     public void Select_EdgeValues_ReturnsExactResult(string items, string values, string expected) =>
         AssertResult($"SELECT {items} FROM (VALUES {string.Join(", ", values.Split(", ").Select((value, i) => $"({i}, {value})"))}) t(i, x)", expected);
 
-    [TestCase("interpolate(max(v))", "null, 10i, 7i, 4i, 0i, null, null, null, 7i, null")]
+    [TestCase("interpolate(max(v))", "null, 10, 6.666666666666667, 3.333333333333334, 0, null, null, null, 7, null")]
     [TestCase("locf(max(s))", "null, x, y, y, y, null, null, null, null, null")]
     [TestCase("count(*)", "0i, 1i, 1i, 0i, 1i, 0i, 0i, 0i, 1i, 0i")]
     public void GapFill_TwoGroups_FillsWithinEach(string item, string expected) => AssertResult(

@@ -7,7 +7,14 @@ namespace Tsdb.Testing.Influx;
 /// <summary>Compares the JSON of <c>/api/v3/query_sql</c> with the answers that define the dialect.</summary>
 public static class RecordedSqlCases
 {
+    // DataFusion's ranks are unsigned. Ours are signed, as in PostgreSQL and DuckDB, so that the difference of two may be negative.
+    private static readonly string[] WithSignedRanks = ["windows-13", "windows-15", "variants-28"];
+
     public static IEnumerable<JsonNode> All => File.ReadLines(PathOf("cases.jsonl")).Select(line => JsonNode.Parse(line)!);
+
+    /// <summary>Returns the types that a case must have: the recorded ones, except where the dialect differs on purpose.</summary>
+    public static string[] ExpectedTypes(string id, IEnumerable<string> recorded) =>
+        [.. recorded.Select(type => type == "uint64" && WithSignedRanks.Contains(id) ? "int64" : type)];
 
     public static async Task LoadAsync(HttpClient client)
     {
