@@ -53,8 +53,8 @@ internal interface ITenantData
     SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken);
 
     /// <summary>Durably raises the receipt of a forwarding site, unless it is lower than expected. Call it once the site's samples are durable.</summary>
-    /// <returns>The receipt afterwards, which is 0 for none; null if the primary of a shard group runs a release without receipts.</returns>
-    Task<long?> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken);
+    /// <returns>The receipt afterwards, which is 0 for none.</returns>
+    Task<long> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="TenantStore.DeleteAsync"/>
     Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken);

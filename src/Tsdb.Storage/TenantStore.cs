@@ -161,7 +161,7 @@ public sealed class TenantStore : ITenantData
     Task ITenantData.DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         DeleteAsync(selectors, range, cancellationToken);
 
-    async Task<long?> ITenantData.RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken)
+    async Task<long> ITenantData.RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken)
     {
         StateLog state = _engine.Stored.State;
         long receipt;

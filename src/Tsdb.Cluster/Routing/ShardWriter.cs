@@ -43,23 +43,18 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
 
     /// <summary>Raises a receipt in every group, since each can be restored alone. Returns the lowest if one is behind, and otherwise the highest.</summary>
     /// <inheritdoc cref="ITenantData.RaiseReceiptAsync" path="/returns"/>
-    public async Task<long?> RaiseReceiptAsync(TenantId tenant, ReceiptRequest request, CancellationToken cancellationToken)
+    public async Task<long> RaiseReceiptAsync(TenantId tenant, ReceiptRequest request, CancellationToken cancellationToken)
     {
         var change = new ReceiptChange { Source = ByteString.CopyFrom(request.Source.ToByteArray()), Expected = request.Expected, Next = request.Next };
-        var receipts = new ConcurrentQueue<long?>();
+        var receipts = new ConcurrentQueue<long>();
         await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(ShardSet.All).ConfigureAwait(false);
-        if (receipts.Contains(null))
-        {
-            return null;
-        }
-
         return receipts.Min() < request.Expected ? receipts.Min() : receipts.Max();
 
         async Task AttemptAsync(GroupView group, ShardSet shards)
         {
             var message = new ShardWrite { Tenants = { tenant.Value }, Receipt = change };
             ShardWriteReply reply = await CallAsync(group, shards, message, cancellationToken).ConfigureAwait(false);
-            receipts.Enqueue(reply.HasReceipt ? reply.Receipt : null);
+            receipts.Enqueue(reply.Receipt);
         }
     }
 

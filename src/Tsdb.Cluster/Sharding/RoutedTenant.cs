@@ -65,7 +65,7 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     public Task DeleteAsync(IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) =>
         selectors.Count == 0 ? Task.CompletedTask : parts.Writer.DeleteAsync(tenant.InBothNamespaces(selectors), range, cancellationToken);
 
-    public Task<long?> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken) =>
+    public Task<long> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken) =>
         parts.Writer.RaiseReceiptAsync(tenant.Id, request, cancellationToken);
 
     public SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Tsdb.Storage.State;
 namespace Tsdb.Embedded.Forwarding;
 
 /// <summary>The header that makes a server refuse a write if its settings would change the data (docs/formats/state-records.md#receipts).</summary>
-/// <remarks>The receipts travel in it too, because proxies and the nodes of release 0.6.0 pass it on. A server without receipts repeats it.</remarks>
+/// <remarks>The receipts travel in it too, so a proxy has only one header to pass on.</remarks>
 internal static class ExactHeader
 {
     public const string Name = "X-Tsdb-Exact";
@@ -26,7 +26,7 @@ internal static class ExactHeader
             ? new ReceiptRequest(id, expectedNumber, nextNumber)
             : null;
 
-    /// <summary>Returns the receipt in a response's value; null if the server keeps none.</summary>
+    /// <summary>Returns the receipt in a response's value; null if it has none.</summary>
     public static long? ReadResponse(string? value) => value?.Split(' ') is [ReceiptWord, var receipt] ? NumberOf(receipt) : null;
 
     private static long? NumberOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;

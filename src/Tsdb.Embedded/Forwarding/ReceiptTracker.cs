@@ -23,21 +23,16 @@ internal sealed class ReceiptTracker(Deliveries deliveries)
     /// <summary>Records that the target has accepted a request.</summary>
     /// <param name="request">The result of <see cref="Begin"/>.</param>
     /// <param name="times">The range of its timestamps.</param>
-    /// <param name="receipt">The target's answer; null if it keeps no receipts, which says nothing about its data.</param>
-    public void Complete(ReceiptRequest request, TimeRange times, long? receipt)
+    /// <param name="receipt">The target's answer.</param>
+    public void Complete(ReceiptRequest request, TimeRange times, long receipt)
     {
         Deliveries = times.IsEmpty ? Deliveries : Deliveries.With(request.Next, times);
-        if (receipt is not { } number)
+        _last = Math.Max(_last, receipt); // a crash may have taken the last numbers from the file
+        if (receipt < Deliveries.Receipt)
         {
-            return;
+            _olderReceipt = Math.Min(receipt, _olderReceipt ?? receipt);
         }
-
-        _last = Math.Max(_last, number); // a crash may have taken the last numbers from the file
-        if (number < Deliveries.Receipt)
-        {
-            _olderReceipt = Math.Min(number, _olderReceipt ?? number);
-        }
-        else if (number >= request.Expected && request.Next != Deliveries.Receipt)
+        else if (receipt >= request.Expected && request.Next != Deliveries.Receipt)
         {
             Deliveries = Deliveries with { Receipt = request.Next };
         }

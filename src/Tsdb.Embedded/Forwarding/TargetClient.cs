@@ -20,7 +20,7 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
 
     private readonly string _url = options.Url!.AbsoluteUri.TrimEnd('/');
     private readonly TargetConnections _connections = new(options, files);
-    private bool _isConfirmed; // the last 204 had the header
+    private bool _isConfirmed; // the last response that accepted a request had a receipt
 
     /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
     public string Id { get; } = $"{random.NextInt64():x16}";
@@ -110,21 +110,20 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
         request.Headers.Add(ExactHeader.Name, ExactHeader.OfRequest(Id, receipt));
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
         using HttpResponseMessage response = await _connections.Get().SendAsync(request, cancellationToken).ConfigureAwait(false);
-        string? header = response.Headers.TryGetValues(ExactHeader.Name, out IEnumerable<string>? values) ? values.First() : null;
-        return new Reply(response.StatusCode, receipt, header, await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false));
+        long? raised = response.Headers.TryGetValues(ExactHeader.Name, out IEnumerable<string>? values) ? ExactHeader.ReadResponse(values.First()) : null;
+        return new Reply(response.StatusCode, receipt, raised, await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false));
     }
 
-    private TargetResponse Confirm(Reply noContent, TimeRange times)
+    private TargetResponse Confirm(Reply reply, TimeRange times)
     {
-        _isConfirmed = noContent.Header is not null;
-        return _isConfirmed
-            ? Accept(noContent, times)
-            : new TargetResponse("HTTP status 204, but not from a TsdbServer of 0.6.0 or later: check Forward:Url, and any proxy");
-    }
+        _isConfirmed = reply.Receipt is not null;
+        if (reply.Receipt is not { } receipt)
+        {
+            return new TargetResponse(
+                $"HTTP status {(int)reply.Status}, but not from a TsdbServer of 0.7.0 or later: check Forward:Url, and any proxy");
+        }
 
-    private TargetResponse Accept(Reply reply, TimeRange times)
-    {
-        receipts.Complete(reply.Request, times, ExactHeader.ReadResponse(reply.Header));
+        receipts.Complete(reply.Request, times, receipt);
         return new TargetResponse(Error: null);
     }
 
@@ -142,12 +141,12 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
         }
 
         // Only our own server says that it has stored the other lines.
-        if (reply is { Status: HttpStatusCode.BadRequest, Error: { } message } && reply.Reasons is [_, ..] reasons
+        if (reply is { Status: HttpStatusCode.BadRequest, Error: { } message } && reply.Reasons is [_, ..] reasons && reply.Receipt is not null
             && reply.Member("written", JsonValueKind.Number) is { } written && written.TryGetInt64(out long samples))
         {
             long strings = long.TryParse(WrittenStrings().Match(message).Groups[1].ValueSpan, out long stated) ? stated : 0;
             long rejected = Math.Clamp(lines.Values - samples - strings, 1, lines.Values);
-            return Accept(reply, lines.Times) with { Rejection = new Rejection(rejected, Rejection.CauseOf(reasons), Safe(message)) };
+            return Confirm(reply, lines.Times) with { Rejection = new Rejection(rejected, Rejection.CauseOf(reasons), Safe(message)) };
         }
 
         return Failure(reply) with { IsTooLarge = reply.Status == HttpStatusCode.RequestEntityTooLarge };
@@ -165,7 +164,7 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
     [GeneratedRegex(@"^partial write: [^;]* and (\d+) strings written")]
     private static partial Regex WrittenStrings();
 
-    private sealed record Reply(HttpStatusCode Status, ReceiptRequest Request, string? Header, JsonDocument? Json) : IDisposable
+    private sealed record Reply(HttpStatusCode Status, ReceiptRequest Request, long? Receipt, JsonDocument? Json) : IDisposable
     {
         public string? Error => Member("error", JsonValueKind.String)?.GetString();
 

@@ -62,7 +62,7 @@ internal sealed class ScopedData : ITenantData
         throw Scope.Refusal("delete");
 
     // Only its site knows the ID of a receipt, so a scope has nothing to restrict.
-    public Task<long?> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken) => _whole.RaiseReceiptAsync(request, cancellationToken);
+    public Task<long> RaiseReceiptAsync(ReceiptRequest request, CancellationToken cancellationToken) => _whole.RaiseReceiptAsync(request, cancellationToken);
 
     // The names of the tenant's list are already as it wrote them, so they need no further translation.
     private (ISchemaCatalog Schema, DatabaseNames Databases) Restrict(ISchemaCatalog schema, DatabaseNames databases)

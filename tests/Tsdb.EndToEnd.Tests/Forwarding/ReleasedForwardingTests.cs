@@ -73,7 +73,7 @@ public sealed class ReleasedForwardingTests
     public async Task Upgrade_WithUnchangedFlags_LosesAndDoublesNothing([Values] bool isCenterFirst, [Values] bool hasLabels)
     {
         string url = $"http://127.0.0.1:{PeerProcess.FreePort()}";
-        string[] flags = hasLabels ? ["--forward-url", url, "--forward-labels", "site=a"] : ["--forward-url", url];
+        string[] flags = ["--forward-url", url, "--forward-labels", hasLabels ? "site=a" : "none"];
         (bool IsCenterNew, bool IsSiteNew)[] steps = [(false, false), (isCenterFirst, !isCenterFirst), (true, true)];
         List<string> expected = [];
         foreach ((int step, (bool isCenterNew, bool isSiteNew)) in steps.Index())
@@ -90,7 +90,7 @@ public sealed class ReleasedForwardingTests
 
         Task WriteAsync(ServerProcess site, int time)
         {
-            expected.AddRange([$"boiler{(hasLabels ? ",site=a" : "")} v=1 {time}", $"boiler,site=hall v=2 {time}"]);
+            expected.AddRange([$"boiler{(hasLabels ? ",site=a" : "")} v=1 {time}", $"boiler,{(hasLabels ? "exported_site=hall,site=a" : "site=hall")} v=2 {time}"]);
             return Site.WriteAsync(site, $"boiler v=1 {time}\nboiler,site=hall v=2 {time}");
         }
     }

@@ -20,10 +20,8 @@ internal sealed class ForwardedWrite(HttpContext context, IDatabaseHost host, Re
     public async Task<WriteReport> CompleteAsync(WriteReport report)
     {
         Tenant tenant = context.Tenant();
-        if (await host.For(tenant).Open.Data.RaiseReceiptAsync(request, context.RequestAborted) is { } receipt)
-        {
-            context.Response.Headers[ExactHeader.Name] = ExactHeader.OfResponse(receipt);
-        }
+        long receipt = await host.For(tenant).Open.Data.RaiseReceiptAsync(request, context.RequestAborted);
+        context.Response.Headers[ExactHeader.Name] = ExactHeader.OfResponse(receipt);
 
         // Only the first errors are listed. If the limit has rejected another request meanwhile, the site merely sends these lines again.
         bool mayHideLimit = report.Errors.Count < report.RefusedLines + report.RefusedSeries && tenant.RejectedSeries > _rejectedSeries;
