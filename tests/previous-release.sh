@@ -2,16 +2,14 @@
 # Builds the server of the previous release from the git history, unless that has been done, and prints its directory.
 # The tests of rolling upgrades take that directory from TSDB_OLD_SERVER_DIR.
 set -euo pipefail
-previous_release=7ce691ee # 0.6.0
+previous_release=dc4544f8 # 0.7.0
 
 cd "$(dirname "$0")/.."
 old=$HOME/.cache/tsdb-release-$previous_release # outside the checkout, whose build settings it must not inherit
 if [ ! -e "$old/built" ]; then
     mkdir -p "$old"
     git archive "$previous_release" | tar -x -C "$old"
-    rm "$old/global.json" # it names the SDK of its time, which need not be installed; nor need its runtime
-    dotnet build "$old/src/Tsdb.Server" --configuration Release --verbosity quiet -p:WebPage=plain -p:NuGetAudit=false -p:RollForward=Major \
-        -p:RestoreLockedMode=false -p:TreatWarningsAsErrors=false >&2
+    dotnet build "$old/src/Tsdb.Server" --configuration Release --verbosity quiet -p:WebPage=plain -p:NuGetAudit=false >&2
     touch "$old/built"
 fi
-echo "$old/src/Tsdb.Server/bin/Release/net10.0"
+echo "$old/src/Tsdb.Server/bin/Release/net11.0"

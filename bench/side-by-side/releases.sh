@@ -26,9 +26,6 @@ build() {
     local old=$work/$version
     publish_clients
     [[ -d $old/source ]] || { mkdir -p "$old/part" && git -C "$root" archive "$commit" | tar -x -C "$old/part" && mv "$old/part" "$old/source"; } || exit 1
-    # The previous release is built with the installed SDK, and runs on the installed runtime if its own is missing.
-    rm -f "$old/source/global.json"
-    export DOTNET_ROLL_FORWARD=Major
     [[ -x ${servers_of[previous]}/Tsdb.Server ]] || publish "$old/source/src/Tsdb.Server" "${servers_of[previous]}" -r linux-x64
     ours_find || { log "see $work/publish.log"; exit 1; }
     build_tests "${source_of[previous]}"

@@ -77,7 +77,7 @@ public sealed class ClusterUpgradeTests
     }
 
     [Test]
-    public async Task SecondGroup_WithMemberOfPreviousRelease_JoinsOnlyIfThatCanReadTheShardMap([Values] bool isCreatedByPrevious)
+    public async Task SecondGroup_WithMemberOfPreviousRelease_Joins([Values] bool isCreatedByPrevious)
     {
         await using var cluster = new ClusterHarness { ProgramDirectory = isCreatedByPrevious ? OldServer : null };
         await cluster.StartAsync(1);
@@ -86,9 +86,8 @@ public sealed class ClusterUpgradeTests
         await cluster.WaitUntilInSyncAsync();
         cluster.ProgramDirectory = null;
 
-        Task joining = cluster.StartAsync(3, "--cluster-group", "b");
+        await cluster.StartAsync(3, "--cluster-group", "b");
 
-        await Assert.ThatAsync(() => joining, isCreatedByPrevious ? Throws.Nothing : Throws.Exception.With.Message.Contains("before adding a shard group"));
         Assert.That(await cluster.Servers[2].WriteAsync("m v=1 1"), Is.EqualTo(204), cluster.Describe);
     }
 

@@ -5,7 +5,7 @@ namespace Tsdb.AspNetCore.Dashboards;
 /// <summary>A dashboard, as it is stored, exported and sent to the web UI. Specification: docs/using/dashboards.md#format.</summary>
 [Description("A dashboard.")]
 internal sealed record Dashboard(
-    [property: Description("1 to 4. The server stores 4 if a panel has bars, and otherwise 3.")] int FormatVersion,
+    [property: Description("1 to 4. The server stores 4.")] int FormatVersion,
     string Title,
     [property: Description("In reading order. They fill rows of 24 columns.")] IReadOnlyList<Panel> Panels,
     string? Description = null,

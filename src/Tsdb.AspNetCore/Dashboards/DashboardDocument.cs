@@ -47,7 +47,7 @@ internal sealed partial record DashboardDocument(Dashboard Dashboard, IReadOnlyL
                 : version.Number() is >= 1 and <= Dashboard.CurrentFormat ? new(JsonSerializer.Deserialize(utf8.Span, Format.Dashboard)!, [])
                 : throw new DashboardException($"formatVersion: this version reads only 1 to {Dashboard.CurrentFormat}.");
             DashboardRules.Check(document.Dashboard);
-            return document with { Dashboard = DashboardFormat.WithStoredVersion(document.Dashboard) };
+            return document with { Dashboard = document.Dashboard with { FormatVersion = Dashboard.CurrentFormat } };
         }
         catch (JsonException error)
         {

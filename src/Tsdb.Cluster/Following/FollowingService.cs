@@ -42,7 +42,6 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
             Log = role.OwnWalId(identity.Id),
             DataLoss = replica.IsMember ? "" : role.DataLoss ?? "",
             HasDroppedTerms = WalMapping.IsFull(role.Trail),
-            LogsState = true,
             StoredBytes = request.WantsSize && replica.Wal is not null ? replica.Source.Database.Storage.Inspection.LocalBlockBytes : 0,
         });
     }
@@ -67,7 +66,7 @@ internal sealed class FollowingService(Replica replica, TailReceiver tails, Node
         ReplicationSource source = RequirePrimary();
         NodeId replicaId = NodeOf(context);
         RejectOldCaller(context);
-        if (source.Wal.SnapshotVersion > (ManifestVersion)Math.Max(request.NewestManifest, (uint)ManifestVersion.TypedValues))
+        if (source.Wal.SnapshotVersion > (ManifestVersion)request.NewestManifest)
         {
             throw new ClusterException($"The node {replicaId} needs a full resync, but its release cannot read the primary's files. Upgrade that node.");
         }

@@ -129,7 +129,7 @@ internal sealed partial class ReplicaBootstrap(
 
     private async Task<CopyPart> CopyAsync(Protocol.Following.FollowingClient client, long sourceBytes, CancellationToken cancellationToken)
     {
-        var request = new CopyRequest { LogsState = true, NewestManifest = (uint)ManifestFile.Newest };
+        var request = new CopyRequest { NewestManifest = (uint)ManifestFile.Newest };
         using AsyncServerStreamingCall<CopyPart> call = client.Copy(request, cancellationToken: cancellationToken);
         var receiver = new SnapshotReceiver(files, directory);
         try

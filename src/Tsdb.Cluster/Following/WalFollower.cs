@@ -118,7 +118,7 @@ internal sealed partial class WalFollower(
         await SyncAsync(cancellationToken).ConfigureAwait(false); // the first message is also an acknowledgment
         await SaveAsync(Position).ConfigureAwait(false);
         Followed first = Acknowledgement(Position);
-        (first.Log, first.Address, first.LogsState) = (source, $"{local.ClusterAddress}", true);
+        (first.Log, first.Address) = (source, $"{local.ClusterAddress}");
         await call.RequestStream.WriteAsync(first, ended.Token).ConfigureAwait(false);
         Task acknowledging = Task.Run(() => AcknowledgeAsync(call.RequestStream, ended.Token), CancellationToken.None);
         try

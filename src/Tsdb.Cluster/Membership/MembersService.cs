@@ -178,11 +178,6 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
             throw new RpcException(new Status(StatusCode.Unavailable, "The primary has not opened its database yet."));
         }
 
-        if (primary.UnifiesDefault && map.Members.FirstOrDefault(other => !PeerRelease.ReadsUnifiedMap(other.Version)) is { } older)
-        {
-            throw Reject($"A newer release than {older.Version} has created this cluster. Upgrade the member at {older.Address} before adding a shard group.");
-        }
-
         return primary;
     }
 

@@ -73,7 +73,6 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     {
         await context.PushMapAsync(_source, context.Map.Version).ConfigureAwait(false);
         (long started, long minOffsetMs) = (context.Time.GetTimestamp(), long.MaxValue);
-        _resume.LogsState = true;
         using AsyncServerStreamingCall<TransferPart> call = context.ClientOf(_source).Transfer(_resume, cancellationToken: cancellationToken);
         try
         {

@@ -147,7 +147,6 @@ internal sealed class MoveSender(
 
     private Task SendAsync(TransferPart part)
     {
-        part.LogsState = true;
         part.SentMs = (long)context.Time.GetElapsedTime(_started).TotalMilliseconds;
         context.CountSent("move", part.CalculateSize());
         return send(part);

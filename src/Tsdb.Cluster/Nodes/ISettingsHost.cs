@@ -8,9 +8,6 @@ public interface ISettingsHost
     /// <summary>The current run-time settings. The same instance is returned until they change.</summary>
     IReadOnlyList<ClusterSetting> Settings { get; }
 
-    /// <summary>Those without the tokens that a standby of release 0.6.0 cannot read. It would adopt no token at all, and a new one would stay open.</summary>
-    IReadOnlyList<ClusterSetting> SettingsWithoutScopes => Settings;
-
     /// <summary>Applies settings from the cluster, or from a standby's primary. Called in commit order.</summary>
     void Adopt(IReadOnlyList<ClusterSetting> settings);
 

@@ -20,7 +20,7 @@ internal sealed class SettingsService(SettingsSync settings, ISettingsHost host)
             throw new RpcException(new Status(StatusCode.Unavailable, "This node has lost data, or has not checked its data yet."));
         }
 
-        ShownSettings shown = _shown.GetValue(request.ReadsScopes ? host.Settings : host.SettingsWithoutScopes, Show);
+        ShownSettings shown = _shown.GetValue(host.Settings, Show);
         return Task.FromResult(shown.Digest == request.Digest ? new ShownSettings { Digest = shown.Digest } : shown);
     }
 

@@ -17,7 +17,7 @@ internal static class LedgerRecords
 {
     public const int FormatVersion = 2;
 
-    // Version 2 means that the alert was withheld. All others have version 1, so that a node of 0.6.0 delivers their ends.
+    // Version 2 means that the alert was withheld. All others have version 1.
     private const int AnnouncedVersion = 1;
 
     // The state is in memory, and a template can produce a megabyte.

@@ -71,12 +71,6 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
         .Select(url => url.Authority).Except([NodeName ?? ""]);
 
     /// <inheritdoc/>
-    public IEnumerable<(string Address, string Version)> NodesWithoutScopes => (runtime.Role is ClusterMember member
-            ? member.Map.Members.Select(other => (other.Address, other.Version))
-            : runtime.Node.Known.List().Select(other => (Address: other.ClusterAddress, other.Version)))
-        .Where(node => !PeerRelease.ReadsScopedTokens(node.Version));
-
-    /// <inheritdoc/>
     public string? GroupId
     {
         get

@@ -63,9 +63,6 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>The cluster addresses of the other members, or of the primary and the standbys that have been in contact.</summary>
     IEnumerable<string> OtherNodes => [];
 
-    /// <summary>The cluster address and the release of each member, or standby that has been in contact, that cannot read scoped tokens.</summary>
-    IEnumerable<(string Address, string Version)> NodesWithoutScopes => [];
-
     /// <summary>A text that only the nodes with the same data share: those of a shard group, or a primary and its standbys. Null for a single server.</summary>
     /// <exception cref="UnavailableException">The node has not started.</exception>
     string? GroupId => null;

@@ -17,9 +17,6 @@ internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore st
     public IReadOnlyList<ClusterSetting> Settings => Show().Settings;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ClusterSetting> SettingsWithoutScopes => Show().WithoutScopes.Value;
-
-    /// <inheritdoc/>
     public void Adopt(IReadOnlyList<ClusterSetting> settings)
     {
         stored.Adopt(SettingPairs.Of(settings));
@@ -44,8 +41,7 @@ internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore st
             return shown;
         }
 
-        IEnumerable<AccessToken> unscoped = registry.Tokens.Values.Where(token => !TokenFile.NeedsScopesVersion(token));
-        return _shown = new Shown(registry, file, SettingsOf(registry, file), new(() => SettingsOf(registry.With(unscoped), file)));
+        return _shown = new Shown(registry, file, SettingsOf(registry, file));
     }
 
     private static ClusterSetting[] SettingsOf(Registry registry, SettingsFile file)
@@ -54,5 +50,5 @@ internal sealed class RegistrySettingsHost(RegistryStore store, SettingsStore st
         return SettingPairs.ToSettings(registry.ToSettings().Concat(deleting.Select(entry => (entry.Key, entry.Values))));
     }
 
-    private sealed record Shown(Registry Registry, SettingsFile File, ClusterSetting[] Settings, Lazy<ClusterSetting[]> WithoutScopes);
+    private sealed record Shown(Registry Registry, SettingsFile File, ClusterSetting[] Settings);
 }

@@ -41,7 +41,7 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
         WriteLimits(json, "limits", "former", scope => scope is not SizeScope);
         if (Limits.ContainsKey(new SizeScope()))
         {
-            WriteLimits(json, "sizeLimits", "formerSizeLimits", scope => scope is SizeScope); // apart, since 0.6.0 rejects an unknown scope
+            WriteLimits(json, "sizeLimits", "formerSizeLimits", scope => scope is SizeScope);
         }
     });
 

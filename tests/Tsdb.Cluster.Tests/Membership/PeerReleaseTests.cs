@@ -68,7 +68,7 @@ public sealed class PeerReleaseTests
 
         async Task<bool> CopyAsync()
         {
-            using AsyncServerStreamingCall<CopyPart> copy = new Protocol.Following.FollowingClient(calls).Copy(new CopyRequest { LogsState = true });
+            using AsyncServerStreamingCall<CopyPart> copy = new Protocol.Following.FollowingClient(calls).Copy(new CopyRequest { NewestManifest = 4 });
             return await copy.ResponseStream.MoveNext();
         }
     }
@@ -82,9 +82,9 @@ public sealed class PeerReleaseTests
         primary.Database.Storage.Tenant(TenantId.Default).TypedAppender.Resolve(LabelSet.OfMetric("m_state", ("__field__", "state")).Canonical);
 
         await Assert.ThatAsync(
-            () => CopyAsync(new CopyRequest { LogsState = true }),
+            () => CopyAsync(new CopyRequest { NewestManifest = 3 }),
             Throws.TypeOf<RpcException>().With.Message.Contains($"{primary.Node.Identity.Id} needs a full resync").And.Message.Contains("Upgrade that node"));
-        Assert.That(await CopyAsync(new CopyRequest { LogsState = true, NewestManifest = 4 }));
+        Assert.That(await CopyAsync(new CopyRequest { NewestManifest = 4 }));
 
         async Task<bool> CopyAsync(CopyRequest request)
         {

@@ -9,7 +9,7 @@ namespace Tsdb.EndToEnd.Tests.InfluxQL;
 /// </summary>
 public sealed class LineRoundTripTests
 {
-    private const string Dashboard = """{"formatVersion":3,"title":"Kept","panels":[]}""";
+    private const string Dashboard = """{"formatVersion":4,"title":"Kept","panels":[]}""";
 
     private WrittenLines _lines = null!;
 

@@ -17,16 +17,8 @@ public sealed class DashboardDocumentTests
         string golden = File.ReadAllText(Path.Combine(RepositoryPaths.Root, "tests/Tsdb.Server.Tests/Dashboards", $"dashboard-{version}.json")).TrimEnd();
 
         Assert.That(DashboardDocument.OfStored("a", golden).ToJson(), Is.EqualTo(golden));
-        Assert.That(Parse(golden).ToJson(), Is.EqualTo($"{{\"formatVersion\":{Math.Max(version, 3)}{golden[golden.IndexOf(',')..]}"));
+        Assert.That(Parse(golden).ToJson(), Is.EqualTo($"{{\"formatVersion\":4{golden[golden.IndexOf(',')..]}"));
     }
-
-    [TestCase("'type': 'stat'", 3)]
-    [TestCase("'type': 'stat', 'steps': 100", 3)]
-    [TestCase("'type': 'timeseries', 'bars': true", 4)]
-    [TestCase("'type': 'timeseries', 'overrides': [{'bars': true}]", 4)]
-    public void Parse_AnyVersion_StoresVersion4OnlyForBars(string members, int stored) => Assert.That(
-        Enumerable.Range(1, 4).Select(version => Parse($"{{'formatVersion': {version}, 'title': 'a', 'panels': [{{{Queries}, {members}}}]}}").ToJson()),
-        Has.All.StartWith($"{{\"formatVersion\":{stored},"));
 
     [Test]
     public void OfStored_NewerFormat_NamesTheDashboard() => Assert.That(
@@ -80,7 +72,7 @@ public sealed class DashboardDocumentTests
              'targets': [{'expr': 's', 'legendFormat': '{{a}}'}, {'expr': 'x', 'refId': 'B', 'hide': true}]}]}}
         """,
         """
-        {'formatVersion': 3, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
+        {'formatVersion': 4, 'title': 'Shop', 'range': '6h', 'refresh': '1m',
          'variables': [
            {'name': 'job', 'label': 'job', 'match': 'up{a=`1,2`}', 'multiple': true}, {'name': 'top', 'default': ['x']},
            {'name': 'q', 'values': ['0.5', '0.9'], 'default': ['0.9']}],
@@ -118,7 +110,7 @@ public sealed class DashboardDocumentTests
            {'type': 'graph', 'title': 'L', 'datasource': '${DS_L}', 'targets': [{'expr': 'l'}]}]}]}
         """,
         """
-        {'formatVersion': 3, 'title': 'Old',
+        {'formatVersion': 4, 'title': 'Old',
          'variables': [
            {'name': 'VAR_PORT', 'default': ['9100'], 'hidden': true}, {'name': 'port', 'default': ['${VAR_PORT}'], 'hidden': true},
            {'name': 'i', 'values': ['$__rate_interval', '1m', '5m']}],
@@ -133,7 +125,7 @@ public sealed class DashboardDocumentTests
     [Test]
     public void Parse_AbsoluteGrafanaRange_IsFixed() => Check(
         "{'schemaVersion': 39, 'title': 'a', 'time': {'from': '2026-11-24T10:00:00.000Z', 'to': '2026-11-24T10:30:00.000Z'}}",
-        "{'formatVersion': 3, 'title': 'a', 'panels': [], 'range': '1800s', 'end': '2026-11-24T10:30:00.000Z'}");
+        "{'formatVersion': 4, 'title': 'a', 'panels': [], 'range': '1800s', 'end': '2026-11-24T10:30:00.000Z'}");
 
     [Test]
     public void Parse_GrafanaText_LosesOnlyItsMarkup() => Assert.That(

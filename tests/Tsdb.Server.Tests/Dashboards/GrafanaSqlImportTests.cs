@@ -17,7 +17,7 @@ public sealed class GrafanaSqlImportTests
 
         Panel panel = document.Dashboard.Panels.Single();
         Assert.That((panel.Language, panel.Interval, panel.Queries!.Single()), Is.EqualTo(("sql", "10s", new PanelQuery(Query))));
-        Assert.That(document.Dashboard.FormatVersion, Is.EqualTo(3));
+        Assert.That(document.Dashboard.FormatVersion, Is.EqualTo(4));
         Assert.That(document.Skipped, Is.Empty);
     }
 

@@ -12,7 +12,7 @@ using Tsdb.Tool.Http;
 namespace Tsdb.Tool.Sending;
 
 /// <summary>A measurement on a server. Not thread-safe.</summary>
-/// <remarks>A token that may only write, and a server before 0.6.0, get no mapping. It is then kept for the further files of the command.</remarks>
+/// <remarks>A token that may only write gets no mapping. It is then kept for the further files of the command.</remarks>
 /// <param name="client">The connection.</param>
 /// <param name="address">Where the lines go.</param>
 /// <param name="request">Names the measurement, its database and its policy.</param>

@@ -25,5 +25,5 @@ internal sealed class UnstoredTable : IStoredTable
 
     /// <inheritdoc/>
     public Task DeleteAsync(RowSelection rows, CancellationToken cancellationToken) =>
-        throw new IOException("--replace needs a server of release 0.6.0 or later, and the permissions read and admin. Nothing was written.");
+        throw new IOException("--replace needs the permissions read and admin. Nothing was written.");
 }

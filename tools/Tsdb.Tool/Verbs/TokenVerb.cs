@@ -28,16 +28,6 @@ internal static class TokenVerb
         {
             name, allow, expires, databases, labels, server,
         };
-
-        // An older server would ignore the scope, and a first admin token could not be revoked.
-        command.Validators.Add(result =>
-        {
-            bool isScoped = result.GetResult(databases) is not null || result.GetResult(labels) is not null;
-            if (isScoped && result.GetResult(allow) is { Tokens: [var given] } && HasAdmin(given.Value))
-            {
-                result.AddError("A token with --db or --label cannot have the permission admin, which reaches all data.");
-            }
-        });
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string lifetime = parsed.GetValue(expires) is { } given ? $"&expires={Uri.EscapeDataString(given)}" : "";
@@ -45,12 +35,6 @@ internal static class TokenVerb
             path += (parsed.GetValue(ServerOption.Tenant) ?? ServerConnection.SelectedTenant) is { } tenants ? $"&tenant={Uri.EscapeDataString(tenants)}" : "";
             string scope = Repeat("db", parsed.GetValue(databases)) + Repeat("label", parsed.GetValue(labels));
             JsonElement data = await TokenCreation.RequestAsync(parsed.GetValue(server)!, path + scope, cancellationToken);
-            if (scope.Length > 0 && !data.TryGetProperty("scope", out _))
-            {
-                await RevokeAsync(parsed.GetValue(server)!, parsed.GetValue(name)!, cancellationToken);
-                throw new HttpRequestException("The server ignored --db and --label, so the new token was revoked. Upgrade the server to 0.7.0 or later.");
-            }
-
             ResultConsole.Create().WriteLine(data.GetProperty("secret").GetString()!);
             foreach (JsonElement client in data.GetProperty("withoutToken").EnumerateArray())
             {
@@ -94,14 +78,10 @@ internal static class TokenVerb
         Option<Uri?> server = ServerOption.CreateForAdmin();
         Argument<string> name = Name();
         var command = new Command("revoke", "Revoke an access token immediately.") { name, server };
-        command.SetAction((parsed, cancellationToken) => RevokeAsync(parsed.GetValue(server)!, parsed.GetValue(name)!, cancellationToken));
+        command.SetAction((parsed, cancellationToken) => ServerConnection.SendAsync(
+            parsed.GetValue(server)!, HttpMethod.Delete, $"{Path}?name={Uri.EscapeDataString(parsed.GetValue(name)!)}", cancellationToken));
         return command;
     }
-
-    private static Task<JsonElement> RevokeAsync(Uri server, string name, CancellationToken cancellationToken) =>
-        ServerConnection.SendAsync(server, HttpMethod.Delete, $"{Path}?name={Uri.EscapeDataString(name)}", cancellationToken);
-
-    private static bool HasAdmin(string allow) => AccessRightsText.TryParse(allow, out AccessRights rights) && rights.HasFlag(AccessRights.Admin);
 
     private static string Repeat(string parameter, string[]? values) =>
         string.Concat((values ?? []).Select(value => $"&{parameter}={Uri.EscapeDataString(value)}"));

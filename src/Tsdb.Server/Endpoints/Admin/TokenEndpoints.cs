@@ -83,7 +83,6 @@ internal sealed class TokenEndpoints(
                 : null,
             Data = ScopeParameters.Read(parameters),
         };
-        ThrowIfUnreadable(token);
 
         // Without credentials only the first token can be created, even if another request or another node was faster.
         bool mustBeFirst = context.User.Identity is not KnownIdentity && !access.IgnoreTokens;
@@ -94,17 +93,6 @@ internal sealed class TokenEndpoints(
             context.RequestAborted);
         var created = new NewToken(secret, isFirst ? [.. anonymousClients.All] : [], ScopeInfo.Of(token.Data));
         await Envelope.WriteAsync(context, created, AdminJson.Default.NewToken);
-    }
-
-    // A member that cannot read one token adopts no further change, not even a revocation. A standby would lose the token when it is promoted.
-    private void ThrowIfUnreadable(AccessToken token)
-    {
-        if (TokenFile.NeedsScopesVersion(token) && cluster.NodesWithoutScopes.FirstOrDefault() is ({ } address, var version))
-        {
-            throw new RequestException(
-                StatusCodes.Status409Conflict,
-                $"The node {address} runs release {version}, which cannot read a token with a scope or the permission ingest: upgrade it first.");
-        }
     }
 
     private async Task RevokeAsync(HttpContext context)

@@ -46,8 +46,7 @@ internal static class TokenFile
     public static (IReadOnlyList<AccessToken> Tokens, string? SignInKey) Decode(ReadOnlySpan<byte> bytes, string path) =>
         ChecksummedJson.Decode(bytes, path, ReadTokens);
 
-    /// <summary>Returns true if releases before 0.7.0 cannot read a token.</summary>
-    public static bool NeedsScopesVersion(AccessToken token) => token.Data is not null || token.Rights.HasFlag(AccessRights.Ingest);
+    private static bool NeedsScopesVersion(AccessToken token) => token.Data is not null || token.Rights.HasFlag(AccessRights.Ingest);
 
     private static int LowestVersionFor(IReadOnlyList<AccessToken> tokens, string? signInKey) =>
         tokens.Any(NeedsScopesVersion) ? ScopesVersion

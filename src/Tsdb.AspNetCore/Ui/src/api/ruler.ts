@@ -54,7 +54,6 @@ function explainConflict(error: unknown): never {
 
 /** Replaces the only rule of a group, unless that has changed since it was read. With its name, a rule keeps its firing alerts. */
 export async function replaceAlert({ name, interval, version }: RuleGroup, rule: NewAlert) {
-  if (!version) throw new Error("A node with an older release evaluates this alert. Edit it when that node has been upgraded.");
   if (rule.alert !== name) await checkName(rule.alert);
   await post(`version=${version}`, rule, { interval: `${Math.round(interval * 1000)}ms` }).catch(explainConflict);
 }

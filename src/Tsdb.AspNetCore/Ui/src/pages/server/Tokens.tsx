@@ -33,7 +33,6 @@ interface Token {
 interface CreatedToken {
   secret: string;
   withoutToken: string[];
-  scope?: Scope;
 }
 
 const path = "admin/tokens";
@@ -122,14 +121,7 @@ async function createToken({ name = "", allow, expires, tenant = "", databases, 
   if (unknown) throw new Error(`The tenant "${unknown}" does not exist. Check its name, or create it under Tenants.`);
   const scope = { db: itemsOf(databases), label: itemsOf(labels) };
   const parameters = { name, allow, expires: lifetime && formatDuration(lifetime), tenant: tenant ? tenants.join() : undefined, ...scope };
-  const created = await call<CreatedToken>("POST", path, parameters);
-
-  // During an upgrade, a load balancer may pass the request to an older node.
-  if ((databases || labels) && !created.scope) {
-    await call("DELETE", path, { name });
-    throw new Error("A node of an older release ignored the databases and labels, so the token was revoked. Upgrade all nodes first.");
-  }
-  return created;
+  return call<CreatedToken>("POST", path, parameters);
 }
 
 function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => void }) {
