@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using Tsdb.Embedded.Configuration;
 using Tsdb.Embedded.Forwarding;
 using Tsdb.Embedded.Scoping;
 using Tsdb.Import;
@@ -156,7 +157,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
         StorageOptions engine = forwards ? options.Storage with { OpeningHolds = options.Storage.OpeningHolds + 1 } : options.Storage;
         Task<StorageEngine> opening = options.ReadOnly
             ? ReadOnlyOpener.OpenAsync(options.DataDirectory, image => (options = WriterSettings.Apply(options, image)).Storage, services, cancellationToken)
-            : StorageEngine.OpenAsync(options.DataDirectory, engine, services, view, cancellationToken);
+            : StorageEngine.OpenAsync(
+                options.DataDirectory, StoredSizeLimit.AddTo(engine, services.Files, options.DataDirectory), services, view, cancellationToken);
         StorageEngine storage = await opening.ConfigureAwait(false);
         var telemetry = new DatabaseTelemetry(options.TimeProvider);
         try

@@ -140,7 +140,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         published.Files.Packer!.Catalogs = () => schema.State;
         stateFiles.TryWrite();
         clock.Initialize(NewestSampleNs(published.Samples, shards));
-        StartRetention(history, published, shards, share);
+        StartRetention(history, published, new ScopeData(published, shards, share), isUnified);
         logged.Start();
 
         var changes = new EngineChanges(_changes, retention, clock, tenantRetention, policies, published.Rollups);
@@ -303,15 +303,17 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         return new PublishedBlocks(blockFiles, manifest, samples, set);
     }
 
-    private void StartRetention(RetentionHistory history, PublishedBlocks published, Shard[] shards, WalShare share)
+    private void StartRetention(RetentionHistory history, PublishedBlocks published, ScopeData data, bool isUnified)
     {
+        long formerBytes = options.StoredRetentionBytes ?? options.RetentionSettings.MaxBytes;
+        history.PresumeSizeLimit(mayBeOlder: !isUnified, data.MayHaveHad(formerBytes) ? formerBytes : long.MaxValue);
         history.Set(options.RetentionSettings);
         foreach (long resolutionNs in published.Rollups.Blocks.All.Select(block => block.Meta.RollupNs).Except(published.Rollups.Periods.Keys))
         {
             history.Set(new RollupScope(resolutionNs), RetentionLimit.Unlimited);
         }
 
-        history.Start(new ScopeData(published, shards, share).Exists);
+        history.Start(data.Exists);
         published.Rollups.HideExpired(history.Clock);
     }
 

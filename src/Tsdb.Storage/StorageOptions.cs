@@ -66,6 +66,9 @@ public sealed record StorageOptions
     /// <summary>False to create a directory as servers up to 0.6.0 did, without <see cref="Databases.UnifiedFile"/>. For their tests.</summary>
     internal bool UnifiesDefaultWhenNew { get; init; } = true;
 
+    /// <summary>The size limit in the directory's SETTINGS, which is <see cref="long.MaxValue"/> for none; null without that file.</summary>
+    internal long? StoredRetentionBytes { get; init; }
+
     /// <summary>How long samples are kept, by their timestamps. Null (the default) keeps them forever; otherwise 1 h to 200 years.</summary>
     /// <remarks>May change between runs; shortening it deletes data after <see cref="RetentionGrace"/>.</remarks>
     public TimeSpan? Retention { get; init; }

@@ -53,7 +53,7 @@ internal sealed partial class DatabaseConfiguration(
         foreach (string key in reader.UnreadKeys)
         {
             LogUnread(_log, key, key.Equals(ConfigurationReader.KeyOf(StorageSettings.RetentionBytes), StringComparison.OrdinalIgnoreCase)
-                ? "it deletes data without a grace period, so it must be set in AddTimeSeriesDatabase"
+                ? "it deletes data, and may be meant for a server, so it must be set in AddTimeSeriesDatabase"
                 : "it is misspelled, or it is a setting of the server, or of MapTsdb, which was not called");
         }
     }

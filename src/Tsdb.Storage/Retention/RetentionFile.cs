@@ -20,6 +20,9 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
     private static readonly (MatchType Type, string Symbol)[] Operators =
         [(MatchType.Equal, "="), (MatchType.NotEqual, "!="), (MatchType.Matches, "=~"), (MatchType.NotMatches, "!~")];
 
+    /// <summary>True if a missing size limit means that there was none. Releases before 0.7.0 had size limits, but did not record them.</summary>
+    public bool ListsSizeLimits { get; init; }
+
     /// <summary>Reads the file's bytes.</summary>
     /// <exception cref="CorruptionException">The file is corrupt.</exception>
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
@@ -29,7 +32,10 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
             : new RetentionFile(
                 root.GetProperty("written").GetDateTimeOffset(),
                 Entries(root, "limits", "sizeLimits").ToImmutableDictionary(ReadScope, ReadLimit),
-                [.. Entries(root, "former", "formerSizeLimits").Select(ReadFormer).OrderBy(former => former.Since)]));
+                [.. Entries(root, "former", "formerSizeLimits").Select(ReadFormer).OrderBy(former => former.Since)])
+            {
+                ListsSizeLimits = root.TryGetProperty("sizeLimits", out _),
+            });
 
     /// <summary>Returns bytes that identify a scope.</summary>
     public static byte[] KeyOf(RetentionScope scope) => ChecksummedJson.Encode(json => Write(json, scope, RetentionLimit.Unlimited));
@@ -39,7 +45,7 @@ internal sealed record RetentionFile(DateTimeOffset Written, ImmutableDictionary
         json.WriteNumber("version", Version);
         json.WriteString("written", Written.UtcDateTime);
         WriteLimits(json, "limits", "former", scope => scope is not SizeScope);
-        if (Limits.ContainsKey(new SizeScope()))
+        if (ListsSizeLimits)
         {
             WriteLimits(json, "sizeLimits", "formerSizeLimits", scope => scope is SizeScope);
         }

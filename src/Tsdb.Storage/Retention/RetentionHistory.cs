@@ -33,6 +33,7 @@ internal sealed class RetentionHistory
     private long _advancedAt;
     private long _startedAt;
     private bool _isUnsaved;
+    private bool? _listsSizeLimits; // null without a file
     private volatile int _extensions; // raised after _policy is replaced
 
     /// <summary>Reads the history of a data directory.</summary>
@@ -48,12 +49,13 @@ internal sealed class RetentionHistory
             {
                 var stored = RetentionFile.Decode(files.ReadWhole(_path), _path);
                 (_written, _recorded, _loaded) = (stored.Written, stored.Limits, [.. stored.Former]);
+                _listsSizeLimits = stored.ListsSizeLimits;
             }
         }
         catch (CorruptionException corruption)
         {
             RetentionLog.Corrupt(log, corruption.Message);
-            _isUnsaved = true;
+            (_isUnsaved, _listsSizeLimits) = (true, true); // so that every limit counts as new
         }
     }
 
@@ -86,6 +88,24 @@ internal sealed class RetentionHistory
     }
 
     public string NameOf(TenantId tenant) => TenantNames.GetValueOrDefault(tenant) ?? $"{tenant.Value:x8}";
+
+    /// <summary>Supplies the size limit of the last run, if its release may not have recorded it. Call before the first limit is set.</summary>
+    /// <param name="mayBeOlder">False if release 0.7.0 or a later one has created the directory. Without a file, it then had no limit.</param>
+    /// <param name="maxBytes">The limit that the last run presumably had.</param>
+    public void PresumeSizeLimit(bool mayBeOlder, long maxBytes)
+    {
+        lock (_gate)
+        {
+            if (_listsSizeLimits ?? !mayBeOlder)
+            {
+                return;
+            }
+
+            var limit = new RetentionLimit(period: null) { MaxBytes = maxBytes };
+            _recorded = limit.IsUnlimited ? _recorded : _recorded.SetItem(new SizeScope(), limit);
+            (_isUnsaved, _listsSizeLimits) = (true, true);
+        }
+    }
 
     /// <summary>Resumes the stored grace periods. Call once after recovery, before anything is removed.</summary>
     /// <param name="hasData">Returns true if a scope has any series. Without one, a shortening needs no grace period.</param>
@@ -197,7 +217,7 @@ internal sealed class RetentionHistory
         }
     }
 
-    /// <summary>Writes the file if anything has changed. A directory that never had a limit has none.</summary>
+    /// <summary>Writes the file if anything has changed. A new directory has none until it gets a limit.</summary>
     /// <exception cref="IOException">The file could not be written.</exception>
     public void Save()
     {
@@ -205,7 +225,7 @@ internal sealed class RetentionHistory
         {
             if (_isUnsaved)
             {
-                _files.ReplaceListed(_path, new RetentionFile(_now, _recorded, _policy.Former).Encode());
+                _files.ReplaceListed(_path, new RetentionFile(_now, _recorded, _policy.Former) { ListsSizeLimits = true }.Encode());
                 (_written, _isUnsaved) = (_now, false);
             }
         }

@@ -23,8 +23,12 @@ internal sealed class ScopeData(PublishedBlocks published, Shard[] shards, WalSh
         _ => shards.Any(shard => shard.Series.Count > 0) || !published.Samples.All.IsEmpty,
     } || published.Sets.Any(set => set.Excluded.Count > 0);
 
-    private long StoredBytes() =>
-        shards.Sum(shard => shard.Memtables.OldestFirst.Sum(memtable => memtable.ArenaBytes)) + BlockExpiry.MetasOf(published).Sum(ExpiredBlocks.SizeOf);
+    /// <summary>Returns false if the blocks are too large to have been under a size limit. They can exceed it a little, until the next deletion.</summary>
+    public bool MayHaveHad(long maxBytes) => BlockBytes() - maxBytes <= maxBytes / 4;
+
+    private long StoredBytes() => shards.Sum(shard => shard.Memtables.OldestFirst.Sum(memtable => memtable.ArenaBytes)) + BlockBytes();
+
+    private long BlockBytes() => BlockExpiry.MetasOf(published).Sum(ExpiredBlocks.SizeOf);
 
     // The head comes first, so that a series that is flushed and evicted meanwhile is found in its block.
     private bool HasSeries(TenantId tenant, LabelMatcher[] matchers)
