@@ -53,9 +53,10 @@ internal sealed class CommandLine
     private async Task<int> RunAsync(PrometheusCommandLine prometheus, Func<ServerOptions, SettingFile?, Task<int>> serve, TextWriter errors)
     {
         ParseResult result = _root.Parse(prometheus.Others);
-        if (result.Errors.Count > 0)
+        string? unknown = UnknownOptionAfterAFlag(result) ?? result.UnmatchedTokens.ElementAtOrDefault(0);
+        if (result.Errors.Count > 0 || (unknown is not null && result.Action is not HelpAction))
         {
-            await errors.WriteLineAsync(result.UnmatchedTokens is [string unknown, ..]
+            await errors.WriteLineAsync(unknown is not null
                 ? UnknownArgumentMessage(unknown)
                 : string.Join(' ', result.Errors.Select(error => error.Message)) + " See --help.");
             return 1;
@@ -91,6 +92,11 @@ internal sealed class CommandLine
         // The host handles Ctrl-C and SIGTERM itself, and may need longer than the library would wait.
         return await result.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
     }
+
+    // The parser takes whatever follows a flag for its value, unless that is a known option.
+    private string? UnknownOptionAfterAFlag(ParseResult parsed) => _options.Where(option => option.Key.IsFlag)
+        .SelectMany(option => parsed.GetResult(option.Value)?.Tokens ?? [])
+        .FirstOrDefault(token => token.Value.StartsWith('-'))?.Value;
 
     private static string UnknownArgumentMessage(string argument)
     {
