@@ -46,7 +46,6 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         ResolvedDatabase resolved = databases.Resolve(database);
         if (context.Request.Headers.TryGetValue(ExactHeader.Name, out StringValues sender))
         {
-            context.Response.Headers[ExactHeader.Name] = sender;
             CheckForwarded(isOwn: ExactHeader.SenderOf(sender.ToString()) == open.Open.Forwarder?.Id, resolved, write);
         }
 
