@@ -190,7 +190,9 @@ public sealed class TableImportTests
     {
         await File.WriteAllTextAsync(_directory["points.txt"], "# host, value\ncpu,host=a v=1,w=2 1713009600\ncpu,host=b v=1,w=2 1713009600\n");
 
-        Assert.That((await Assert.ThrowsAsync<IOException>(() => ImportAsync("points.txt")))!.Message, Does.Contain("do not apply to line protocol"));
+        Assert.That(await ImportAsync("points.txt", "--rp", "year"), Is.Zero);
+
+        Assert.That(await StoredAsync("points.txt"), Does.Contain("POLICY:year\ncpu,host=a v=1,w=2 1713009600000000000\n"));
     }
 
     [Test]

@@ -16,6 +16,9 @@ internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? St
     /// <summary>The times as typed, so that a relative time such as <c>-1h</c> still identifies the same export later.</summary>
     public string TypedTimes { get; init; } = $"{Start} {End}";
 
+    /// <summary>The only database to export; null for all.</summary>
+    public string? Database { get; init; }
+
     /// <summary>Whether strings and wide integers are included.</summary>
     public bool HasTyped { get; init; }
 
@@ -27,6 +30,11 @@ internal sealed record ExportRequest(IReadOnlyList<string> Selectors, string? St
         foreach (string selector in Selectors)
         {
             yield return new("match[]", metrics.Count == 0 ? selector : Narrow(selector, metrics));
+        }
+
+        if (Database is not null)
+        {
+            yield return new("db", Database);
         }
 
         if (Start is not null)

@@ -39,6 +39,7 @@ internal sealed class SeriesExport(HttpClient client, ExportRequest request, Fil
     {
         string identity = JsonSerializer.Serialize(new { client.BaseAddress, Caller, request.Selectors, request.TypedTimes, request.Format });
         identity += request.HasTyped ? TypedLine.Column : "";
+        identity += request.Database is null ? "" : $" db={request.Database}";
         ExportProgress? saved = _download.Part.Exists ? ExportProgress.Read(_progressFile, identity) : null;
         ExportRequest effective = saved is null ? request : request with { Start = saved.Start, End = saved.End };
         string[] metrics = await ListAsync("api/v1/label/__name__/values", effective, cancellationToken);

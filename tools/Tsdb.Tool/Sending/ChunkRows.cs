@@ -153,7 +153,7 @@ internal sealed class ChunkRows(Uri? address, long nowNs) : IDisposable
             rest = rest[(length + 1)..];
         }
 
-        string place = $"{_query["db"] ?? _query["bucket"] ?? chunk.Origin!.Database}\n{_query["rp"] ?? policy}";
+        string place = $"{_query["db"] ?? _query["bucket"] ?? chunk.Origin!.Database}\n{_query["rp"] ?? chunk.Origin!.Policy ?? policy}";
         ulong salt = KeyDigest.Of(System.Text.Encoding.UTF8.GetBytes(place)).Low;
         ulong[] salted = [];
         return (group, timeNs, series) =>

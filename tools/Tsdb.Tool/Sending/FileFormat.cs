@@ -52,7 +52,7 @@ internal static partial class FileFormat
     /// <summary>Whether a file is a plain table, rather than CSV or JSON that says itself which series it has.</summary>
     /// <param name="sample">Its start.</param>
     /// <param name="format">Its stated or detected format.</param>
-    /// <param name="hasDestination">Whether the user has named a database or policy, which line protocol does not take.</param>
+    /// <param name="hasDestination">Whether the user has named a database or policy, as a table needs.</param>
     public static bool IsTable(TextSample sample, ImportFormat? format, bool hasDestination)
     {
         string text = TextOf(sample);

@@ -15,6 +15,12 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
     private string? _database;
     private string? _policy;
 
+    /// <summary>The database that the user has stated, which takes precedence over a dump's comments; null for none.</summary>
+    public string? StatedDatabase { get; init; }
+
+    /// <summary>The retention policy that the user has stated; null for none.</summary>
+    public string? StatedPolicy { get; init; }
+
     /// <summary>The detected unit; null before the first timestamp, or if the unit was given.</summary>
     public LineProtocolPrecision? DetectedUnit { get; private set; }
 
@@ -82,7 +88,8 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
         }
 
         _linesBefore -= addedLines;
-        chunk.Origin = new ChunkOrigin(name, _linesBefore, specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds, _database);
+        LineProtocolPrecision unit = specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds;
+        chunk.Origin = new ChunkOrigin(name, _linesBefore, unit, StatedDatabase ?? _database) { Policy = StatedPolicy };
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }

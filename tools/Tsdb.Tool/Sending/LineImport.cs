@@ -173,7 +173,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             await using ImportText plain = unread ?? await ReopenAsync();
             unread = null;
             await using Stream text = plain.Reader.AsStream();
-            var lines = new LineFile(name, specifiedUnit, TimeProvider.System);
+            var lines = new LineFile(name, specifiedUnit, TimeProvider.System)
+            {
+                StatedDatabase = Parameters.GetValueOrDefault(ImportParameters.Database),
+                StatedPolicy = Parameters.GetValueOrDefault(ImportParameters.RetentionPolicy),
+            };
             FormattedFile? formatted = OpenFormatted(name, plain.Sample, pass.Note);
             await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
             {
@@ -211,9 +215,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     {
         if (IsLineProtocol || (Format ?? FileFormat.Detect(sample, name, Parameters.ContainsKey(ImportParameters.Columns))) is not { } format)
         {
-            return HasDestination
-                ? throw new InvalidDataException("--db and --rp do not apply to line protocol; use --to URL/write?db=NAME, or --format csv if it is a table")
-                : null;
+            return null;
         }
 
         var file = new FormattedFile(name, format, Parameters, sample);

@@ -13,7 +13,7 @@ internal sealed class SendStats
     private long _retries;
     private long _partialRequests;
 
-    /// <summary>Lines that arrived.</summary>
+    /// <summary>Lines that arrived, without comments and blank lines.</summary>
     public long Lines => Interlocked.Read(ref _lines);
 
     /// <summary>Samples that arrived, as far as they were counted.</summary>
@@ -44,7 +44,7 @@ internal sealed class SendStats
     public void AddSent(TextChunk chunk)
     {
         chunk.OnAcknowledged?.Invoke();
-        Interlocked.Add(ref _lines, chunk.Origin?.SourceLines?.Count ?? chunk.LineCount);
+        Interlocked.Add(ref _lines, DataLines.In(chunk));
         AddSent(chunk.SampleCount, chunk.Text.Length);
         if (chunk.Errors.Count > 0)
         {

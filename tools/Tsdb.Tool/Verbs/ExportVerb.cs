@@ -51,7 +51,7 @@ internal static class ExportVerb
             HelpName = "format",
         };
         format.AcceptOnlyFromAmong([.. Formats.Keys, Parquet, LineProtocol]);
-        var database = new Option<string?>("--db") { Description = "Database to export as line protocol [default: all databases]" };
+        var database = new Option<string?>("--db") { Description = "Database to export [default: all databases]" };
         var metricsOnly = new Option<bool>("--metrics-only") { Description = "Omit the schema, strings and exact large integers, for a reader of metrics" };
         var command = new Command(
             "export",
@@ -73,9 +73,9 @@ internal static class ExportVerb
             (string? from, string? to) = (parsed.GetValue(start), parsed.GetValue(end));
             string chosen = parsed.GetValue(format)
                 ?? Path.GetExtension(name).ToLowerInvariant() switch { ".csv" => "csv", ".parquet" => Parquet, ".lp" => LineProtocol, _ => "json" };
-            if (parsed.GetResult(chosen == LineProtocol ? match : (Option)database) is not null)
+            if (chosen == LineProtocol && parsed.GetResult(match) is not null)
             {
-                throw new FormatException("Line protocol is selected with --db, and the other formats with --match.");
+                throw new FormatException("Line protocol is selected with --db. For --match, use another format.");
             }
 
             using HttpClient client = ServerConnection.Open(parsed.GetValue(server)!, RequestTimeout);
@@ -95,6 +95,7 @@ internal static class ExportVerb
             var request = new ExportRequest(selectors, Seconds(from, now), Seconds(to, now), chosen == Parquet ? ExportFormat.Lossless : Formats[chosen])
             {
                 TypedTimes = $"{from} {to}",
+                Database = parsed.GetValue(database),
             };
             bool mayAddTyped = !parsed.GetValue(metricsOnly);
             bool needsTables = mayAddTyped && parsed.GetResult(match) is null;

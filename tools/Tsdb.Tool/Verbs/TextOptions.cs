@@ -32,8 +32,8 @@ internal sealed class TextOptions
         ("--repeated-hour", TableRequest.RepeatedHourParameter, "first or second, for times of a table in the repeated autumn hour [default: by their order]"),
         ("--sheet", SourceOptions.SheetParameter, "Sheet of a workbook that has several"),
         ("--rows", SourceOptions.RowsParameter, "Path of the JSON member with the rows of a table [default: detected]"),
-        ("--db", ImportParameters.Database, "Database, except for line protocol [default: none]"),
-        ("--rp", ImportParameters.RetentionPolicy, "Retention policy, except for line protocol [default: that of the database]"),
+        ("--db", ImportParameters.Database, "Database [default: none]"),
+        ("--rp", ImportParameters.RetentionPolicy, "Retention policy [default: that of the database]"),
     ];
 
     private readonly Dictionary<string, Option<string?>> _options = []; // by parameter
@@ -78,7 +78,7 @@ internal sealed class TextOptions
                 throw new FormatException($"{_options[name].Name} is \"{given}\", but the URL has {name}={inAddress}.");
             }
 
-            query.Remove(name); // in an address, these two also apply to line protocol
+            query.Remove(name); // every request has those of the address
         }
 
         return _options.Select(option => (option.Key, Value: query[option.Key] ?? parsed.GetValue(option.Value) ?? ""))

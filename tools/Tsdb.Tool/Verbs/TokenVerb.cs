@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using Spectre.Console;
-using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Tool.Display;
 using Tsdb.Tool.Http;
 
