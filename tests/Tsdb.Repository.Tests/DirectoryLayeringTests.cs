@@ -58,8 +58,8 @@ public sealed class DirectoryLayeringTests
         ["Tsdb.Sql"] =
         [
             "Types", "Time", "Syntax", "Expressions", "Functions", "Evaluation", "Plans",
-            "Rows", "Aggregates", "Windows", "Spans", "Joins", "Operators",
-            "Scans", "Catalog", "Optimizing",
+            "Rows", "Aggregates", "Windows", "Joins", "Operators",
+            "Scans", "Spans", "Catalog", "Optimizing",
             "Binding", TypeUse.Root,
         ],
         ["Tsdb.Embedded"] = ["JsonWriting", "Forwarding", "Scoping", "Configuration", TypeUse.Root, "DependencyInjection"],

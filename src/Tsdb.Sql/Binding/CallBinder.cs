@@ -102,7 +102,12 @@ internal static class CallBinder
         : add(call);
 
     private static AggregateCall ResolveSpan(ExpressionBinder binder, FunctionNode node) =>
-        SpanFunctions.Resolve(binder.Invoke(node.Name, [.. node.Arguments.Select(binder.Bind).Select(binder.Mixed.OwnValues)]));
+        SpanFunctions.Resolve(binder.Invoke(node.Name, [.. node.Arguments.Select(binder.Bind).Select(value => WithoutWords(binder.Mixed, value))]));
+
+    // A word in place of a value ends a span, so no use of a mixed field hides it. One "unavailable" makes the column of a Boolean field text.
+    private static Expr WithoutWords(MixedFields mixed, Expr value) =>
+        (value.Type == SqlType.Text ? mixed.Cast(value, SqlType.Boolean, isTry: true) : null)
+        ?? value.Replace(part => part is ColumnRef ? mixed.OwnValues(part) : null);
 
     private static AggregateCall Resolve(ExpressionBinder binder, FunctionNode node, bool isWindow)
     {

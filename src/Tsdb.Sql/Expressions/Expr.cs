@@ -56,6 +56,9 @@ internal sealed record ColumnRef(string Name, SqlType Type, ColumnRole Role = Co
     /// <summary>True for one of the <see cref="Variants"/>. The query has chosen its type.</summary>
     public bool IsVariant { get; init; }
 
+    /// <summary>True if a scan's column shows where its field has a staleness marker: it is 1 there, and elsewhere 0 or null.</summary>
+    public bool IsStaleness { get; init; }
+
     /// <summary>Set if the selected rows have values that lack this column's type: the same column, for an operation that means only that type.</summary>
     public ColumnRef? OwnValues { get; init; }
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Tsdb.Sql.Joins;
 using Tsdb.Sql.Plans;
-using Tsdb.Sql.Spans;
 using Tsdb.Sql.Types;
 using Tsdb.Sql.Windows;
 using Tsdb.Tables.Scanning;
@@ -77,7 +76,7 @@ internal static class Executor
         AggregatePlan aggregate => Grouping.Run(aggregate, Run(aggregate.Input, context), context),
         WindowPlan { IsStreamed: true } window => StreamedWindow.Run(window, Run(window.Input, context), context),
         WindowPlan window => Windowing.Run(window, Held(window.Input, context, allowance), context),
-        SpanPlan spans => Spanning.Run(spans, Run(spans.Input, context), context),
+        TransformPlan transform => transform.Read(Run(transform.Input, context), context),
         GapFillPlan gaps => GapFilling.Run(gaps, Run(gaps.Input, context), context),
         JoinPlan { IsStreamed: true } join => AsOfMerge.Run(join, Run(join.Left, context), Run(join.Right, context), context),
         JoinPlan join => HashJoin.Run(join, Run(join.Left, context), Held(join.Right, context, allowance), context),

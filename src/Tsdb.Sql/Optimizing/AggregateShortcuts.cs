@@ -1,6 +1,7 @@
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
+using Tsdb.Sql.Spans;
 using Tsdb.Sql.Types;
 using Tsdb.Tables.Scanning;
 

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
+using Tsdb.Sql.Spans;
 
 namespace Tsdb.Sql.Optimizing;
 
@@ -52,7 +53,7 @@ internal static class ColumnPruning
         AggregatePlan aggregate => [.. aggregate.Keys.Select(key => key.Value), .. aggregate.Aggregates.SelectMany(item => item.Call.Inputs)],
         GapFillPlan gaps => [gaps.Time, .. gaps.Keys, .. gaps.Fills.Select(fill => fill.Source)],
         WindowPlan window => [.. window.PartitionBy, .. window.OrderBy.Select(key => key.Value), .. window.Calls.SelectMany(call => call.Call.Inputs)],
-        SpanPlan spans => [spans.Time, .. spans.Tags, .. spans.Measures.Select(measure => measure.Value)],
+        SpanPlan spans => spans.Expressions,
         SortPlan sort => sort.Keys.Select(key => key.Value),
         JoinPlan join => new[] { join.Condition, join.AsOf }.OfType<Expr>(),
         _ => [],

@@ -4,6 +4,7 @@ using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
+using Tsdb.Sql.Spans;
 using Tsdb.Sql.Types;
 
 namespace Tsdb.Sql.Optimizing;
@@ -32,7 +33,8 @@ internal sealed class ConditionPushDown(QueryBudget budget)
             case WindowPlan window:
                 return Pass(window, conditions, window.PartitionBy.Where(IsPlainKey).Select(key => new Projection((ColumnRef)key, key)));
             case SpanPlan spans:
-                return Pass(spans, conditions, spans.Tags.Select(tag => new Projection(tag, tag)));
+                (Expr[] onTags, Expr[] others) = Translate(conditions, spans.Tags.Select(tag => new Projection(tag, tag)));
+                return Filter(spans with { Input = Apply(spans.Input, onTags), Outside = ScanConditions.Apply(spans.Outside, onTags) }, others);
             case UnionPlan union:
                 return union.MapInputs(branch =>
                     Apply(branch, Translate(conditions, union.Columns.Zip(branch.Output, (column, own) => new Projection(column, own))).Moved));

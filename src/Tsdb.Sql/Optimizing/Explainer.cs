@@ -4,6 +4,7 @@ using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
+using Tsdb.Sql.Spans;
 using Tsdb.Sql.Types;
 
 namespace Tsdb.Sql.Optimizing;

@@ -12,11 +12,12 @@ internal static class ScanConditions
 {
     private static TimeRange Never => new(long.MaxValue, long.MinValue);
 
-    /// <summary>Narrows the scan of a whole table.</summary>
+    /// <summary>Narrows a scan that has no condition on rows yet.</summary>
     public static ScanPlan Apply(ScanPlan scan, Expr[] conditions)
     {
-        TimeRange range = TimeRange.All;
-        (List<LabelMatcher> matchers, List<Expr> onTags, List<Expr> onRows) = ([], [], []);
+        TimeRange range = scan.Selection.Range;
+        (List<LabelMatcher> matchers, List<Expr> onTags, List<Expr> onRows) =
+            ([.. scan.Selection.Matchers], [.. scan.Selection.TagCondition?.Conjuncts() ?? []], []);
         foreach (Expr condition in conditions)
         {
             range = range.Intersect(BoundsOf(condition));

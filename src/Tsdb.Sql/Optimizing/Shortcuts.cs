@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
+using Tsdb.Sql.Spans;
 
 namespace Tsdb.Sql.Optimizing;
 

@@ -59,6 +59,12 @@ internal abstract record UnaryPlan(Plan Input) : Plan
     public override Plan MapInputs(Func<Plan, Plan> map) => this with { Input = map(Input) };
 }
 
+/// <summary>A node that brings its own operator, because that reads tables too.</summary>
+internal abstract record TransformPlan(Plan Input) : UnaryPlan(Input)
+{
+    public abstract IEnumerable<RowBatch> Read(IEnumerable<RowBatch> input, StatementContext context);
+}
+
 internal sealed record FilterPlan(Plan Input, Expr Condition) : UnaryPlan(Input);
 
 internal sealed record ProjectPlan(Plan Input, IReadOnlyList<Projection> Items) : UnaryPlan(Input)

@@ -54,6 +54,11 @@ internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[]
 
     public ScanField FieldOf(ColumnRef column)
     {
+        if (column.IsStaleness)
+        {
+            return new ScanField(column.Name, FieldType.Float64) { IsStaleness = true };
+        }
+
         ScanField read =
             AllTypesOf(column.Name).FirstOrDefault(field => SqlType.Of(field.Type) == column.Type) ?? EmptyFields.First(field => field.Name == column.Name);
 

@@ -30,6 +30,27 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
     public MeasurementTable[] Open(IEnumerable<ColumnRef> columns, BatchMemory memory, StatementContext context)
     {
         AddNotes([.. columns], context.Notes);
+        var policies = new PolicyReader(context);
+        foreach (Measurement part in Range.IsEmpty ? [] : Table.Parts)
+        {
+            policies.WarnOfUnassigned(part.Scope, Range, FindIn);
+            policies.AdviseOfUndeclared(part.Scope, Range, FindIn);
+            new SchemaReader(context).NoteOtherDatabaseLabels(part, Range);
+        }
+
+        return OpenParts(memory, context);
+
+        IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);
+    }
+
+    /// <summary>Like <see cref="Open"/>, without the warnings.</summary>
+    public MeasurementTable[] OpenParts(BatchMemory memory, StatementContext context)
+    {
+        if (Range.IsEmpty)
+        {
+            return [];
+        }
+
         Predicate<SourceSeries>? includes = null;
         if (TagCondition is not null)
         {
@@ -38,16 +59,7 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
             includes = series => test(series, oneRow).Bits[0] != 0;
         }
 
-        var policies = new PolicyReader(context);
-        return Range.IsEmpty ? [] : Array.ConvertAll(Table.Parts, part =>
-        {
-            policies.WarnOfUnassigned(part.Scope, Range, FindIn);
-            policies.AdviseOfUndeclared(part.Scope, Range, FindIn);
-            new SchemaReader(context).NoteOtherDatabaseLabels(part, Range);
-            return new MeasurementTable(part, MatchersIn(part), Range, memory, context) { Includes = includes };
-        });
-
-        IEnumerable<Measurement> FindIn(Scope scope) => new SchemaReader(context).Find(scope, Table.Name, [SchemaNames.ValueField]);
+        return Array.ConvertAll(Table.Parts, part => new MeasurementTable(part, MatchersIn(part), Range, memory, context) { Includes = includes });
     }
 
     /// <summary>Returns a selection of the same rows, which fewer fields of a wide table show to exist.</summary>

@@ -31,6 +31,12 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         StoredField field, ColumnBuffer values, ReadOnlySpan<long> timesNs, bool areSmallIntegers, bool isPlain, ReadOnlySpan<bool> isPresent = default)
     {
         Span<long> bits = values.Bits;
+        if (field.Request.IsStaleness)
+        {
+            ConvertStaleness(values);
+            return;
+        }
+
         if (field.BooleanPeriods is null && !field.Request.IsWideOnly && TryConvertAll(field.Request, bits, areSmallIntegers, isPlain))
         {
             return;
@@ -41,6 +47,21 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
             if (isPresent.IsEmpty || isPresent[row])
             {
                 values.Set(row, ValueOf(field, row, BitConverter.Int64BitsToDouble(bits[row]), timesNs));
+            }
+        }
+    }
+
+    // Any other NaN stays what it is for the field itself: no row.
+    private static void ConvertStaleness(ColumnBuffer values)
+    {
+        Span<long> bits = values.Bits;
+        for (int row = 0; row < bits.Length; row++)
+        {
+            double number = BitConverter.Int64BitsToDouble(bits[row]);
+            bits[row] = 0;
+            if (double.IsNaN(number))
+            {
+                values.Set(row, StalenessMarker.Is(number) ? FieldValue.From(1.0) : default);
             }
         }
     }

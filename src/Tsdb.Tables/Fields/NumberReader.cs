@@ -98,7 +98,10 @@ internal sealed class NumberReader(Func<SourceSeries, StoredField, long, double,
         _unchecked = null;
     }
 
-    private bool IsExcluded(in ColumnRun run) => Field.Needed is { } needed && run.Statistics is { } known && !needed.Overlaps(known.Min, known.Max);
+    // A reader of the ends counts samples, so it must get those that are no staleness markers too.
+    private bool IsExcluded(in ColumnRun run) => Field.Request.IsStaleness
+        ? !ReadsEnds && PlainTypeOf(run) != FieldType.None
+        : Field.Needed is { } needed && run.Statistics is { } known && !needed.Overlaps(known.Min, known.Max);
 
     private FieldType PlainTypeOf(in ColumnRun run) =>
         run.Statistics is { Min: > -OpaqueValue.WideInteger, Max: < OpaqueValue.WideInteger }

@@ -54,13 +54,12 @@ internal sealed class MeasurementTable(
         }
 
         bool hasNumbersToo = field.Type == FieldType.Bool && entry.NumericType != FieldType.Bool;
-        bool isInCatalog = measurement.Scope.Schema.FieldsOf(Name).ContainsKey(field.Name);
         return new StoredField(column, field, entry)
         {
             BooleanPeriods = hasNumbersToo ? FindBooleans(entry) : null,
             IntegerPeriods = field.Type.IsNumber && entry.SharesTypedSeries ? FindIntegers(entry) : null,
-            IsMetric = field.Name == SchemaNames.ValueField || !isInCatalog,
-            IsInCatalog = isInCatalog,
+            IsMetric = measurement.MayBeMetric(field.Name),
+            IsInCatalog = measurement.Scope.Schema.FieldsOf(Name).ContainsKey(field.Name),
         };
     }
 

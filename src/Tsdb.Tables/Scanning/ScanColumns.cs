@@ -19,6 +19,9 @@ internal sealed record ScanField(string Name, FieldType Type)
     /// <summary>True to read only the integers of this type that a float cannot hold.</summary>
     public bool IsWideOnly { get; init; }
 
+    /// <summary>True to read the float 1 for a staleness marker. A number reads as 0, or is skipped.</summary>
+    public bool IsStaleness { get; init; }
+
     /// <summary>True to fail at an integer of 2^53 or more, which a column of floats would round without being asked to.</summary>
     public bool RefusesWide { get; init; }
 

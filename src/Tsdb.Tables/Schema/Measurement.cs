@@ -24,6 +24,9 @@ internal sealed record Measurement(string Name, Scope Scope, ImmutableSortedDict
     public string? TagOf(string label) =>
         Scope.IsInternal(label) ? null : label == Scope.DatabaseTagOf(Name) ? SchemaNames.DatabaseLabel : label;
 
+    /// <summary>Returns true if another protocol than lines may write a field, which can then have histograms and staleness markers.</summary>
+    public bool MayBeMetric(string field) => field == SchemaNames.ValueField || !Scope.Schema.FieldsOf(Name).ContainsKey(field);
+
     /// <summary>Returns the measurement without its other fields.</summary>
     public Measurement Only(IEnumerable<string> fields) =>
         this with { Fields = Fields.Clear().AddRange(fields.Where(Fields.ContainsKey).Select(field => KeyValuePair.Create(field, Fields[field]))) };

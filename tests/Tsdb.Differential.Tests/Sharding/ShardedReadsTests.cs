@@ -155,10 +155,16 @@ public sealed partial class ShardedReadsTests
             using var lines = new StringContent(string.Join('\n', table.Lines));
             using HttpResponseMessage written = (await _servers.Cluster.PostAsync("/write?db=spans", lines)).EnsureSuccessStatusCode();
 
-            string csv = await _servers.Cluster.GetStringAsync($"/api/v3/query_sql?db=spans&format=csv&q={Uri.EscapeDataString(table.Query)}");
+            (string[][] rows, string[][] imbalance) = (await QueryAsync(table.Query), await QueryAsync(table.ImbalanceQuery));
 
-            IEnumerable<string[]> rows = csv.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(line => line.Split(','));
+            Assert.That(NumberOf(imbalance[0][0]), Is.LessThan(1e-6), table.ImbalanceQuery);
             Assert.That(table.DifferenceFrom(rows.Select(row => (row[0], Array.ConvertAll(row[1..], NumberOf)))), Is.Null);
+        }
+
+        async Task<string[][]> QueryAsync(string query)
+        {
+            string csv = await _servers.Cluster.GetStringAsync($"/api/v3/query_sql?db=spans&format=csv&q={Uri.EscapeDataString(query)}");
+            return [.. csv.Split('\n', StringSplitOptions.RemoveEmptyEntries).Skip(1).Select(line => line.Split(','))];
         }
 
         static double? NumberOf(string cell) => cell is "" ? null : double.Parse(cell, CultureInfo.InvariantCulture);
