@@ -314,9 +314,9 @@ internal static class ServerApplication
         services.AddSingleton<IResponseCompressionProvider, CompressionPolicy>();
         services.AddResponseCompression(compression =>
         {
-            // Among encodings of equal quality, the first wins.
-            compression.Providers.Add<ZstdCompressionProvider>();
+            // Among encodings of equal quality, the first wins. Grafana passes on the list of its user's browser, but cannot decode zstd.
             compression.Providers.Add<GzipCompressionProvider>();
+            compression.Providers.Add<ZstdCompressionProvider>();
             compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, JsonLineWriter.Type, CsvWriter.Type, TableFormat.JsonLinesType];
         });
         services.Configure<GzipCompressionProviderOptions>(gzip => gzip.Level = CompressionLevel.Fastest);

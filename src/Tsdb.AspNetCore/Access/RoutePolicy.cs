@@ -65,6 +65,9 @@ internal sealed record RoutePolicy(AccessRights Permission, RouteScope Scope, Ro
     /// <summary>Permissions that each also admit a caller. The endpoint must then check what the request needs.</summary>
     public AccessRights OtherPermissions { get; init; }
 
+    /// <summary>True for the routes to which senders write samples or rows.</summary>
+    public bool IsIngest => Permission == AccessRights.Write && OtherPermissions.HasFlag(AccessRights.Ingest);
+
     /// <summary>The policy of a request's route. The 404 and 405 responses are for readers, so that anonymous clients cannot list the routes.</summary>
     public static RoutePolicy Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<RoutePolicy>() ?? AnyReader;
 

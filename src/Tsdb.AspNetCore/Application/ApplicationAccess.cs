@@ -10,7 +10,8 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.AspNetCore.Application;
 
 /// <summary>Authorization in an application, which decides who may call. The <see cref="TsdbEndpointOptions"/> of a route decide what. Immutable.</summary>
-internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousGuard anonymous, CsrfGuard csrf, IDatabaseHost host) : IAccessPolicy
+internal sealed class ApplicationAccess(
+    IHostEnvironment environment, AnonymousGuard anonymous, CsrfGuard csrf, SettingRejections rejections, IDatabaseHost host) : IAccessPolicy
 {
     private const string Remedy = "Call RequireAuthorization or AllowAnonymous on the result of MapTsdb.";
 
@@ -29,17 +30,20 @@ internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousG
         var policy = RoutePolicy.Of(context);
         if (FindMissingOption(policy, OptionsOf(context)) is { } option)
         {
-            throw new RequestException(StatusCodes.Status403Forbidden, $"This route is disabled: set {option} in the options of MapTsdb.");
+            string message = $"This route is disabled: set {option} in the options of MapTsdb.";
+            throw policy.IsIngest ? rejections.Reject(context, MissingSetting.RouteOption, message) : new(StatusCodes.Status403Forbidden, message);
         }
 
         if (host.MustHonorTenant(context, context.Tenant()) && context.Request.NamedTenant() is { } named && named != context.Tenant().Name)
         {
-            throw new RequestException(StatusCodes.Status404NotFound, $"Unknown tenant {named}: an application serves only the default tenant.");
+            var unknown = new RequestException(StatusCodes.Status404NotFound, $"Unknown tenant {named}: an application serves only the default tenant.");
+            throw rejections.RejectTenant(context, unknown.Message) ?? unknown;
         }
     }
 
     /// <inheritdoc/>
-    public AccessRights RightsOf(HttpContext context) => OptionsOf(context).Rights;
+    public AccessRights RightsOf(HttpContext context) =>
+        context.Features.Get<IngestOnlyFeature>() is null ? OptionsOf(context).Rights : AccessRights.Ingest;
 
     /// <inheritdoc/>
     public bool CanReadServerStatus(HttpContext context) => true;
@@ -68,7 +72,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousG
     {
         if (!environment.IsDevelopment())
         {
-            throw AnonymousGuard.Rejection(context, $"Outside the Development environment, these routes need an authorization policy. {Remedy}");
+            throw Rejection($"Outside the Development environment, these routes need an authorization policy. {Remedy}");
         }
 
         if (RoutePolicy.Of(context).Permission == AccessRights.None) // a health endpoint
@@ -78,7 +82,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousG
 
         if (LocalRequests.RemotePeerOf(context) is { } peer)
         {
-            throw AnonymousGuard.Rejection(context, $"Without an authorization policy only this machine is served, and the request is from {peer}. {Remedy}");
+            throw Rejection($"Without an authorization policy only this machine is served, and the request is from {peer}. {Remedy}");
         }
 
         anonymous.CheckUnstated(context, Remedy);
@@ -88,5 +92,7 @@ internal sealed class ApplicationAccess(IHostEnvironment environment, AnonymousG
         {
             csrf.Check(context.Request, "use these routes");
         }
+
+        RequestException Rejection(string message) => rejections.Reject(context, MissingSetting.Access, message);
     }
 }

@@ -18,9 +18,9 @@ internal sealed class CompressionPolicy(IServiceProvider services, IOptions<Resp
         foreach (Range encoding in accepted.Split(','))
         {
             ReadOnlySpan<char> name = accepted[encoding].Trim();
-            if (name is not ("gzip" or "deflate" or "br"))
+            if (name is not ("gzip" or "deflate" or "br" or "zstd"))
             {
-                return false; // zstd, or qualities
+                return false; // qualities, or a wildcard
             }
 
             acceptsGzip |= name is "gzip";

@@ -8,14 +8,15 @@ namespace Tsdb.AspNetCore.Transport;
 /// <summary>CSRF protection: distinguishes cross-origin browser requests from those of the server's own pages and of non-browser clients. Immutable.</summary>
 /// <remarks>
 /// Browsers send <c>Origin</c> with every state-changing request, and pages cannot forge it. Matching the request's <c>Host</c> is not enough, because of DNS
-/// rebinding. The host must also be a name of this server: an IP address, <c>localhost</c>, the machine's name, that of its external URL, or one
-/// from <see cref="HttpSettings.TrustedOrigins"/>.
+/// rebinding. Unless the page has signed in, the host must also be a name that no website can have: see <see cref="IsOwnName"/>.
 /// </remarks>
 internal sealed class CsrfGuard
 {
-    private const string Localhost = "localhost";
+    // Nobody can register a name with one of the first endings. The last two belong to makers of routers and VPNs, who alone decide what they resolve to.
+    private static readonly string[] PrivateDomains =
+        [".localhost", ".internal", ".local", ".localdomain", ".home.arpa", ".lan", ".home", ".corp", ".fritz.box", ".ts.net"];
 
-    private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { Localhost };
+    private readonly HashSet<string> _names = new(StringComparer.OrdinalIgnoreCase) { Environment.MachineName, Dns.GetHostName() };
     private readonly HashSet<string> _trusted; // origins, and names with or without a port
     private readonly bool _isApplication;
 
@@ -29,21 +30,18 @@ internal sealed class CsrfGuard
         {
             _names.Add(external.Host);
         }
-
-        foreach (string name in new[] { Environment.MachineName, Dns.GetHostName() })
-        {
-            _names.Add(name);
-            _names.Add(name + ".local"); // mDNS
-        }
     }
 
     /// <summary>Returns true if the origin is configured as trusted.</summary>
     public bool IsTrusted(string origin) =>
         _trusted.Count > 0 && (_trusted.Contains(origin) || (Uri.TryCreate(origin, UriKind.Absolute, out Uri? page) && _trusted.Contains(page.Authority)));
 
-    /// <summary>Returns true for an IP address, and for a host name of this server.</summary>
-    public bool IsOwnName(string host) =>
-        _names.Contains(host) || IPAddress.TryParse(host, out _) || host.EndsWith("." + Localhost, StringComparison.OrdinalIgnoreCase);
+    /// <summary>Returns true for an IP address, for the machine's or a configured name, and for a name that no website can own, such as <c>nas</c>.</summary>
+    public bool IsOwnName(string host)
+    {
+        string name = host.TrimEnd('.');
+        return !name.Contains('.', StringComparison.Ordinal) || _names.Contains(name) || IPAddress.TryParse(name, out _) || HasPrivateDomain(name);
+    }
 
     /// <summary>Returns the words that tell how to trust an origin or a host name. An application has the setting in its section, and no option.</summary>
     public string HowToTrust(string name) => _isApplication
@@ -91,13 +89,18 @@ internal sealed class CsrfGuard
         };
 
         // A browser sends an application's credentials only to the host that they are for, so a page under a rebound name is anonymous.
-        bool isSignedIn = _isApplication && request.HttpContext.User.Identity is { IsAuthenticated: true };
+        // The origin counts even with a token, because a proxy may add that to every request of a signed-in browser.
+        bool isSignedIn = _isApplication
+            ? request.HttpContext.User.Identity is { IsAuthenticated: true }
+            : request.HttpContext.Features.Get<BearerTokenFeature>() is not null;
         if (!isSameOrigin || !(isSignedIn || IsOwnName(page.Host)))
         {
             string reason = isSameOrigin ? $"{page.Host} is not a known host name of this server" : "it is not this server's origin";
             throw Rejection($"Cross-origin request rejected: {origin} may not {action}, because {reason}. To allow it, {HowToTrust(origin)}.");
         }
     }
+
+    private static bool HasPrivateDomain(string name) => Array.Exists(PrivateDomains, domain => name.EndsWith(domain, StringComparison.OrdinalIgnoreCase));
 
     private static RequestException Rejection(string message) => new(StatusCodes.Status403Forbidden, message);
 

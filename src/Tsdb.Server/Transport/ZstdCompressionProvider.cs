@@ -3,7 +3,7 @@ using ZstdSharp;
 
 namespace Tsdb.Server.Transport;
 
-/// <summary>Compresses responses for clients that accept zstd: faster than gzip, and smaller. Stateless.</summary>
+/// <summary>Compresses responses for clients that accept only zstd, or give it a higher quality than gzip. Stateless.</summary>
 internal sealed class ZstdCompressionProvider : ICompressionProvider
 {
     private const int FastLevel = 1;

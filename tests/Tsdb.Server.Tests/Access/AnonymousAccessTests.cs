@@ -1,21 +1,13 @@
 using System.Net;
 using System.Net.WebSockets;
-using System.Text.RegularExpressions;
-using Microsoft.AspNetCore.Routing;
-using Tsdb.AspNetCore.Access;
-using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Processes;
+using static Tsdb.Server.Tests.Access.ClientRequests;
 
 namespace Tsdb.Server.Tests.Access;
 
 /// <summary>Who is served without a token: by default the programs of this machine, and with a setting everyone but the pages of other websites.</summary>
-public sealed partial class AnonymousAccessTests
+public sealed class AnonymousAccessTests
 {
-    private const string Read = "GET /query?db=home&q=SELECT * FROM door";
-    private const string Write = "POST /write?db=home";
-    private const string Browser = "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Chrome/140.0";
-    private const string Proxy = "X-Forwarded-For: 203.0.113.7";
-    private const string Website = "Host: news.example:9201";
     private const string Grafana = "User-Agent: Grafana/12.1.0";
 
     private RunningServer _server = null!;
@@ -34,14 +26,7 @@ public sealed partial class AnonymousAccessTests
     [TestCase(Website, "not a known host name")]
     public async Task EveryRoute_StrangerByDefault_IsRejectedUnlessItIsPublic(string header, string reason)
     {
-        string[] requests =
-        [
-            .. from endpoint in _server.Endpoints
-               where endpoint.Metadata.GetMetadata<RoutePolicy>() is { Permission: not AccessRights.None, HasSignInForm: false }
-               from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]
-               where method is not ("HEAD" or "CONNECT")
-               select $"{method} {RouteParameter().Replace(endpoint.RoutePattern.RawText!, "a")}",
-        ];
+        string[] requests = ToEveryRoute(_server);
 
         Assert.That(requests, Has.Length.GreaterThan(100));
         foreach (string request in requests)
@@ -71,6 +56,11 @@ public sealed partial class AnonymousAccessTests
     [TestCase("tsdb:9201", 200)]
     [TestCase("host.docker.internal:9201", 200)]
     [TestCase("tsdb.default.svc.cluster.local", 200)]
+    [TestCase("nas.lan", 200)]
+    [TestCase("nas.fritz.box", 200)]
+    [TestCase("nas.tail1234.ts.net", 200)]
+    [TestCase("news.box", 403)]
+    [TestCase("cats.net", 403)]
     [TestCase("news.example", 403)]
     [TestCase("news.example.", 403)]
     [TestCase("localhost.news.example", 403)]
@@ -119,6 +109,29 @@ public sealed partial class AnonymousAccessTests
         Assert.That(await CallAsync(_server.GrpcAddress + Export, header), Does.StartWith("14 ").And.Contain(reason), "UNAVAILABLE");
         Assert.That(await CallAsync("/arrow.flight.protocol.FlightService/DoGet", header), Does.StartWith("7 ").And.Contain(reason), "PERMISSION_DENIED");
     }
+
+    [Test]
+    public async Task EveryRoute_Http10WithoutConnectionHeader_MayOnlyWrite()
+    {
+        List<string> admitted = [];
+        foreach (string request in ToEveryRoute(_server))
+        {
+            admitted.AddRange((await SendAsync(_server, request, Http10)).Contains("uses HTTP/1.0", StringComparison.Ordinal) ? [] : [request]);
+        }
+
+        Assert.That(admitted, Has.All.Match("^(POST|PUT) .*(/write|/import|/metrics|/buckets|MetricsService)").And.None.Match("preview|mapping"));
+        Assert.That(await SendAsync(_server, "POST /write?db=icinga", Http10), Does.StartWith("204"));
+        Assert.That(await SendAsync(_server, "POST /api/v2/write?bucket=icinga", Http10, "Authorization: Token unused"), Does.StartWith("204"));
+        Assert.That(await SendAsync(_server, "GET /query?db=icinga&q=SELECT * FROM door"), Does.Contain("hall"));
+    }
+
+    [TestCase("Connection: close")]
+    [TestCase("Connection: keep-alive")]
+    [TestCase(Proxy)]
+    [TestCase(Website)]
+    [TestCase(Browser, "Accept-Language: en")]
+    public async Task Write_Http10ThroughAProxy_IsRejected(params string[] headers) =>
+        Assert.That(await SendAsync(_server, Write, [Http10, .. headers]), Does.StartWith("503"));
 
     // Grafana's data source proxy and its resource calls, such as for label values, pass on the browser's headers. They remove Origin, Referer, Connection and
     // X-Forwarded-Host, -Port and -Proto, replace User-Agent, and add X-Forwarded-For and X-Grafana-Referer. Source: pkg/util/proxyutil in grafana/grafana.
@@ -177,20 +190,6 @@ public sealed partial class AnonymousAccessTests
 
         Assert.That(await SendAsync(server, Read, Browser, Website, Proxy, $"Authorization: Bearer {Secret}"), Does.StartWith("200"));
     }
-
-    // Returns the status and the body. A header is given as "Name: value".
-    private static async Task<string> SendAsync(RunningServer server, string line, params string[] headers)
-    {
-        string[] parts = line.Split(' ', 2);
-        using var request = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]);
-        request.Content = parts[1].StartsWith("/write", StringComparison.Ordinal) ? new StringContent("door,room=hall open=1") : null;
-        Array.ForEach(headers, header => request.Headers.TryAddWithoutValidation(header.Split(": ")[0], header.Split(": ")[1]));
-        Response response = await Response.OfAsync(await server.Client.SendAsync(request));
-        return $"{response.Status} {response.Text} {response.Header("grpc-message")}";
-    }
-
-    [GeneratedRegex(@"\{[^}]*\}")]
-    private static partial Regex RouteParameter();
 
     // Makes a gRPC call with an empty message, and returns its status and message.
     private async Task<string> CallAsync(string url, string header)

@@ -9,7 +9,7 @@ namespace Tsdb.Server.Tests.Access;
 /// <summary>A real nginx on the same machine does not publish a server or an application that has no access settings.</summary>
 public sealed class NginxTests
 {
-    private const string Http10 = "proxy_http_version 1.0;"; // the default before release 1.29.7
+    private const string Http10 = "proxy_http_version 1.0; proxy_set_header Connection close;"; // the defaults before release 1.29.7
     private const string Http11 = "proxy_http_version 1.1;";
     private const string ForwardedFor = "proxy_set_header X-Forwarded-For $remote_addr;";
     private const string CreateToken = "/api/v1/admin/tokens?name=mine&allow=read,write,admin";

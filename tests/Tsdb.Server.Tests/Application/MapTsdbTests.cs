@@ -135,10 +135,13 @@ public sealed class MapTsdbTests
         Assert.That(await app.SendAsync("POST /tsdb/write", "m v=1"), Does.StartWith("503"), "a sender keeps its samples");
     }
 
-    [TestCase("POST /tsdb/write", "a b=1", "AllowWrites")]
-    [TestCase("POST /open/write", "a b=1", "AllowWrites")]
+    [TestCase("POST /tsdb/write", "a b=1")]
+    [TestCase("POST /open/write", "a b=1")]
+    [TestCase("POST /tsdb/v1/metrics", "")]
+    public async Task Write_WithoutOptIn_GetsAStatusThatSendersRetry(string request, string body) =>
+        Assert.That(await _app.SendAsync(request, body), Does.StartWith("503").And.Contain("AllowWrites"));
+
     [TestCase("POST /tsdb/api/v1/dashboards", "{}", "AllowDashboardChanges")]
-    [TestCase("POST /tsdb/v1/metrics", "", "AllowWrites")]
     [TestCase("POST /tsdb/api/v1/admin/tsdb/delete_series", "match[]=room_temperature", "AllowAdmin")]
     [TestCase("POST /tsdb/query", "db=home&q=DROP MEASUREMENT room", "admin permission")]
     public async Task Change_WithoutOptIn_IsRejected(string request, string body, string expected) =>
@@ -146,7 +149,7 @@ public sealed class MapTsdbTests
 
     [Test]
     public async Task Write_ForAnotherTenant_IsRejected() =>
-        Assert.That(await _app.SendAsync("POST /ops/tsdb/write", "foreign level=1", Operator, "X-Scope-OrgID: other"), Does.StartWith("404"));
+        Assert.That(await _app.SendAsync("POST /ops/tsdb/write", "foreign level=1", Operator, "X-Scope-OrgID: other"), Does.StartWith("503"));
 
     [Test]
     public async Task Delete_WithOptIn_DeletesOnlyForTheSameOriginAndTenant()

@@ -73,7 +73,7 @@ public sealed class DataParameterTests
     [TestCase("db=a&bucket=b", 400)]
     [TestCase("db=a&bucket=a", 204)]
     [TestCase("db=a&start=1&time=2", 204)]
-    [TestCase("tenant=a", 404)]
+    [TestCase("tenant=a", 503)]
     [TestCase("tenant=default", 204)]
     public async Task Write_Destination_MustBeUnambiguous(string parameters, int status) =>
         Assert.That((await _server.WriteAsync($"/write?{parameters}", "other value=1")).Status, Is.EqualTo(status));

@@ -44,18 +44,21 @@ public sealed class TenantSelectionTests
         Assert.That((await harness.SendAsync(both, Names, tenant: "b")).Data.GetArrayLength(), Is.Zero);
         Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "a")).Text, Does.Contain("of_a"));
         Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "other")).Status, Is.EqualTo(404));
+        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "anonymous")).Status, Is.EqualTo(503));
         Assert.That((await harness.SendAsync(both, $"{Names}?tenant=a", tenant: "b")).Text, Does.Contain("conflicting tenants"));
         Assert.That((await harness.SendAsync(plain, Names, tenant: "a")).Status, Is.EqualTo(403));
         Assert.That((await harness.SendAsync(both, Names, tenant: "c")).Text, Is.EqualTo((await harness.SendAsync(both, Names, tenant: "other")).Text));
     }
 
     [Test]
-    public async Task Header_ServerWithoutTenants_IsRejected()
+    public async Task Header_ServerWithoutTenants_MayNameOnlyTheDefault()
     {
         await using TenantHarness harness = await TenantHarness.StartAsync();
 
-        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "anonymous")).Status, Is.EqualTo(404));
-        Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "anonymous")).Text, Does.Contain("Unknown tenant anonymous"));
+        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "shop")).Status, Is.EqualTo(503));
+        Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "shop")).Text, Does.Contain("Unknown tenant shop"));
+        Assert.That((await harness.WriteAsync(harness.Admin, "as_for_mimir value=1", "anonymous")).Status, Is.EqualTo(204));
+        Assert.That((await harness.SendAsync(harness.Admin, Names, tenant: "anonymous")).Text, Does.Contain("as_for_mimir"));
         Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "default")).Status, Is.EqualTo(204));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v1/admin/tsdb/delete_series?match[]=m", tenant: "shop")).Status, Is.EqualTo(404));
         Assert.That((await harness.SendAsync(harness.Admin, "POST /api/v2/delete?bucket=b&tenant=shop")).Status, Is.EqualTo(404));
@@ -73,7 +76,7 @@ public sealed class TenantSelectionTests
         await harness.AdministerAsync($"DELETE {TenantHarness.Tenants}?name=a");
         await harness.RestartAsync();
 
-        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "a")).Status, Is.EqualTo(404));
+        Assert.That((await harness.WriteAsync(harness.Admin, "m value=1", "a")).Status, Is.EqualTo(503));
     }
 
     [Test]

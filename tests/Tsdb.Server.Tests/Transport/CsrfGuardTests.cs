@@ -52,6 +52,9 @@ public sealed class CsrfGuardTests
     [TestCase("http://localhost:9201", "localhost:9201", "", 204)]
     [TestCase("http://10.1.2.3:9201", "10.1.2.3:9201", "", 204)]
     [TestCase("http://[::1]:9201", "[::1]:9201", "", 204)]
+    [TestCase("http://tsdb:9201", "tsdb:9201", "", 204)]
+    [TestCase("http://nas.local:9201", "nas.local:9201", "", 204)]
+    [TestCase("http://nas.local:8080", "nas.local:9201", "", 403, Description = "another service of that machine")]
     [TestCase("https://10.1.2.3", "10.1.2.3", "", 204, Description = "TLS ends at a proxy")]
     [TestCase("https://10.1.2.3", "", "10.1.2.3", 204, Description = "a proxy that sets X-Forwarded-Host")]
     [TestCase("https://tsdb.example", "", "tsdb.example", 403, Description = "the same with an untrusted host name")]
@@ -70,6 +73,25 @@ public sealed class CsrfGuardTests
         string host = $"{Environment.MachineName}:9201".ToLowerInvariant();
 
         Assert.That((await SendAsync("POST /write", ("Origin", $"http://{host}"), ("Host", host))).Status, Is.EqualTo(204));
+    }
+
+    [TestCase("Anonymous", "none")]
+    [TestCase("Anonymous", "write")]
+    [TestCase("AllowAnonymous", "true")]
+    public async Task Write_OwnPageUnderAnyName_NeedsAValidBearerToken(string setting, string value)
+    {
+        const string Secret = "0123456789abcdef0123456789abcdef";
+        await using RunningServer server = await RunningServer.StartAsync((setting, value), ("StaticTokens", $"boss:read,write,admin:secret={Secret}"));
+        string basic = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"boss:{Secret}"));
+
+        Assert.That(await StatusAsync("POST /write", $"Bearer {Secret}"), Is.EqualTo(204));
+        Assert.That(await StatusAsync("POST /query?q=CREATE%20DATABASE%20x", $"Bearer {Secret}"), Is.EqualTo(200));
+        Assert.That(await StatusAsync("POST /write", "Bearer wrong"), Is.AnyOf(401, 403));
+        Assert.That(await StatusAsync("POST /write", $"Basic {basic}"), Is.EqualTo(403), "a browser adds a remembered password by itself");
+        Assert.That(await StatusAsync("POST /write", $"Bearer {Secret}", Evil), Is.EqualTo(403), "a proxy may have added the token");
+
+        async Task<int> StatusAsync(string request, string authorization, string origin = "http://tsdb.example:9201") =>
+            (await SendAsync(server, request, ("Host", "tsdb.example:9201"), ("Origin", origin), ("Authorization", authorization))).Status;
     }
 
     [TestCase("tsdb.example", "https://tsdb.example", "", ExpectedResult = 204, Description = "a proxy without forwarding headers")]

@@ -10,14 +10,9 @@ namespace Tsdb.AspNetCore.Access.Guarding;
 /// The page of news.example can let that name resolve to 127.0.0.1 (DNS rebinding). Its requests are then of the same origin, so only their Host gives them
 /// away. A request that another node forwards has neither a Host nor proxy headers, and passes: the node that the client called has checked it.
 /// </remarks>
-internal sealed class AnonymousGuard(CsrfGuard csrf)
+internal sealed class AnonymousGuard(CsrfGuard csrf, SettingRejections rejections)
 {
     private const string ForwardedFor = "X-Forwarded-For";
-
-    private static readonly TimeSpan SenderRetryDelay = TimeSpan.FromSeconds(10);
-
-    // Nobody can register a name with one of these endings.
-    private static readonly string[] PrivateDomains = [".internal", ".local", ".localdomain", ".home.arpa"];
 
     /// <summary>Checks a request where nobody has said who may call, so that access is meant for this machine.</summary>
     /// <param name="context">The request.</param>
@@ -30,12 +25,19 @@ internal sealed class AnonymousGuard(CsrfGuard csrf)
 
         // Grafana's data source proxy adds the address of its user. It gets what its data sources need: reading, and the ruler API where that is turned on.
         bool isRelayedByGrafana = needed is AccessRights.Read or AccessRights.Rules && request.Headers.ContainsKey(ForwardedFor) && IsGrafana(request);
-        if (LocalRequests.FindProxyTrace(request, isRelayedByGrafana ? ForwardedFor : null) is { } trace)
+        bool isHttp10Writer = IsHttp10Writer(context);
+        if (LocalRequests.FindProxyTrace(request, isRelayedByGrafana ? ForwardedFor : null, allowsHttp10: isHttp10Writer) is { } trace)
         {
-            throw Rejection(context, $"Anonymous requests through a proxy are not served, and this is one: {trace}. {remedy}");
+            string message = $"Anonymous requests through a proxy are not served, and this is one: {trace}. {remedy}";
+            throw rejections.Reject(context, MissingSetting.Access, message);
         }
 
         CheckHost(context);
+        if (isHttp10Writer)
+        {
+            context.Features.Set(IngestOnlyFeature.Instance);
+        }
+
         if (isRelayedByGrafana && needed == AccessRights.Read)
         {
             context.Features.Set(new ReadOnlyFeature($"An anonymous request that Grafana relays may only read. {remedy}"));
@@ -59,11 +61,18 @@ internal sealed class AnonymousGuard(CsrfGuard csrf)
         }
     }
 
-    /// <summary>Returns the error for a caller that only a setting can admit. A sender gets 503, because Prometheus drops its samples after a 403.</summary>
-    public static RequestException Rejection(HttpContext context, string message) =>
-        RoutePolicy.Of(context).Permission == AccessRights.Write && context.Request.Headers.Origin.Count == 0
-            ? new(StatusCodes.Status503ServiceUnavailable, message, SenderRetryDelay)
-            : new(StatusCodes.Status403Forbidden, message);
+    // Icinga writes with HTTP/1.0 and no Connection header, where nginx sends "Connection: close". nginx can be told to omit it, so only writes pass.
+    private static bool IsHttp10Writer(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        if (!HttpProtocol.IsHttp10(request.Protocol) || request.Headers.Connection.Count > 0 || LocalRequests.RemotePeerOf(context) is not null)
+        {
+            return false;
+        }
+
+        bool stores = context.GetEndpoint()?.Metadata.GetMetadata<MutatingEndpoint>() is not null && !HttpMethods.IsDelete(request.Method);
+        return stores && RoutePolicy.Of(context).IsIngest;
+    }
 
     // A visitor of a proxy can send Grafana's headers too, but cannot remove the "Connection: close" that many proxies add. Grafana sends no such header.
     private static bool IsGrafana(HttpRequest request)
@@ -73,15 +82,13 @@ internal sealed class AnonymousGuard(CsrfGuard csrf)
         return namesGrafana && request.Headers.Connection.Count == 0;
     }
 
-    private static bool CanBeWebsite(string host) =>
-        host.Contains('.', StringComparison.Ordinal) && !PrivateDomains.Any(domain => host.EndsWith(domain, StringComparison.OrdinalIgnoreCase));
-
     private void CheckHost(HttpContext context)
     {
         string host = context.Request.Host.Host.TrimEnd('.');
-        if (!csrf.IsOwnName(host) && CanBeWebsite(host))
+        if (!csrf.IsOwnName(host))
         {
-            throw Rejection(context, $"Anonymous request rejected: {host} is not a known host name of this server. If it is one, {csrf.HowToTrust(host)}.");
+            string message = $"Anonymous request rejected: {host} is not a known host name of this server. If it is one, {csrf.HowToTrust(host)}.";
+            throw rejections.Reject(context, MissingSetting.HostName, message);
         }
     }
 }

@@ -32,7 +32,8 @@ internal static class LocalRequests
     /// <summary>Returns what shows that a request came through a proxy; null if nothing does.</summary>
     /// <param name="request">The request.</param>
     /// <param name="ignoredHeader">A proxy header that does not count.</param>
-    public static string? FindProxyTrace(HttpRequest request, string? ignoredHeader = null)
+    /// <param name="allowsHttp10">True if HTTP/1.0 does not count.</param>
+    public static string? FindProxyTrace(HttpRequest request, string? ignoredHeader = null, bool allowsHttp10 = false)
     {
         foreach ((string name, StringValues _) in request.Headers)
         {
@@ -43,7 +44,8 @@ internal static class LocalRequests
         }
 
         // With nothing but proxy_pass, nginx adds no header at all. Before release 1.29.7 it uses HTTP/1.0.
-        if (HttpProtocol.IsHttp10(request.Protocol))
+        bool isHttp10 = HttpProtocol.IsHttp10(request.Protocol);
+        if (isHttp10 && !allowsHttp10)
         {
             return "it uses HTTP/1.0, as nginx does when it proxies";
         }
@@ -51,7 +53,7 @@ internal static class LocalRequests
         // Later releases only remove the Connection header. Browsers always send one, so an operator who opens the published page learns of the problem.
         bool hasBrowserHeader = Array.Exists(BrowserHeaders, request.Headers.ContainsKey);
         bool isFromBrowser = hasBrowserHeader && HasBrowserAgent(request);
-        bool lacksConnection = HttpProtocol.IsHttp11(request.Protocol) && request.Headers.Connection.Count == 0;
+        bool lacksConnection = (isHttp10 || HttpProtocol.IsHttp11(request.Protocol)) && request.Headers.Connection.Count == 0;
         return isFromBrowser && lacksConnection ? "it is a browser's request whose Connection header has been removed" : null;
     }
 

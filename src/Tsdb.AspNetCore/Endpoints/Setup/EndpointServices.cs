@@ -51,7 +51,7 @@ internal static class EndpointServices
         services.AddSingleton<LineProtocolReceiver>();
         services.AddSingleton<ImportReceiver>();
         services.AddSingleton<MessageDecoder>();
-        services.AddSingleton<CsrfGuard>().AddSingleton<AnonymousGuard>();
+        services.AddSingleton<CsrfGuard>().AddSingleton<AnonymousGuard>().AddSingleton<SettingRejections>();
         services.AddSingleton<StatementGuard>().AddSingleton<StatementStreams>().AddSingleton<TableQueries>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<DashboardStore>();

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Tsdb.AspNetCore.Access;
 using Tsdb.AspNetCore.Access.Guarding;
+using Tsdb.AspNetCore.Transport;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Server.Configuration;
 using Tsdb.Storage.StateFiles.Formats;
@@ -42,15 +43,28 @@ internal sealed class AccessMiddleware(
         return isEnforced || policy.CreatesTokens ? AuthorizeAsync(context, policy) : next(context);
     }
 
+    // Call it only for valid credentials.
+    private static void MarkPageWithToken(HttpContext context)
+    {
+        if (context.Request.Headers.Origin.Count > 0 && RequestSecret.IsBearer(context.Request))
+        {
+            context.Features.Set(BearerTokenFeature.Instance);
+        }
+    }
+
     private void CheckOpenAccess(HttpContext context)
     {
-        if (access.IgnoreTokens)
+        if (!access.IgnoreTokens)
         {
-            anonymous.CheckStated(context);
+            anonymous.CheckUnstated(context, ProxyRemedy);
+        }
+        else if (access.HasValidToken(context.Request))
+        {
+            MarkPageWithToken(context);
         }
         else
         {
-            anonymous.CheckUnstated(context, ProxyRemedy);
+            anonymous.CheckStated(context);
         }
     }
 
@@ -65,6 +79,7 @@ internal sealed class AccessMiddleware(
         if (caller is not null)
         {
             context.User = new ClaimsPrincipal(caller);
+            MarkPageWithToken(context);
         }
 
         if (caller is null && policy.CreatesTokens && !access.HasTokens)

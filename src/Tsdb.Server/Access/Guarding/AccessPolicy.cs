@@ -17,7 +17,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     /// True if anonymous permissions are configured, tokens or users exist, or an identity provider is configured. A server that allows all anonymous access
     /// keeps doing so until anonymous permissions are set too, because senders drop rejected data.
     /// </summary>
-    public bool IsEnforced => !IgnoreTokens && (options.Anonymous is not null || HasTokens || HasUsers || options.Provider is not null);
+    public bool IsEnforced => !IgnoreTokens && (options.Anonymous is not null || HasCredentials);
 
     /// <summary>True if the settings allow all requests even after tokens have been created.</summary>
     public bool IgnoreTokens => options.AllowAnonymous && options.Anonymous is null && !HasUsers;
@@ -33,11 +33,25 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
     /// <summary>The permissions of a request without credentials.</summary>
     public AccessRights AnonymousRights => HasUsers ? AccessRights.None : options.Anonymous ?? AccessRights.None;
 
+    private bool HasCredentials => HasTokens || HasUsers || options.Provider is not null;
+
+    /// <summary>Returns the secret of a request; null if it has none, or only a placeholder.</summary>
+    /// <remarks>
+    /// Many clients must send some login, such as <c>root:root</c>. While the server has no credentials, that cannot be a wrong one. A secret with the form
+    /// of a token is no placeholder: its token may have been lost in a restore, and its samples meant for a tenant.
+    /// </remarks>
+    public string? SecretOf(HttpRequest request) =>
+        RequestSecret.Find(request) is { } secret && (HasCredentials || TokenSecret.LooksLikeToken(secret)) ? secret : null;
+
+    /// <summary>Returns true if a request has a token of this server that has not expired, even while tokens are not required.</summary>
+    public bool HasValidToken(HttpRequest request) =>
+        HasTokens && RequestSecret.Find(request) is { } secret && FindToken(secret) is { } token && !token.HasExpired(time);
+
     /// <inheritdoc/>
     public AccessRights RightsOf(HttpContext context) =>
-        !IsEnforced ? AccessRights.All
+        !IsEnforced ? (context.Features.Get<IngestOnlyFeature>() is null ? AccessRights.All : AccessRights.Ingest)
         : context.User.Identity is KnownIdentity known ? known.Rights
-        : RequestSecret.Find(context.Request) is null ? AnonymousRights
+        : SecretOf(context.Request) is null ? AnonymousRights
         : AccessRights.None; // invalid credentials do not fall back to anonymous access
 
     /// <summary>The tenant scope of a request. Without authentication that is all tenants, but a tenant's token still selects its tenant.</summary>

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Tracks anonymous clients, so that the operator who creates the first token sees which clients it locks out. Safe for concurrent use.</summary>
-internal sealed class AnonymousClients
+internal sealed class AnonymousClients(AccessPolicy access)
 {
     private const int MaxClients = 100;
 
@@ -19,7 +19,7 @@ internal sealed class AnonymousClients
     public void Record(HttpContext context)
     {
         if (_clients.Count < MaxClients && context.Features.Get<IConnectionItemsFeature>()?.Items.TryAdd(RecordedKey, null) == true
-            && RequestSecret.Find(context.Request) is null)
+            && access.SecretOf(context.Request) is null)
         {
             string name = context.Request.Headers.UserAgent.ToString();
             _clients.TryAdd($"{(name.Length > 0 ? name : "a client")} at {context.Connection.RemoteIpAddress}", 0);

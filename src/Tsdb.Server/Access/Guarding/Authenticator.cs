@@ -21,7 +21,7 @@ internal sealed class Authenticator(
     /// <exception cref="RequestException">The credentials are invalid.</exception>
     public async ValueTask<KnownIdentity?> AuthenticateAsync(HttpContext context)
     {
-        if (RequestSecret.Find(context.Request) is not { } secret)
+        if (access.SecretOf(context.Request) is not { } secret)
         {
             return browsers.IsEnabled ? await browsers.AuthenticateAsync(context) : null;
         }

@@ -18,6 +18,11 @@ internal static class RequestSecret
         return string.IsNullOrWhiteSpace(sent) ? null : sent.Trim();
     }
 
+    /// <summary>Returns true if the secret is in a header that a browser never adds by itself, as it does a remembered password.</summary>
+    public static bool IsBearer(HttpRequest request) =>
+        HeaderOf(request) is var header
+        && (header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) || header.StartsWith(Token, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>Returns the credentials of Basic authentication, exactly as they were sent; null if there are none.</summary>
     public static (string User, string Password)? FindBasic(HttpRequest request)
     {

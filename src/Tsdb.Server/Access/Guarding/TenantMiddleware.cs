@@ -1,4 +1,5 @@
 using Tsdb.AspNetCore.Access;
+using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Hosting;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
@@ -9,7 +10,7 @@ using Tsdb.Storage.StateFiles.Formats;
 namespace Tsdb.Server.Access.Guarding;
 
 /// <summary>Resolves the tenant and the scope of a request. Routes that are not tenant-scoped get no tenant, and so cannot access any samples.</summary>
-internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access, TenantTable tenants, IDatabaseHost host)
+internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access, TenantTable tenants, IDatabaseHost host, SettingRejections rejections)
 {
     private static readonly UrlOnlyParameter InUrl = new(TenantRequests.Parameter);
 
@@ -50,9 +51,16 @@ internal sealed class TenantMiddleware(RequestDelegate next, AccessPolicy access
         string name = named ?? (scope.Names is [var only] ? only : throw new RequestException(
             StatusCodes.Status400BadRequest, $"Specify one of your tenants in the {TenantRequests.Header} header: {string.Join(", ", scope.Names)}."));
 
-        // The 403 does not reveal whether the tenant exists.
-        return scope.Includes(name)
-            ? tenants.FindUsable(name) ?? throw TenantRequests.Unknown(name)
-            : throw new RequestException(StatusCodes.Status403Forbidden, $"Access is limited to tenant {string.Join(" or ", scope.Names)}.");
+        if (scope.Includes(name))
+        {
+            return tenants.FindUsable(name) ?? throw PostponeWrite(context, named) ?? TenantRequests.Unknown(name);
+        }
+
+        // The 403 does not reveal whether the tenant exists. A server without tenants has nothing to reveal.
+        RequestException? postponed = tenants.AreInUse || name == tenants.Default.Name ? null : PostponeWrite(context, named);
+        throw postponed ?? new RequestException(StatusCodes.Status403Forbidden, $"Access is limited to tenant {string.Join(" or ", scope.Names)}.");
     }
+
+    private RequestException? PostponeWrite(HttpContext context, string? named) =>
+        named is null ? null : rejections.RejectTenant(context, TenantRequests.Unknown(named).Message);
 }

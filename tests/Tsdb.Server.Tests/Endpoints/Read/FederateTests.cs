@@ -55,7 +55,9 @@ public sealed partial class FederateTests
 
     [TestCase("zstd", "zstd")]
     [TestCase("gzip", "gzip")]
-    [TestCase("gzip, deflate, br, zstd", "zstd")]
+    [TestCase("gzip, deflate, br, zstd", "gzip")]
+    [TestCase("zstd, gzip", "gzip")]
+    [TestCase("zstd, gzip;q=0.5", "zstd")]
     [TestCase("deflate", null)]
     public async Task AnyResponse_AcceptEncoding_IsHonored(string accept, string? encoding)
     {

@@ -140,7 +140,8 @@ public sealed class QueryEndpointTests
     [TestCase(100, "gzip, deflate, br", "gzip", true)]
     [TestCase(100, "gzip;q=0.5", "gzip", false)]
     [TestCase(100, "gzip;q=0", null, true)]
-    [TestCase(100, "gzip, zstd", "zstd", false)]
+    [TestCase(100, "zstd, gzip", "gzip", true)]
+    [TestCase(100, "zstd", "zstd", false)]
     [TestCase(100, "br", null, true)]
     public async Task QueryRange_AcceptEncoding_CompressesAllButSmallResults(int steps, string accepted, string? encoding, bool hasLength)
     {
