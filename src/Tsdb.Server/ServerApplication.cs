@@ -300,7 +300,8 @@ internal static class ServerApplication
             .AddEndpoint<TierEndpoints>().AddEndpoint<TenantEndpoints>().AddEndpoint<AccessStatusEndpoint>().AddEndpoint<SignInEndpoints>()
             .AddEndpoint<ShardEndpoints>().AddEndpoint<TargetEndpoints>().AddEndpoint<AlertmanagersEndpoint>().AddEndpoint<WebhookEndpoints>()
             .AddEndpoint<ReloadEndpoint>().AddEndpoint<MqttEndpoints>().AddEndpoint<SilenceEndpoints>().AddEndpoint<FiringAlertsEndpoint>()
-            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>();
+            .AddEndpoint<RuleEndpoints>().AddEndpoint<UnreadMetricsEndpoints>().AddEndpoint<HaStatusEndpoint>().AddEndpoint<FlightEndpoint>()
+            .AddEndpoint<AlertmanagerStatusEndpoint>();
         services.AddSingleton(ArrowFormats.Stream);
         if (options.Monitoring.HasRulesApi)
         {

@@ -25,19 +25,11 @@ internal sealed class AlertingService(MonitoringServices services, ServerOptions
     public AlertmanagerList List() =>
         new([.. Notifier.ActiveUrls.Select(url => new AlertmanagerAddress(url))], [.. Notifier.DroppedUrls.Select(url => new AlertmanagerAddress(url))]);
 
-    public WebhookList ListWebhooks(string tenant) => new([.. Notifier.WebhooksOf(LabelOf(tenant)).Select(webhook => StatusOf(webhook, webhook.Error))]);
-
-    /// <summary>Sends a test message to each webhook of a tenant.</summary>
-    public async Task<WebhookList> TestWebhooksAsync(string tenant) =>
-        new(await Task.WhenAll(Notifier.WebhooksOf(LabelOf(tenant)).Select(async webhook => StatusOf(webhook, await webhook.TestAsync()))));
-
     /// <inheritdoc/>
     public void Apply(LoadedConfig config) => Notifier.Apply(config.Main.Alerting, config.Main.ExternalLabels);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Notifier.DisposeAsync();
-
-    private static WebhookStatus StatusOf(WebhookSender webhook, string? error) => new(webhook.Name, webhook.Options.Config.Format, webhook.Queued, error);
 
     private static string[] TenantsOf(WebhookConfig config, MonitoringOptions options) =>
         config.Tenant is { } named ? [named] : [TenantId.DefaultName, options.Tenant];

@@ -12,7 +12,16 @@ internal sealed record FiringAlert(
     [property: Description("The labels that its rule gave it, if external labels or relabeling have changed them.")] Dictionary<string, string>? RuleLabels);
 
 [Description("A webhook that gets the alert.")]
-internal sealed record AlertReceiver(string Name);
+internal sealed record AlertReceiver(string Name)
+{
+    /// <summary>Stands for no webhook where Alertmanager's API requires a receiver.</summary>
+    public const string NoneName = "none";
+}
+
+[Description("The firing alerts that a receiver gets together.")]
+internal sealed record AlertGroup(
+    Dictionary<string, string> Labels, [property: Description("Always empty.")] Dictionary<string, string> RouteLabels, AlertReceiver Receiver,
+    FiringAlert[] Alerts);
 
 internal sealed record FiringStatus(
     [property: AllowedValues("active", "suppressed")] string State, [property: Description("The IDs of the silences that mute it.")] string[] SilencedBy,

@@ -42,7 +42,7 @@ internal static class MonitoringSetup
         AddPart<AlertingService>(services);
         AddPart<ScrapeService>(services);
         AddPart<RuleService>(services);
-        services.AddSingleton<FiringAlertListing>();
+        services.AddSingleton<FiringAlertListing>().AddSingleton<WebhookListing>();
         services.AddSingleton<MonitoringHost>();
         services.AddSingleton<ExternalLabels.Source>(provider => provider.GetRequiredService<MonitoringHost>().ExternalLabelsOf);
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());

@@ -86,6 +86,10 @@ internal sealed partial class RuleService(
     /// <summary>Returns the groups that a tenant has from rule files.</summary>
     public IReadOnlyList<RuleGroup> FileGroupsOf(string tenant) => (tenant == options.Monitoring.Tenant ? Volatile.Read(ref _config)?.RuleGroups : null) ?? [];
 
+    /// <summary>Returns the valid groups of a tenant, whichever node evaluates them.</summary>
+    public IEnumerable<RuleGroup> GroupsOf(string tenant) =>
+        FileGroupsOf(tenant).Concat(_tenants.GetValueOrDefault(tenant)?.Parsed.Values.OfType<RuleGroup>() ?? []);
+
     /// <summary>Returns a group of the ruler API as it was parsed; null if it is invalid, or not yet passed to its scheduler.</summary>
     public RuleGroup? Find(StoredGroup stored) => _tenants.GetValueOrDefault(stored.Tenant)?.Parsed.GetValueOrDefault(stored);
 

@@ -45,13 +45,15 @@ public sealed class SilenceTests : IDisposable
         Assert.That(await RunAsync(0, "silence", "query"), Does.Not.Contain(id));
         Assert.That(await RunAsync(0, "silence", "query", "--expired"), Does.Contain(id));
         Assert.That(await RunAsync(1, "silence", "add", "id=~.*", "-c", "All"), Does.Contain("must not match the empty string"));
+        Assert.That(await RunAsync(0, "config", "routes", "test", "alertname=Warm"), Does.Contain("webhook-1"));
         secret = "wrong";
         Assert.That(await RunAsync(1, "silence", "add", "Warm", "-c", "Defrosting"), Does.Contain("401"));
 
         async Task<string> RunAsync(int expected, params string[] arguments)
         {
             (int exitCode, string output) = await ClientProgram.RunAsync(
-                _directory.Path, amtool, [$"--alertmanager.url=http://token:{secret}@{server.Client.BaseAddress!.Authority}/tsdb", .. arguments]);
+                _directory.Path, amtool,
+                [$"--alertmanager.url=http://token:{secret}@{server.Client.BaseAddress!.Authority}/tsdb", "--no-version-check", .. arguments]);
             Assert.That(exitCode, Is.EqualTo(expected), output);
             return output;
         }
@@ -110,6 +112,7 @@ public sealed class SilenceTests : IDisposable
 
         await UntilAsync(async () => await CountAsync(second, "active=false") == 8);
         Assert.That(await CountAsync(second, "local=true"), Is.InRange(1, 7));
+        Assert.That((await second.Client.GetFromJsonAsync<JsonElement>("/api/v2/alerts/groups?active=false")).GetArrayLength(), Is.EqualTo(8));
         await second.Client.UntilAsync("min(count_over_time(ALERTS[1h])) > 3");
         Assert.That(_receiver.Alerts, Has.None.Contains("quiet"));
         (await second.Client.DeleteAsync($"/api/v2/silence/{id}")).EnsureSuccessStatusCode();

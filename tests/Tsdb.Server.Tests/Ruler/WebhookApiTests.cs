@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text.Json;
 using Tsdb.Server.Tests.Tenants;
+using Tsdb.Testing.Files;
 using Tsdb.Testing.Logging;
 using Tsdb.Testing.Processes;
 
@@ -25,13 +27,52 @@ public sealed class WebhookApiTests
             foreach (string request in (string[])["GET /api/v1/webhooks", $"POST {TestPath}"])
             {
                 Assert.That((await harness.SendAsync(other, request)).Text, Does.Contain("\"webhooks\":[]"));
-                Assert.That((await harness.SendAsync(owner, request)).Text, Does.Contain("""[{"name":"webhook-1","format":"json","queued":0}]"""));
+                Assert.That((await harness.SendAsync(owner, request)).Text, Does.Contain("""[{"name":"webhook-1","format":"json","queued":0,"""));
             }
 
             await Task.WhenAll(tokens.Select(token => FireAsync(harness, token)));
+            foreach (string request in (string[])["GET /api/v2/status", "GET /api/v2/alerts/groups"])
+            {
+                Assert.That((await harness.SendAsync(other, request)).Text, Does.Contain("none").And.Not.Contain("webhook-1"));
+                Assert.That((await harness.SendAsync(owner, request)).Text, Does.Contain("webhook-1"));
+            }
         }
 
         Assert.That(receiver.Alerts, Is.EqualTo(["TsdbTest firing", expected]));
+    }
+
+    [Test]
+    public async Task Webhooks_WithMatchers_ListTheRulesThatTheyCover()
+    {
+        const string Group = """
+            name: g
+            rules:
+            - {alert: Page, expr: a > 1, labels: {severity: critical}}
+            - {alert: Chat, expr: 'a{team="shop"} > 1', labels: {severity: warning}}
+            - {alert: Either, expr: a > 1, labels: {severity: '{{ $labels.level }}'}}
+            - {alert: Plain, expr: a > 1}
+            - {record: b, expr: a}
+            """;
+        using var receiver = new WebhookReceiver();
+        using var directory = new TemporaryDirectory();
+        string[] matchers = ["", "match=severity=critical,", "match=severity!=critical,", "match=severty=critical,", "match=team=shop,match=alertname=~C.*,"];
+        await using RunningServer server = await RunningServer.StartInAsync(
+            directory["data"], ["--rules-api", .. matchers.SelectMany(matcher => (string[])["--webhook-url", matcher + receiver.Url])]);
+        Assert.That((await server.WriteAsync("/config/v1/rules/a", Group)).Status, Is.EqualTo(202));
+
+        foreach (Response response in (Response[])[await server.GetAsync("/api/v1/webhooks"), await server.PostFormAsync(TestPath)])
+        {
+            Assert.That(response.Data.GetProperty("webhooks").EnumerateArray().Select(CoverageOf), Is.EqualTo([
+                " | Chat Either Page Plain |  | ",
+                "severity=\"critical\" | Page | Either Plain | severity",
+                "severity!=\"critical\" | Chat Plain | Either | severity",
+                "severty=\"critical\" |  | Chat Either Page Plain | severty",
+                "team=\"shop\" alertname=~\"C.*\" | Chat |  | ",
+            ]));
+        }
+
+        static string CoverageOf(JsonElement webhook) => string.Join(
+            " | ", "matchers rules undecidedRules undecidedLabels".Split(' ').Select(list => string.Join(' ', webhook.GetProperty(list).EnumerateArray())));
     }
 
     [Test]
@@ -52,7 +93,7 @@ public sealed class WebhookApiTests
 
         Assert.That((await server.PostFormAsync(TestPath)).Text, Does.Contain("\"error\":\"HTTP status 404 (NotFound)\""));
 
-        foreach (string path in (string[])["webhooks", "alertmanagers", "status/config", "status/flags", "../../metrics"])
+        foreach (string path in (string[])["webhooks", "alertmanagers", "status/config", "status/flags", "../v2/status", "../../metrics"])
         {
             shown.Enqueue(await server.Client.GetStringAsync($"/api/v1/{path}"));
         }

@@ -16,6 +16,8 @@ namespace Tsdb.Server.Endpoints.Monitoring;
 [JsonSerializable(typeof(RuleList), TypeInfoPropertyName = "Rules")]
 [JsonSerializable(typeof(AlertList), TypeInfoPropertyName = "Alerts")]
 [JsonSerializable(typeof(FiringAlert[]), TypeInfoPropertyName = "FiringAlerts")]
+[JsonSerializable(typeof(AlertGroup[]), TypeInfoPropertyName = "AlertGroups")]
+[JsonSerializable(typeof(AlertmanagerStatus))]
 [JsonSerializable(typeof(ListedSilence[]), TypeInfoPropertyName = "Silences")]
 [JsonSerializable(typeof(ListedSilence), TypeInfoPropertyName = "Silence")]
 [JsonSerializable(typeof(PostedSilence))]

@@ -30,7 +30,9 @@ internal sealed class SilenceEndpoints(IServiceProvider services, TimeProvider t
     {
         Reads(routes.MapGet(All, Hide(ListAsync))).Documented(
             "Monitoring", "Lists silences", "The active ones, then the pending ones, then those that expired in the last 5 days.",
-            new DocumentedParameter(FilterParameter.Name, "A matcher that the silence must have. Repeat it to require several.") { IsRepeatable = true });
+            new(AlertmanagerParameters.Filter, "A matcher that the silence must have. Repeat it to require several.") { IsRepeatable = true },
+            new("active", "With false, the active silences are omitted."), new("pending", "With false, those that have not begun are omitted."),
+            new("expired", "With false, those that have ended are omitted."));
         Reads(routes.MapGet(One, Hide(GetAsync))).Documented("Monitoring", "Returns a silence", "Also an expired one, for 5 days.");
         Changes(routes.MapPost(All, Hide(PostAsync)))
             .Documented("Monitoring", "Creates or changes a silence", "The change is durable and replicated before the response.")
@@ -51,8 +53,10 @@ internal sealed class SilenceEndpoints(IServiceProvider services, TimeProvider t
 
     private static Rfc3339Time TimeOf(DateTimeOffset time) => new(time, Decimals: 3);
 
+    private static string NameOf(SilenceState state) => state.ToString().ToLowerInvariant();
+
     private static ListedSilence Describe(Silence silence, DateTimeOffset now) => new(
-        silence.Id, new SilenceStatus(silence.StateAt(now).ToString().ToLowerInvariant()), TimeOf(silence.UpdatedAt),
+        silence.Id, new SilenceStatus(NameOf(silence.StateAt(now))), TimeOf(silence.UpdatedAt),
         [.. silence.Matchers.Select(one => new SilenceMatcher(one.Name, one.Value, AlertMatchers.IsRegex(one), AlertMatchers.IsEqual(one)))],
         TimeOf(silence.StartsAt), TimeOf(silence.EndsAt), silence.CreatedBy, silence.Comment, new(silence.Annotations));
 
@@ -120,11 +124,14 @@ internal sealed class SilenceEndpoints(IServiceProvider services, TimeProvider t
 
     private async Task ListAsync(HttpContext context)
     {
-        LabelMatcher[] filter = FilterParameter.Read(RequestParameters.Of(context));
+        var parameters = RequestParameters.Of(context);
+        LabelMatcher[] filter = AlertmanagerParameters.ReadFilter(parameters);
+        SilenceState[] states = Array.FindAll(Enum.GetValues<SilenceState>(), state => AlertmanagerParameters.Includes(parameters, NameOf(state)));
         (SilenceSet silences, DateTimeOffset now) = (await ReadAsync(context), time.GetUtcNow());
         ListedSilence[] listed =
         [
             .. from silence in silences.KeptAt(now)
+               where states.Contains(silence.StateAt(now))
                where filter.All(wanted => silence.Matchers.Any(matcher => AlertMatchers.AreSame(matcher, wanted)))
                orderby OrderOf(silence, now)
                select Describe(silence, now),

@@ -10,7 +10,7 @@ using Tsdb.Server.Monitoring;
 namespace Tsdb.Server.Endpoints.Monitoring;
 
 /// <summary><c>/api/v1/webhooks</c>: lists and tests the webhooks of a tenant. No request can set or read a URL.</summary>
-internal sealed class WebhookEndpoints(AlertingService? alerting = null) : IEndpoint
+internal sealed class WebhookEndpoints(WebhookListing? webhooks = null) : IEndpoint
 {
     private static readonly WebhookList None = new([]);
 
@@ -19,15 +19,15 @@ internal sealed class WebhookEndpoints(AlertingService? alerting = null) : IEndp
     {
         routes.MapGet("/api/v1/webhooks", ListAsync)
             .WithMetadata(RoutePolicy.TenantRead, ErrorForm.Prometheus)
-            .Documented("Monitoring", "Lists webhooks", "Those that get the alerts of the tenant, with their state on this node.");
+            .Documented("Monitoring", "Lists webhooks", "Those of the tenant, with the rules that they cover and their state on this node.");
         routes.MapPost("/api/v1/webhooks/test", TestAsync)
             .WithMetadata(RoutePolicy.TenantRules, ErrorForm.Prometheus, MutatingEndpoint.Instance)
             .Documented("Monitoring", "Tests webhooks", "Sends the alert `TsdbTest` once to each webhook of the tenant. Each that fails has an `error`.");
     }
 
     private Task ListAsync(HttpContext context) =>
-        Envelope.WriteAsync(context, alerting?.ListWebhooks(context.Tenant().Name) ?? None, MonitoringJson.Default.Webhooks);
+        Envelope.WriteAsync(context, webhooks?.List(context.Tenant().Name) ?? None, MonitoringJson.Default.Webhooks);
 
     private async Task TestAsync(HttpContext context) => await Envelope.WriteAsync(
-        context, alerting is null ? None : await alerting.TestWebhooksAsync(context.Tenant().Name), MonitoringJson.Default.Webhooks);
+        context, webhooks is null ? None : await webhooks.TestAsync(context.Tenant().Name), MonitoringJson.Default.Webhooks);
 }

@@ -114,7 +114,7 @@ public sealed class OperationsTests
             "/api/v1/admin/cluster/set", "/api/v1/admin/tokens", "/-/healthy", "/-/ready",
             "/api/v1/admin/tenants", "/api/v1/admin/tenants/defaults", "/api/v1/status/tenant", "/api/v1/status/access", "/api/v1/admin/queries",
             "/api/v1/metadata", "/api/v1/query_exemplars", "/api/v1/rules", "/api/v1/alerts", "/api/v1/alertmanagers", "/api/v1/targets",
-            "/api/v2/alerts", "/api/v2/silences", "/api/v2/silence/{silenceID}",
+            "/api/v2/alerts", "/api/v2/alerts/groups", "/api/v2/status", "/api/v2/silences", "/api/v2/silence/{silenceID}",
             "/api/v1/webhooks", "/api/v1/webhooks/test", "/api/v1/status/mqtt", "/api/v1/admin/mqtt/renew_filters", "/api/v1/admin/forwarding/resend",
             "/api/v1/targets/metadata", "/api/v1/targets/relabel_steps", "/-/reload", "/api/v1/status/ha", "/api/v1/status/forwarding",
             "/api/v1/scrape_pools", "/api/v1/notifications", "/api/v1/read", "/federate", "/api/v1/format_query", "/api/v1/parse_query",

@@ -89,6 +89,12 @@ export interface Webhook {
   name: string;
   format: string;
   queued: number;
+  matchers: string[];
+  /** The alerting rules whose own labels meet the matchers. */
+  rules: string[];
+  /** The rules that give no fixed value to one of `undecidedLabels`, so that the series of each alert decides. */
+  undecidedRules: string[];
+  undecidedLabels: string[];
   /** Set if the last attempt failed. */
   error?: string;
 }

@@ -6,6 +6,7 @@ import { Card } from "../../widgets/Card";
 import { Form } from "../../widgets/Form";
 import { usePolled } from "../../widgets/usePolled";
 import { LastError } from "./cells";
+import { coversNoRule, describeCoverage } from "./coverage";
 import { refreshInterval } from "./listing";
 
 const readDestinations = async (signal: AbortSignal) => ({ ...(await readAlertmanagers(signal)), webhooks: await readWebhooks(signal) });
@@ -35,15 +36,29 @@ export function Destinations({ data, notice }: Pick<ReturnType<typeof useDestina
           Alertmanager <code>{url}</code> (dropped by relabeling)
         </p>
       ))}
-      {webhooks.map(({ name, format, queued, error }) => (
-        <div key={name}>
-          <strong>{name}</strong> <span class="muted">{queued ? `${format}, ${formatCount(queued)} queued` : format}</span>
-          <LastError text={error} />
-        </div>
+      {webhooks.map((webhook) => (
+        <WebhookState key={webhook.name} webhook={webhook} />
       ))}
       {webhooks.length > 0 && canChangeRules() && <WebhookTest />}
     </Card>
   );
+}
+
+function WebhookState({ webhook }: { webhook: Webhook }) {
+  const { name, format, queued, matchers, error } = webhook;
+  return (
+    <div>
+      <strong>{name}</strong> <span class="muted">{queued ? `${format}, ${formatCount(queued)} queued` : format}</span>{" "}
+      {matchers.length > 0 && <code>{matchers.join(", ")}</code>}
+      <p class={coversNoRule(webhook) ? "failure" : "muted"}>{describeCoverage(webhook)}</p>
+      <LastError text={error} />
+    </div>
+  );
+}
+
+function describeTest(result: Webhook) {
+  if (result.error) return `The test of ${result.name} failed: ${result.error}`;
+  return `The test was delivered to ${result.name}${coversNoRule(result) ? ", but its matchers cover no rule" : ""}.`;
 }
 
 function WebhookTest() {
@@ -54,9 +69,9 @@ function WebhookTest() {
   };
   return (
     <Form action="Send test" onSubmit={test}>
-      {results.map(({ name, error }) => (
-        <p key={name} role="status" class={error && "failure"}>
-          {error ? `The test of ${name} failed: ${error}` : `The test was delivered to ${name}.`}
+      {results.map((result) => (
+        <p key={result.name} role="status" class={result.error && "failure"}>
+          {describeTest(result)}
         </p>
       ))}
     </Form>
