@@ -175,6 +175,7 @@ public sealed class ReadOnlyTests
     [TestCase("0.4.0/single")]
     [TestCase("0.6.0/single")]
     [TestCase("0.6.0/member")]
+    [TestCase("0.7.0/single")]
     public async Task OpenAsync_DirectoryOfARelease_HasTheWritersResultsAndIsNotMigrated(string name)
     {
         using var directory = new TemporaryDirectory();

@@ -14,7 +14,7 @@ namespace Tsdb.Differential.Tests.InfluxQL;
 public sealed class UpgradedHistoryTests
 {
     [Test]
-    public async Task RandomHistories_LoseOrHideNoPointOfARelease([Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0")] string release)
+    public async Task RandomHistories_LoseOrHideNoPointOfARelease([Values("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")] string release)
     {
         using var directory = new TemporaryDirectory();
         await using (var archive = new GZipStream(File.OpenRead(ArchiveOf(release)), CompressionMode.Decompress))

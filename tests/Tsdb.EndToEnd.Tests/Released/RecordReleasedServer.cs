@@ -26,6 +26,11 @@ public sealed partial class RecordReleasedServer
         "revoked /api/v1/labels",
         "shop /api/v1/admin/tokens",
         "ruler /config/v1/rules",
+        "boss /api/v2/silences",
+        "boss /api/v1/query?time=1748826000&query=tank_level{db=\"\"}[1h1s]",
+        "boss /query?db=tsdb&q=SELECT * FROM tank",
+        "viewer /api/v1/query?time=1748826000&query={__name__=~\"pump.*|valve.*|tank.*\"}[1h1s]",
+        "sensor /api/v1/labels",
         .. from writer in Writers
            from path in (string[])
            [
@@ -39,6 +44,7 @@ public sealed partial class RecordReleasedServer
                "/api/v1/dashboards/pumps",
                "/api/v1/dashboards/valves",
                "/api/v1/dashboards/turns",
+               "/api/v1/dashboards/energy",
            ]
            select $"{writer} {path}",
     ];
@@ -56,7 +62,10 @@ public sealed partial class RecordReleasedServer
         {
             server.AllowFirstToken();
             foreach ((string name, string grant) in ((string, string)[])
-                [("boss", "read,write,admin"), ("shop", "read,write,admin&tenant=shop"), ("ruler", "read,rules"), ("revoked", "read")])
+            [
+                ("boss", "read,write,admin"), ("shop", "read,write,admin&tenant=shop"), ("ruler", "read,rules"), ("revoked", "read"),
+                ("viewer", "read&db=boss_plant&label=site=süd"), ("sensor", "ingest"), (ReleasedServer.IdleToken, "read"),
+            ])
             {
                 JsonNode? created = await SendAsync(server, tokens.GetValueOrDefault("boss"), $"POST /api/v1/admin/tokens?name={name}&allow={grant}");
                 tokens[name] = (string)created!["data"]!["secret"]!;
@@ -65,11 +74,17 @@ public sealed partial class RecordReleasedServer
             await SendAsync(server, tokens["boss"], "DELETE /api/v1/admin/tokens?name=revoked");
             await SendAsync(server, tokens["boss"], "PUT /api/v1/admin/tenants?name=shop&series=5000&retention=100y");
             await DefineAsync(server, tokens);
+            await SendAsync(server, tokens["sensor"], "POST /write?db=tsdb&precision=s", new StringContent($"tank,db=tag level=3 {Start}"));
+            await SendAsync(server, tokens[ReleasedServer.IdleToken], "GET /api/v1/labels");
             await WriteAsync(server, tokens, [0, 1, 2, 3]);
             await SendAsync(server, tokens["boss"], "POST /api/v1/admin/tsdb/compact");
             await server.TerminateAsync();
             Assert.That(await server.WaitForExitAsync(), Is.Zero);
         }
+
+        // A backup leaves its time in the directory.
+        string tool = Environment.GetEnvironmentVariable("TSDB_TOOL") ?? ReleasedServer.Tool;
+        await DotnetCommand.RunAsync(directory.Path, tool, "backup", "data", "earlier");
 
         var responses = new JsonObject();
         await using (ServerProcess server = await release.StartAsync(directory["data"]))
@@ -91,7 +106,6 @@ public sealed partial class RecordReleasedServer
         release.Pack(directory["data"]);
         if (role == "single")
         {
-            string tool = Environment.GetEnvironmentVariable("TSDB_TOOL") ?? ReleasedServer.Tool;
             await DotnetCommand.RunAsync(directory.Path, tool, "backup", "data", "backups");
             (release with { Role = ReleasedServer.Backup }).Pack(directory["backups"]);
         }
@@ -105,6 +119,10 @@ public sealed partial class RecordReleasedServer
     {
         const string Rules = "{name: pumps, interval: 1h, rules: [{alert: Burst, expr: pump_pressure > 9, for: 5m}]}";
         await SendAsync(server, tokens["ruler"], "POST /config/v1/rules/plant", new StringContent(Rules));
+        const string Silence = """
+            {"matchers":[{"name":"site","value":"s.d","isRegex":true}],"endsAt":"2200-01-01T00:00:00Z","createdBy":"ada","comment":"Überholung"}
+            """;
+        await SendAsync(server, tokens["ruler"], "POST /api/v2/silences", new StringContent(Silence, new MediaTypeHeaderValue("application/json")));
         foreach (string writer in Writers)
         {
             string statements = $"CREATE DATABASE {writer}_plant; CREATE RETENTION POLICY century ON {writer}_plant DURATION 5200w REPLICATION 1; "
@@ -119,6 +137,8 @@ public sealed partial class RecordReleasedServer
                 {"type":"stat","language":"sql","reduce":"last","steps":50,"queries":[{"query":"SELECT time, turns FROM valve"}]}]}
                 """;
             await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(Version3));
+            const string Version4 = """{"formatVersion":4,"title":"Energy","panels":[{"type":"timeseries","bars":true,"queries":[{"query":"pump_on"}]}]}""";
+            await SendAsync(server, tokens[writer], "POST /api/v1/dashboards", new StringContent(Version4));
         }
     }
 

@@ -15,6 +15,9 @@ public sealed record ReleasedServer(string Version, string Role)
     /// <summary>The role of a backup of the single server, recorded since 0.3.0.</summary>
     internal const string Backup = "backup";
 
+    /// <summary>The name of a token that was last used before a clean shutdown, recorded since 0.7.0.</summary>
+    internal const string IdleToken = "idle";
+
     /// <summary>The roles in which each release is recorded.</summary>
     public static IReadOnlyList<string> Roles { get; } = ["single", "member"];
 
@@ -46,6 +49,9 @@ public sealed record ReleasedServer(string Version, string Role)
         bool isJson = response.Content.Headers.ContentType?.MediaType == "application/json";
         return ((int)response.StatusCode, body.Length == 0 ? null : isJson ? JsonNode.Parse(body) : JsonValue.Create(body));
     }
+
+    /// <summary>Returns true if this is the given release or a later one.</summary>
+    internal bool IsAtLeast(string version) => System.Version.Parse(Version) >= System.Version.Parse(version);
 
     /// <summary>Starts a server in this role.</summary>
     internal Task<ServerProcess> StartAsync(string dataDirectory) => ServerProcess.StartAsync(

@@ -9,7 +9,8 @@ namespace Tsdb.EndToEnd.Tests.Released;
 /// since 0.3.0 also typed fields, deletions, retention policies, continuous queries, dashboards and rules;
 /// since 0.4.0 also blocks of version 7, dashboards of version 2, and the files STATE, INVENTORY and RETENTION;
 /// since 0.5.0 also dashboards of version 3, and the file LINEAGE;
-/// since 0.6.0 also intents in the WAL, and the file SETTINGS.
+/// since 0.6.0 also intents in the WAL, and the file SETTINGS;
+/// since 0.7.0 also groups in the WAL, scoped tokens, dashboards of version 4, a silence, and the files UNIFIED, TOKEN_USE and LAST_BACKUP.
 /// </summary>
 public sealed class ReleasedServerTests
 {
@@ -37,6 +38,12 @@ public sealed class ReleasedServerTests
         Assert.That((await SendAsync("boss", "POST /api/v1/admin/tsdb/compact")).Status, Is.InRange(200, 204));
         await CompareAsync();
         Assert.That((await SendAsync("shop", "POST /write?db=shop_plant", new StringContent("pump pressure=1"))).Status, Is.EqualTo(204));
+        if (release.IsAtLeast("0.7.0") && !isBackup)
+        {
+            JsonArray tokens = (await SendAsync("boss", "GET /api/v1/admin/tokens")).Body!["data"]!.AsArray();
+            Assert.That(tokens.Single(token => (string?)token!["name"] == ReleasedServer.IdleToken)!["lastUsed"], Is.Not.Null);
+            Assert.That($"{(await SendAsync("boss", "GET /metrics")).Body}", Does.Match(@"(?m)^tsdb_last_backup_timestamp_seconds\S* [1-9]"));
+        }
 
         Task<(int Status, JsonNode? Body)> SendAsync(string tokenName, string request, HttpContent? content = null) =>
             ReleasedServer.SendAsync(server, (string?)record["tokens"]![tokenName], request, content);

@@ -10,6 +10,7 @@ namespace Tsdb.EndToEnd.Tests.Released;
 /// <summary>
 /// A site, recorded since 0.6.0 after a kill during an outage of its center. It has a packed block, a wide integer beside a string, a table's mapping,
 /// an MQTT session, and the files FORWARD and REMOTE_WRITE. It forwards without labels.
+/// Since 0.7.0, its rows are groups in one WAL, and its center is recorded too, with the site's receipt.
 /// </summary>
 [Platform("Linux")] // has all of 127.0.0.0/8
 [NonParallelizable] // all releases have the same center
@@ -28,19 +29,27 @@ public sealed class ReleasedSiteTests
     {
         using var directory = new TemporaryDirectory();
         release.Unpack(directory["site"]);
+        bool hasReceipt = release.IsAtLeast("0.7.0");
+        if (hasReceipt)
+        {
+            (release with { Role = "center" }).Unpack(directory["center"]);
+        }
+
         await DotnetCommand.RunAsync(directory.Path, ReleasedServer.Tool, "verify", "site");
         await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
-        await using ServerProcess center = await ServerProcess.StartAsync(directory["center"], "--listen", Center);
-        await using ServerProcess site = await StartSiteAsync(directory, broker);
+        await using ServerProcess center = await StartCenterAsync(directory);
+        await using ServerProcess site = await StartSiteAsync(directory, broker, release);
 
         await CheckAsync(site);
         await site.SendAsync("POST /api/v1/admin/tsdb/compact");
         await CheckAsync(site);
         Assert.That(await site.SendAsync("GET /api/v1/status/mqtt"), Does.Contain(await File.ReadAllTextAsync(directory["site/client-id"])));
 
-        // This center is new, so whatever the site sent a second time would show.
+        // A site without a receipt gets a new center, so whatever it sent a second time would show there.
         await Site.UntilSentAsync(site);
-        Assert.That(await center.SendAsync("GET /query?db=plant&q=SHOW MEASUREMENTS"), Does.Contain("""[["unsent"]]"""));
+        string measurements = hasReceipt ? """[["both"],["door"],["order"],["room"],["unsent"]]""" : """[["unsent"]]""";
+        Assert.That(await center.SendAsync("GET /query?db=plant&q=SHOW MEASUREMENTS"), Does.Contain(measurements));
+        Assert.That((await Site.StatusAsync(site)).GetProperty("sentValues").GetInt64(), Is.EqualTo(hasReceipt ? 2 : 1), site.Output);
         await UntilAsync(center, "GET /api/v1/query?query=unsent_n{via='remote_write'}&time=1748822400", "\"7\"");
     }
 
@@ -51,10 +60,11 @@ public sealed class ReleasedSiteTests
     public async Task RecordServerOfASite()
     {
         string version = Environment.GetEnvironmentVariable("TSDB_RELEASE") ?? throw new InvalidOperationException("Set TSDB_RELEASE to the version.");
+        var release = new ReleasedServer(version, Role);
         using var directory = new TemporaryDirectory();
         await using Broker broker = await MqttProcesses.StartBrokerAsync(directory.Path);
-        await using ServerProcess center = await ServerProcess.StartAsync(directory["center"], "--listen", Center);
-        await using (ServerProcess site = await StartSiteAsync(directory, broker))
+        await using ServerProcess center = await StartCenterAsync(directory);
+        await using (ServerProcess site = await StartSiteAsync(directory, broker, release))
         {
             await broker.PublishAsync("room/hall", ["""{"celsius":21.5}"""]);
             await site.SendAsync("POST /write?db=plant", ShardedCluster.Lines(4000, i => $"order,id={i % 2000} n={i}i,state=\"open\" {StartNs + i}"));
@@ -69,9 +79,9 @@ public sealed class ReleasedSiteTests
         }
 
         await center.KillAsync();
-        await using (ServerProcess site = await StartSiteAsync(directory, broker))
+        await using (ServerProcess site = await StartSiteAsync(directory, broker, release))
         {
-            await Site.WriteAsync(site, $"unsent n=7 {StartNs}");
+            await Site.WriteAsync(site, $"unsent n=7,note=\"late\" {StartNs}");
             await CheckAsync(site);
             string clientId = $"{ShardedCluster.DataOf(await site.SendAsync("GET /api/v1/status/mqtt")).GetProperty("clientId")}";
             await site.KillAsync();
@@ -79,10 +89,14 @@ public sealed class ReleasedSiteTests
         }
 
         Assert.That(Directory.GetFiles(directory["site"], "meta.json", SearchOption.AllDirectories).Select(File.ReadAllText), Has.Some.Match(@"ion"": ?8"));
-        new ReleasedServer(version, Role).Pack(directory["site"]);
+        release.Pack(directory["site"]);
+        (release with { Role = "center" }).Pack(directory["center"]);
     }
 
-    private static async Task<ServerProcess> StartSiteAsync(TemporaryDirectory directory, Broker broker)
+    private static Task<ServerProcess> StartCenterAsync(TemporaryDirectory directory) =>
+        ServerProcess.StartAsync(directory["center"], "--listen", Center, "--storage-wal-segment-bytes", "1MiB");
+
+    private static async Task<ServerProcess> StartSiteAsync(TemporaryDirectory directory, Broker broker, ReleasedServer release)
     {
         await File.WriteAllTextAsync(directory["prometheus.yml"], $$"""
             global: {external_labels: {via: remote_write} }
@@ -94,9 +108,11 @@ public sealed class ReleasedSiteTests
         // By default, the shard count follows the CPUs. With another count, the WAL starts anew, and the site sends everything again.
         ServerProcess site = await ServerProcess.StartAsync(
             directory["site"],
-            "--storage-shard-count", "2", "--storage-wal-segment-bytes", "1MiB",
-            "--forward-url", Center, "--prometheus-config", directory["prometheus.yml"],
-            "--mqtt-broker", broker.Url, "--mqtt-topics", "room/{name}?db=plant");
+            [
+                "--storage-shard-count", "2", "--storage-wal-segment-bytes", "1MiB", "--prometheus-config", directory["prometheus.yml"],
+                .. release.IsAtLeast("0.7.0") ? Site.Flags(Center) : ["--forward-url", Center],
+                "--mqtt-broker", broker.Url, "--mqtt-topics", "room/{name}?db=plant",
+            ]);
         await UntilAsync(site, "GET /api/v1/status/mqtt", "\"connected\":true");
         return site;
     }

@@ -34,9 +34,16 @@ public sealed class StoppedUpgradeTests
         await CheckAsync(nodes, firstGroup: 1, Rows);
 
         await DeleteGroupAsync(nodes, 1);
-        await WriteRowsAsync(nodes, second: 2, tenant: "anonymous"); // as a sender for Mimir, whose header these releases ignored
+        await WriteRowsAsync(nodes, second: 2, tenant: release.IsAtLeast("0.7.0") ? null : "anonymous"); // earlier releases ignored Mimir's header
         Assert.That((await nodes[1].TrySendAsync("POST /query?db=plant&q=DROP MEASUREMENT valve", tenant: "anonymous")).Status, Is.EqualTo(404));
         await CheckAsync(nodes, firstGroup: 2, 2 * Rows);
+        if (release.IsAtLeast("0.7.0"))
+        {
+            // The database tsdb still has no label, so these rows continue the recorded series.
+            await WriteTanksAsync(nodes, second: 2);
+            await nodes.WaitForAsync(nodes.Numbers[^1], "GET /api/v1/query?time=1748822410&query=sum(sum_over_time(tank_level{db=''}[1m]))", $"\"{2 * Rows}\"");
+        }
+
         if (nodes.IsSharded)
         {
             await nodes.WaitForAsync(1, "POST /api/v1/admin/cluster/verify", "\"isConsistent\":true");
@@ -65,6 +72,7 @@ public sealed class StoppedUpgradeTests
         }
 
         await WriteRowsAsync(nodes, second: 1);
+        await WriteTanksAsync(nodes, second: 1);
         for (int group = 0; group < Groups; group++)
         {
             await nodes[1].SendAsync($"PUT /metrics/job/g{group}", new StringContent("pushed 1000\n"));
@@ -81,6 +89,9 @@ public sealed class StoppedUpgradeTests
 
     private static async Task WriteRowsAsync(ReleasedNodes nodes, int second, string? tenant = null) => await nodes[1].SendAsync(
         "POST /write?db=plant&precision=s", ShardedCluster.Lines(Rows, row => $"valve,id={row} turns=1i,state=\"open\" {1_748_822_400 + second}"), tenant);
+
+    private static async Task WriteTanksAsync(ReleasedNodes nodes, int second) => await nodes[1].SendAsync(
+        "POST /write?db=tsdb&precision=s", ShardedCluster.Lines(Rows, row => $"tank,id={row} level=1 {1_748_822_400 + second}"));
 
     private static async Task DeleteGroupAsync(ReleasedNodes nodes, int group)
     {

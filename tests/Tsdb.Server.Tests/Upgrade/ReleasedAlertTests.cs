@@ -9,6 +9,7 @@ using Tsdb.Testing.Processes;
 namespace Tsdb.Server.Tests.Upgrade;
 
 /// <summary>Servers since 0.5.0, killed with two alerts from a chart: one firing, and one whose resolution the webhook had not accepted.</summary>
+/// <remarks>Since 0.7.0, a silence has withheld a third one.</remarks>
 public sealed class ReleasedAlertTests
 {
     // As the alert dialog writes them.
@@ -49,8 +50,9 @@ public sealed class ReleasedAlertTests
 
         await HearAsync(receiver, "Warm before resolved");
         Assert.That(receiver.Alerts, Does.Not.Contain("Warm after resolved"));
-        Assert.That((await server.WriteAsync("/write", "temp,id=after value=-18")).Status, Is.EqualTo(204));
+        Assert.That((await server.WriteAsync("/write", "temp,id=muted value=-18\ntemp,id=after value=-18")).Status, Is.EqualTo(204));
         await HearAsync(receiver, "Warm after resolved");
+        Assert.That(receiver.Alerts, Has.None.Contains("muted"));
     }
 
     /// <summary>Records the server in <c>TSDB_SERVER_DIR</c> as release <c>TSDB_RELEASE</c>.</summary>
@@ -66,7 +68,10 @@ public sealed class ReleasedAlertTests
         {
             using var rules = new StringContent(Rules);
             (await server.Client.PostAsync("/config/v1/rules/charts", rules)).EnsureSuccessStatusCode();
-            await server.WriteAsync("temp,id=before value=3\ntemp,id=after value=3");
+            using var silence = new StringContent(
+                """{"matchers":[{"name":"id","value":"muted","isRegex":false}],"endsAt":"2200-01-01T00:00:00Z"}""", null, "application/json");
+            (await server.Client.PostAsync("/api/v2/silences", silence)).EnsureSuccessStatusCode();
+            await server.WriteAsync("temp,id=before value=3\ntemp,id=after value=3\ntemp,id=muted value=3");
             await HearAsync(receiver, "Warm before firing");
             await HearAsync(receiver, "Warm after firing");
 

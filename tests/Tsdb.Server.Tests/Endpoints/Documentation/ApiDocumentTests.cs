@@ -35,11 +35,7 @@ public sealed partial class ApiDocumentTests
 
         string[] changes = new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find();
 
-        // A break needs its step under Upgrading.
-        string[] removed = ["replace_filters", "omitsRenewals", "silentFilters", "skippedCopies", "largeReplays"];
-        string upgrading = await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs/operating/upgrading.md"));
-        Assert.That(removed.Where(name => !upgrading.Contains(name, StringComparison.Ordinal)), Is.Empty);
-        Assert.That(changes.Where(change => !removed.Any(name => change.EndsWith($"{name} is gone", StringComparison.Ordinal))), Is.Empty);
+        Assert.That(changes, Is.Empty, "A break needs its step under Upgrading, and an exception here.");
     }
 
     [TestCase("paths /write", null, true)]
