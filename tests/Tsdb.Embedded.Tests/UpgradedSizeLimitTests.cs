@@ -1,5 +1,4 @@
 using Tsdb.Model.Labels;
-using Tsdb.Model.Samples;
 using Tsdb.Storage;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Retention;

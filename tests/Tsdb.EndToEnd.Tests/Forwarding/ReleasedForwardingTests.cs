@@ -90,7 +90,8 @@ public sealed class ReleasedForwardingTests
 
         Task WriteAsync(ServerProcess site, int time)
         {
-            expected.AddRange([$"boiler{(hasLabels ? ",site=a" : "")} v=1 {time}", $"boiler,{(hasLabels ? "exported_site=hall,site=a" : "site=hall")} v=2 {time}"]);
+            expected.Add($"boiler{(hasLabels ? ",site=a" : "")} v=1 {time}");
+            expected.Add($"boiler,{(hasLabels ? "exported_site=hall,site=a" : "site=hall")} v=2 {time}");
             return Site.WriteAsync(site, $"boiler v=1 {time}\nboiler,site=hall v=2 {time}");
         }
     }

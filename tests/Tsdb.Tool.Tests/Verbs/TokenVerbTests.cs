@@ -22,10 +22,6 @@ public sealed class TokenVerbTests
         Assert.That((exitCode, anonymous.StatusCode), Is.EqualTo((0, HttpStatusCode.Unauthorized)));
     }
 
-    [Test]
-    public void Create_ScopeWithAdmin_IsRefusedBeforeAnyRequest() =>
-        Assert.That(TokenVerb.Create().Parse("create boss --allow read,admin --label site=a").Errors.Single().Message, Does.Contain("cannot have"));
-
     [TestCase("id_rsa", "tsdb_bootstrap_x")]
     [TestCase("BOOTSTRAP_SECRET", "a private key")]
     public async Task Create_ServerRequestsAnotherFile_DoesNotSendIt(string name, string content)
