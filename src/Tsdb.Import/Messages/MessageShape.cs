@@ -47,7 +47,7 @@ internal sealed class MessageShape
         _values = new FieldWriter(_mapping.Notation.Options.DecimalSeparator, prefersPoint: true);
         _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(request.Measurement));
         _fieldBits = _cells.Fields.Aggregate(0UL, (bits, field) => bits | (1UL << (int)(XxHash3.HashToUInt64(field.Prefix) % 64)));
-        _undecided = [.. Learned.Columns.Index().Where(column => column.Item.Role is null).Select(column => column.Index)];
+        _undecided = [.. _mapping.Columns.Samples.Index().Where(column => _mapping.Columns.IsUndecided(column.Item)).Select(column => column.Index)];
     }
 
     /// <summary>What the table is to remember.</summary>

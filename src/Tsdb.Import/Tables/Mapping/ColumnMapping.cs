@@ -17,8 +17,9 @@ internal sealed class ColumnMapping
     private readonly HashSet<string> _storedNames = [];
     private readonly List<string> _timeKeys = [];
     private readonly List<ColumnSample> _inferred = [];
+    private readonly HashSet<string> _lateWithoutValue = [];
     private readonly RoleRefiner _roles;
-    private (string[]? Names, RowShape? Shape) _last;
+    private (string[]? Names, RowShape? Shape, int[] WithoutValue) _last;
 
     /// <param name="rows">The first readable rows.</param>
     /// <param name="request">What the user has stated.</param>
@@ -87,6 +88,11 @@ internal sealed class ColumnMapping
 
     private SavedMapping Saved => _request.Stored.Mapping;
 
+    // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
+    private bool PredatesMappings => Saved.Columns is [] && _request.Stored.Fields.Count > 0;
+
+    private bool IsSavedWithoutTime => Saved is { Columns: [_, ..], Time: [] };
+
     public TableColumn this[string key] => _columns[key];
 
     public bool IsStated(string key) => _stated.Contains(key);
@@ -95,23 +101,16 @@ internal sealed class ColumnMapping
     /// <exception cref="MalformedMessageException">There are too many columns, or two have one name.</exception>
     public RowShape ShapeOf(TableRow row)
     {
-        if (_last.Names != row.Names)
+        if (_last.Names != row.Names || HasFirstValue(row))
         {
             string[] keys = _keys.Of(row.Names);
-            foreach ((int index, string key) in keys.Index().Where(key => !_samples.ContainsKey(key.Item)))
+            foreach ((int index, string key) in keys.Index().Where(key => !_samples.ContainsKey(key.Item) || _lateWithoutValue.Contains(key.Item)))
             {
-                ColumnSample sample = SampleOf(key, row, index);
-                sample.Cells[0] = row.Cells[index];
-                if (!_columns.ContainsKey(key))
-                {
-                    TryAssignKnown(sample);
-                    ClaimName(_columns[key]);
-                }
-
-                sample.Cells.Clear();
+                AssignLate(SampleOf(key, row, index), row.Cells[index]);
             }
 
-            _last = (row.Names, new RowShape([.. keys.Select(key => _columns[key])], _timeKeys, _request.Stored.Tags));
+            int[] withoutValue = [.. keys.Index().Where(key => _lateWithoutValue.Contains(key.Item)).Select(key => key.Index)];
+            _last = (row.Names, new RowShape([.. keys.Select(key => _columns[key])], _timeKeys, _request.Stored.Tags), withoutValue);
         }
 
         return _last.Shape!;
@@ -127,14 +126,21 @@ internal sealed class ColumnMapping
     public bool TellsRowsApart(ColumnSample sample) => _roles.TellsRowsApart(sample);
 
     /// <summary>Returns the columns as the table is to remember them. One that is empty or ignored decides nothing, nor does a declared type.</summary>
-    public IEnumerable<SavedColumn> ToSaved() =>
-        from sample in Samples
-        let column = _columns[sample.Key]
-        let isIgnored = column.Role == ColumnRole.Ignore
-        let isChosen = (_stated.Contains(sample.Key) && !isIgnored) || column.Role == ColumnRole.Time
-        let known = isChosen ? column : _saved.GetValueOrDefault(sample.Key)
-        let inferred = column.TakesNumbers ? column with { Role = ColumnRole.Field } : column
-        select new SavedColumn(_keys.SourceOf(sample.Key), sample.Key, (known ?? (sample.Values.Any() && !isIgnored ? inferred : null))?.RoleName, column.Name);
+    public IEnumerable<SavedColumn> ToSaved()
+    {
+        // The rows of 0.5.0 may have their time in a column that is null here. A mapping would end the rule by which that column is found.
+        if (PredatesMappings && _timeKeys.Count == 0 && _stated.Count == 0 && Samples.Any(sample => !sample.Values.Any() && IsTimeOfEarlierRelease(sample)))
+        {
+            return [];
+        }
+
+        // A new column does not become the time of a table that has rows without one. So neither may a new column that is null at first.
+        return Samples.Select(ToSaved).Where(column => column.Role is not null || !IsSavedWithoutTime || !ColumnNames.SuggestsTime(column.Key)
+            || Array.Exists(Saved.Columns, saved => saved.Key == column.Key));
+    }
+
+    /// <summary>Returns true if neither the user, the table nor a value has given a column its role.</summary>
+    public bool IsUndecided(ColumnSample sample) => ToSaved(sample).Role is null;
 
     public IEnumerable<string> Notes()
     {
@@ -163,6 +169,59 @@ internal sealed class ColumnMapping
     // A period such as 2024-Q1 must be asked about, and not become a tag of rows with the present time.
     private static bool MayBeUnreadTime(ColumnSample sample) => !sample.IsConstant
         && (sample.Shape != TimeShape.None || ColumnNames.SuggestsTime(sample.Key) || sample.Values.All(CellValues.IsPeriod));
+
+    private SavedColumn ToSaved(ColumnSample sample)
+    {
+        TableColumn column = _columns[sample.Key];
+        bool isIgnored = column.Role == ColumnRole.Ignore;
+        bool isChosen = (_stated.Contains(sample.Key) && !isIgnored) || column.Role == ColumnRole.Time;
+        TableColumn? known = isChosen ? column : _saved.GetValueOrDefault(sample.Key);
+        TableColumn inferred = column.TakesNumbers ? column with { Role = ColumnRole.Field } : column;
+        TableColumn? decided = known ?? (sample.Values.Any() && !isIgnored ? inferred : null);
+        return new SavedColumn(_keys.SourceOf(sample.Key), sample.Key, decided?.RoleName, column.Name);
+    }
+
+    private bool HasFirstValue(TableRow row)
+    {
+        foreach (int index in _last.WithoutValue)
+        {
+            if (!CellValues.IsMissing(row.Cells[index]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // The role is provisional until the column has a value.
+    private void AssignLate(ColumnSample sample, TableCell cell)
+    {
+        bool isProvisional = _lateWithoutValue.Remove(sample.Key);
+        if (!isProvisional && _columns.ContainsKey(sample.Key))
+        {
+            return;
+        }
+
+        sample.Cells[0] = cell;
+        TryAssignKnown(sample);
+        sample.Cells.Clear();
+        if (!isProvisional)
+        {
+            ClaimName(_columns[sample.Key]);
+        }
+
+        if (CellValues.IsMissing(cell))
+        {
+            _lateWithoutValue.Add(sample.Key);
+        }
+    }
+
+    // The table has met the column, or the object around it, only as null.
+    private bool WasNull(ColumnSample sample) => Array.Exists(
+        Saved.Columns, saved => saved.Role is null && (saved.Key == sample.Key || sample.Header.StartsWith($"{saved.Source}.", StringComparison.Ordinal)));
+
+    private bool IsTimeOfEarlierRelease(ColumnSample sample) => ColumnNames.SuggestsTime(sample.Key) && !_request.Stored.Fields.Contains(sample.Key);
 
     private string DescribeUnfitTime() => Samples.FirstOrDefault(sample => sample.Shape == TimeShape.Clock || sample.HasSeasons) switch
     {
@@ -229,9 +288,10 @@ internal sealed class ColumnMapping
     private void FindTime()
     {
         List<ColumnSample> columns = Undecided();
+        List<ColumnSample> candidates = columns.FindAll(sample => !_saved.ContainsKey(sample.Key) && sample.Values.Any());
         List<ColumnSample[]> found = Saved.Time is [_, ..] && Saved.Time.All(key => columns.Exists(sample => sample.Key == key))
-            ? [Array.ConvertAll(Saved.Time, key => _samples[key])]
-            : InferTime(columns.FindAll(sample => !_saved.ContainsKey(sample.Key)));
+            ? [CompleteSavedTime(candidates)]
+            : InferTime(candidates);
         if (found.Count > 1)
         {
             Question = new TableQuestion(TableRequest.ColumnsParameter, "Several columns could be the time.", [.. found.Select(TimeColumns.ToChoice)]);
@@ -242,24 +302,29 @@ internal sealed class ColumnMapping
         _timeKeys.ForEach(key => _columns[key] = new TableColumn(key, ColumnRole.Time));
     }
 
+    // After {"date": "2025-06-15", "time": null}, the first time of day joins the date.
+    private ColumnSample[] CompleteSavedTime(List<ColumnSample> candidates)
+    {
+        ColumnSample[] saved = Array.ConvertAll(Saved.Time, key => _samples[key]);
+        List<ColumnSample> parts = candidates.FindAll(sample => saved.Contains(sample) || WasNull(sample));
+        return parts.Count > saved.Length && InferTime(parts) is [var time] && time.Take(saved.Length).SequenceEqual(saved) ? time : saved;
+    }
+
     private List<ColumnSample[]> InferTime(List<ColumnSample> columns)
     {
-        // Release 0.5.0 took any name of a time, and saved no mapping. Such a column is then not among the fields.
-        bool predatesMappings = _request.Stored is { MappingJson: null, Fields.Count: > 0 };
         bool hasZone = _request.Import.Csv.Zone is not null;
         List<ColumnSample[]> found = TimeColumns.Find(columns, needsName: IsJson, IsNamed, hasZone);
         bool hasReading = Samples.Count(sample => !ColumnNames.IsIdentifier(sample.Key)) > 1;
-        if (found.Count > 0 || !hasReading || Saved is { Columns: [_, ..], Time: [] })
+        if (found.Count > 0 || !hasReading)
         {
             return found;
         }
 
-        columns = columns.FindAll(sample => !_request.Stored.Fields.Contains(sample.Key));
+        columns = columns.FindAll(sample => !_request.Stored.Fields.Contains(sample.Key) && (!IsSavedWithoutTime || WasNull(sample)));
         found = TimeColumns.Find(columns, needsName: IsJson, sample => ColumnNames.IsEventTime(sample.Key, sample.Header), hasZone);
         return found.Count > 0 ? found : TimeColumns.FindOthers(columns.Where(IsOnlyTime));
 
-        bool IsNamed(ColumnSample sample) => ColumnNames.IsReadingTime(sample.Key)
-            || (predatesMappings && ColumnNames.SuggestsTime(sample.Key) && !_request.Stored.Fields.Contains(sample.Key));
+        bool IsNamed(ColumnSample sample) => ColumnNames.IsReadingTime(sample.Key) || (PredatesMappings && IsTimeOfEarlierRelease(sample));
 
         // A post may tell when its device started, and a list of devices when each did.
         bool IsOnlyTime(ColumnSample sample)

@@ -39,13 +39,13 @@ internal sealed record ConvertedTable(TablePlan Plan, string[] Lines)
     /// <summary>A table without rows that remembers its mapping.</summary>
     internal sealed class EmptyTable : IStoredTable
     {
-        private StoredColumns _columns = StoredColumns.None;
+        public StoredColumns Columns { get; set; } = StoredColumns.None;
 
-        public Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken) => Task.FromResult(_columns);
+        public Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken) => Task.FromResult(Columns);
 
         public Task<bool> TrySaveMappingAsync(string? expectedJson, string? json, CancellationToken cancellationToken)
         {
-            _columns = new StoredColumns(_columns.Tags, _columns.Fields, json);
+            Columns = new StoredColumns(Columns.Tags, Columns.Fields, json);
             return Task.FromResult(true);
         }
 
