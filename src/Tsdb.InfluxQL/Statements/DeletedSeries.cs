@@ -27,6 +27,11 @@ internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, 
 
     public static LabelMatcher[] All(Scope scope) => [new(MatchType.NotEqual, LabelNames.MetricName, ""), .. scope.Matchers()];
 
+    /// <summary>Returns the metrics with the label of a database; null if it has no label of its own.</summary>
+    public static LabeledMetrics? MetricsOf(Scope scope, StatementContext context) => scope.Database is null or "" or SchemaNames.DefaultDatabase
+        ? null
+        : new LabeledMetrics(context.Store.Schema, context.Store.Series, scope.Database);
+
     /// <summary>Returns the measurements that the statement names, with the fields to delete.</summary>
     public Measurement[] Measurements(Scope scope) => statement.Sources.Count == 0
         ? [.. _schema.Listed(scope, TimeRange.All, _ => true)]
@@ -38,13 +43,16 @@ internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, 
         RejectUnrecordedNames(scope, measurements);
 
         // The label of a tag db depends on the measurement.
-        return statement.Sources.Count == 0 && !_variables.Contains(TagConditions.MeasurementName)
+        IEnumerable<LabelMatcher[]> selectors = statement.Sources.Count == 0 && !_variables.Contains(TagConditions.MeasurementName)
             && !_variables.Any(tag => tag.Name.EndsWith(SchemaNames.DatabaseLabel, StringComparison.Ordinal))
             ? TagsOf(scope, "").Select(tags => (LabelMatcher[])[.. All(scope), .. tags])
             : from measurement in measurements
               from selector in measurement.DeletionSelectors()
               from tags in TagsOf(scope, measurement.Name)
               select (LabelMatcher[])[.. selector, .. tags];
+        return MetricsOf(scope, context) is { } metrics && LabeledMetrics.TakesAnyName(name => Covers(scope, name))
+            ? selectors.Select(selector => metrics.Confine(selector, range, context.Stop))
+            : selectors;
     }
 
     private static string Unrecorded(string measurement, string[] metrics) =>
@@ -54,6 +62,9 @@ internal sealed class DeletedSeries(DeleteStatement statement, TimeRange range, 
 
     private List<LabelMatcher[]> TagsOf(Scope scope, string measurement) =>
         TagConditions.Alternatives(TagConditions.For(measurement, statement.Condition), tag => scope.LabelOf(measurement, tag));
+
+    private bool Covers(Scope scope, string measurement) =>
+        (statement.Sources.Count == 0 || statement.Sources.Any(source => source.Pattern?.IsMatch(measurement) == true)) && TagsOf(scope, measurement).Count > 0;
 
     private IEnumerable<Measurement> Find(Scope scope, MeasurementSource source)
     {

@@ -101,7 +101,7 @@ internal sealed class Deletions(StatementContext context)
         // Without its marker, the name would read the shared series again.
         Scope scope = _schema.ScopesOf(name)[0];
         IEnumerable<SchemaEntry> entries = scope.Schema.Entries.Where(entry => entry is not TagEntry && entry != DatabaseSchema.SeparationMarker);
-        Apply([DeletedSeries.All(scope)], TimeRange.All, Removals(scope, entries.Concat(RecordedTags(scope))));
+        Apply([SeriesOfDatabase(scope, name)], TimeRange.All, Removals(scope, entries.Concat(RecordedTags(scope))));
         StatementContext.Wait(context.Store.RemoveDatabaseAsync(name));
     }
 
@@ -130,7 +130,8 @@ internal sealed class Deletions(StatementContext context)
 
         var shared = new SharedSeries(scope, statement.Database, context);
         shared.RequireOwn(dropped);
-        LabelMatcher[][] all = [DeletedSeries.All(scope with { Policy = dropped.Label })];
+        LabelMatcher[] ofPolicy = DeletedSeries.All(scope with { Policy = dropped.Label });
+        LabelMatcher[][] all = [DeletedSeries.MetricsOf(scope, context)?.Confine(ofPolicy, TimeRange.All, context.Stop) ?? ofPolicy];
 
         // A database without any policy would count as one of an earlier release.
         SchemaChange[] replacement = scope.Schema.DeclaredPolicies.Count == 1 && declared.Contains(dropped)
@@ -146,6 +147,25 @@ internal sealed class Deletions(StatementContext context)
 
     private static IEnumerable<SchemaChange> Removals(Scope scope, IEnumerable<SchemaEntry> entries) =>
         entries.Select(entry => new SchemaChange(scope.CatalogName, entry, IsRemoval: true));
+
+    private LabelMatcher[] SeriesOfDatabase(Scope scope, string name)
+    {
+        LabelMatcher[] all = DeletedSeries.All(scope);
+        LabeledMetrics metrics = DeletedSeries.MetricsOf(scope, context)!;
+        if (context.Store.Databases.Listed.Contains(name))
+        {
+            return metrics.Confine(all, TimeRange.All, context.Stop);
+        }
+
+        // A request that names a database lists it. So these metrics have brought the label themselves.
+        string[] others = metrics.FindDoubtful(all, TimeRange.All, context.Stop);
+        if (others is [_, ..])
+        {
+            context.Notes.Warn($"the metrics {LabeledMetrics.Describe(others)} are kept, because their label db is their own");
+        }
+
+        return LabeledMetrics.Without(all, others);
+    }
 
     private LabelMatcher[][] SelectorsInScope(DeleteStatement statement, TimeRange range, string database, Scope scope, string? policy)
     {

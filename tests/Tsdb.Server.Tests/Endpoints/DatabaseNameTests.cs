@@ -86,6 +86,27 @@ public sealed class DatabaseNameTests
         Assert.That(left, Is.EquivalentTo(remaining.Split(' ')));
     }
 
+    [Test]
+    public async Task Delete_OfAWholeDatabase_BesideAnExportersMetric_IsRejectedOnEachRoute()
+    {
+        const string DeleteSeries = "/api/v1/admin/tsdb/delete_series";
+        await using RunningServer server = await RunningServer.StartAsync();
+        await server.WriteAsync("/write?db=shop", "m value=1");
+        await server.WriteAsync("/api/v1/import/prometheus", "pg_size_bytes{db=\"shop\"} 1\n");
+
+        Response[] responses =
+        [
+            await server.PostFormAsync("/query", ("q", "DROP DATABASE shop")),
+            await server.WriteAsync("/api/v2/delete?bucket=shop", """{"start":"2000-01-01T00:00:00Z","stop":"2200-01-01T00:00:00Z"}"""),
+            await server.PostFormAsync(DeleteSeries, ("match[]", "{__name__=~\".+\"}"), ("db", "shop")),
+        ];
+
+        Assert.That(responses.Select(response => response.Text), Has.All.Contain("the label db of pg_size_bytes"));
+        Assert.That((await server.GetAsync("/api/v1/label/__name__/values")).Text, Does.Contain("[\"m\",\"pg_size_bytes\"]"));
+        Assert.That((await server.PostFormAsync(DeleteSeries, ("match[]", "{db=\"shop\"}"))).Status, Is.EqualTo(204));
+        Assert.That((await server.PostFormAsync("/query", ("q", "DROP DATABASE shop; SHOW DATABASES"))).Text, Does.Not.Contain("shop"));
+    }
+
     [TestCase("home", "shares its series")]
     [TestCase("", "must not be empty")]
     public async Task DeleteSeries_WithANameThatLimitsNothing_IsRejected(string name, string reason)

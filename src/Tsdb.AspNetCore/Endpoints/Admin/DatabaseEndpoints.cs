@@ -62,7 +62,7 @@ internal sealed class DatabaseEndpoints(IDatabaseHost host, IClusterView cluster
     private async Task DeleteAsync(HttpContext context)
     {
         TimeSeriesDatabase database = host.For(context);
-        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context), database.Open);
+        var request = DeletionRequest.Read(await RequestParameters.ReadAsync(context), database.Open, context.RequestAborted);
         await database.DeleteAsync(request.Selectors, request.Range, context.RequestAborted);
     }
 }

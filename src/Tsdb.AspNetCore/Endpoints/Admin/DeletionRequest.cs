@@ -1,9 +1,14 @@
+using System.Text;
 using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
+using Tsdb.Tables.Schema;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.AspNetCore.Endpoints.Admin;
 
@@ -23,7 +28,7 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
 
     /// <summary>Parses and validates a deletion request.</summary>
     /// <exception cref="RequestException">A parameter is unknown, empty, repeated or invalid, there is no selector, or the database is shared.</exception>
-    public static DeletionRequest Read(RequestParameters parameters, OpenDatabase open)
+    public static DeletionRequest Read(RequestParameters parameters, OpenDatabase open, CancellationToken cancellationToken)
     {
         if (parameters.Names.FirstOrDefault(name => !Known.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown)
         {
@@ -35,8 +40,29 @@ internal sealed record DeletionRequest(IReadOnlyList<IReadOnlyList<LabelMatcher>
         CheckTime(parameters, Start);
         CheckTime(parameters, End);
         DatabaseScope? scope = ReadScope(parameters, open);
-        return new DeletionRequest(SelectorParameter.ReadRequired(parameters, mayMatchAll: true).Within(scope), MetadataRange.Read(parameters));
+        IReadOnlyList<IReadOnlyList<LabelMatcher>> selectors = SelectorParameter.ReadRequired(parameters, mayMatchAll: true);
+        TimeRange range = MetadataRange.Read(parameters);
+        if (scope?.Database is not { } name || name == SchemaNames.DefaultDatabase)
+        {
+            return new DeletionRequest(selectors.Within(scope), range);
+        }
+
+        try
+        {
+            var metrics = new LabeledMetrics(open.Data.Schema, open.Data.Series, name);
+            return new DeletionRequest(
+                [.. selectors.Zip(selectors.Within(scope), (own, within) => NamesNothing(own) ? metrics.Confine(within, range, cancellationToken) : within)],
+                range);
+        }
+        catch (StatementException error)
+        {
+            throw new RequestException(StatusCodes.Status400BadRequest, $"Nothing was deleted, because {error.Message}.");
+        }
     }
+
+    // With such a selector, as with {__name__=~".+"}, only the database says what is deleted.
+    private static bool NamesNothing(IReadOnlyList<LabelMatcher> selector) =>
+        selector.All(matcher => matcher.Name == LabelNames.MetricName && LabeledMetrics.TakesAnyName(name => matcher.Matches(Encoding.UTF8.GetBytes(name))));
 
     private static DatabaseScope? ReadScope(RequestParameters parameters, OpenDatabase open)
     {
