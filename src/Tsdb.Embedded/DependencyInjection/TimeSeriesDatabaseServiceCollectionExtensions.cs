@@ -65,6 +65,12 @@ public static class TimeSeriesDatabaseServiceCollectionExtensions
     private static TimeSeriesDatabase CreateDatabase(IServiceProvider provider)
     {
         TimeSeriesDatabaseOptions options = provider.GetRequiredService<IOptions<TimeSeriesDatabaseOptions>>().Value;
-        return new TimeSeriesDatabase(provider.GetRequiredService<DatabaseConfiguration>().Complete(options)) { State = { OpensOnUse = true } };
+        options = provider.GetRequiredService<DatabaseConfiguration>().Complete(options);
+        if (options.Forward?.Url is not null && provider.GetService<IHostApplicationLifetime>() is { } lifetime)
+        {
+            options = options with { Forward = options.Forward with { Serving = Task.Delay(Timeout.Infinite, lifetime.ApplicationStarted) } };
+        }
+
+        return new TimeSeriesDatabase(options) { State = { OpensOnUse = true } };
     }
 }

@@ -16,7 +16,7 @@ internal static class ExactHeader
 
     public static string OfResponse(long receipt) => string.Create(CultureInfo.InvariantCulture, $"{ReceiptWord} {receipt}");
 
-    /// <summary>Returns the <see cref="TargetClient.Id"/> in a request's value.</summary>
+    /// <summary>Returns the <see cref="CycleGuard.Id"/> in a request's value.</summary>
     public static string SenderOf(string value) => value.Split(' ')[0];
 
     /// <summary>Returns null unless a request's value asks for a receipt.</summary>

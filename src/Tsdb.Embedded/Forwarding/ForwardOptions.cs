@@ -34,6 +34,9 @@ public sealed record ForwardOptions
     /// <summary>Sends the requests, as through a proxy; null for the default. It must not follow redirects, and is not disposed.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
+    /// <summary>Completes, in any way, once the database's host answers requests; null without a host.</summary>
+    internal Task? Serving { get; init; }
+
     /// <summary>True if <see cref="Labels"/> was set, even to none.</summary>
     internal bool StatesLabels => _labels is not null;
 

@@ -57,9 +57,10 @@ internal sealed partial class ForwardReport(ForwardingStatus status, TimeProvide
 
     public void Fail(string error)
     {
+        bool isNewCycle = error == CycleGuard.Error && _status.LastError != error; // it usually follows the failures before its target was up
         Failures++;
         _status = _status with { LastError = error };
-        if (_failures.IsDue())
+        if (_failures.IsDue() || isNewCycle)
         {
             _hasLoggedFailure = true;
             LogFailed(log, Url, error);

@@ -43,7 +43,8 @@ internal sealed class Forwarder : IAsyncDisposable
         var log = new SafeLogger(services.Logging.CreateLogger("Tsdb.Forwarding"));
         _state = new ForwardState(options, storage, databases, services.Files, directory, _time, log);
         storage.Log.EndOpeningHold();
-        _client = new TargetClient(options, _state.Receipts, services.Files, _time, services.Random);
+        Cycles = new CycleGuard(options, services.Files, _time, services.Random);
+        _client = new TargetClient(options, _state.Receipts, Cycles, services.Files, _time);
         _link = new TargetLink(_client, _state, _time, services.Random);
         _backlog = new BacklogSender(storage, Data, _state, _link, _time);
         _live = new LiveSender(storage.Log, Data, _state, _link, _time) { StoresStrings = storesStrings, OnDeferred = _backlog.OnDeferred };
@@ -74,8 +75,7 @@ internal sealed class Forwarder : IAsyncDisposable
 
     public ForwardedData Data => _state.Data;
 
-    /// <inheritdoc cref="TargetClient.Id"/>
-    public string Id => _client.Id;
+    public CycleGuard Cycles { get; }
 
     public void Observe(Meter meter)
     {
@@ -147,6 +147,7 @@ internal sealed class Forwarder : IAsyncDisposable
         _state.Save();
         _live.Dispose();
         _client.Dispose();
+        Cycles.Dispose();
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,7 +10,8 @@ using Tsdb.Storage.State;
 namespace Tsdb.Embedded.Forwarding;
 
 /// <summary>Posts requests to the target, and interprets its responses. One request at a time.</summary>
-internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracker receipts, IFileSystem files, TimeProvider time, Random random) : IDisposable
+internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracker receipts, CycleGuard cycles, IFileSystem files, TimeProvider time)
+    : IDisposable
 {
     private const string WritePath = "write?precision=ns&durability=always";
     private const int MaxResponseBytes = 1 << 20;
@@ -18,38 +19,56 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
 
     private static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(30);
 
-    private readonly string _url = options.Url!.AbsoluteUri.TrimEnd('/');
     private readonly TargetConnections _connections = new(options, files);
     private bool _isConfirmed; // the last response that accepted a request had a receipt
-
-    /// <summary>Lets a server recognize the requests that it has sent to itself.</summary>
-    public string Id { get; } = $"{random.NextInt64():x16}";
 
     private string CertificateAdvice => options.TlsCertificate is null
         ? "; if the target requires a client certificate, set Forward:TlsCertificate"
         : "; check that the target accepts the certificate of Forward:TlsCertificate";
+
+    /// <summary>Creates a write to the target.</summary>
+    public static HttpRequestMessage CreateRequest(ForwardOptions options, HttpContent? body)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Post, $"{options.Url!.AbsoluteUri.TrimEnd('/')}/{WritePath}") { Content = body };
+        request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
+        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
+        return request;
+    }
 
     /// <summary>Sends a request. It fails when it makes no progress, however long it takes.</summary>
     /// <param name="lines">The request; null to only ask for the receipt.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     public async Task<TargetResponse> PostAsync(ForwardRequest? lines, CancellationToken cancellationToken)
     {
+        TargetResponse response = await TryPostAsync(lines, cancellationToken).ConfigureAwait(false);
+        if (response.Error is not null)
+        {
+            cycles.OnFailure();
+        }
+
+        return response;
+    }
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task<TargetResponse> TryPostAsync(ForwardRequest? lines, CancellationToken cancellationToken)
+    {
         using var stall = new CancellationTokenSource(MaxStall, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stall.Token, cancellationToken);
         using var body = new WatchedBody(lines?.Body ?? [], stall);
         try
         {
-            if (!_isConfirmed || lines is null)
+            RouteProbe? probe = cycles.TakeProbe();
+            if (!_isConfirmed || lines is null || probe is not null)
             {
-                using Reply empty = await SendAsync(body: null, either.Token).ConfigureAwait(false); // data goes only to a TsdbServer
-                TargetResponse check = empty.Status == HttpStatusCode.NoContent ? Confirm(empty, TimeRange.None) : Failure(empty);
+                TargetResponse check = await CheckAsync(probe, either.Token).ConfigureAwait(false);
                 if (check.Error is not null || lines is null)
                 {
                     return check;
                 }
             }
 
-            using Reply reply = await SendAsync(body, either.Token).ConfigureAwait(false);
+            using Reply reply = await SendAsync(body, probe: null, either.Token).ConfigureAwait(false);
             return Interpret(lines, reply);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -62,7 +81,21 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
         }
     }
 
-    public void Dispose() => _connections.Dispose();
+    // Data goes only to a TsdbServer, and only if it does not come back.
+    private async Task<TargetResponse> CheckAsync(RouteProbe? probe, CancellationToken cancellationToken)
+    {
+        Task? starting = options.Serving is { IsCompleted: false } serving ? serving : null;
+        using Reply empty = await SendAsync(body: null, probe, cancellationToken).ConfigureAwait(false);
+        TargetResponse check = empty.Status == HttpStatusCode.NoContent ? Confirm(empty, TimeRange.None) : Failure(empty);
+        if (check.Error is null && empty.Route == RouteEnd.Unknown && starting is not null)
+        {
+            // The server that did not answer may be this one.
+            await Task.WhenAny(starting).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await CheckAsync(probe, cancellationToken).ConfigureAwait(false);
+        }
+
+        return check.Error is null && empty.Route == RouteEnd.Cycle ? new TargetResponse(CycleGuard.Error) : check;
+    }
 
     private static async Task<JsonDocument?> ReadJsonAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
@@ -102,16 +135,22 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
         _ => "",
     };
 
-    private async Task<Reply> SendAsync(HttpContent? body, CancellationToken cancellationToken)
+    private async Task<Reply> SendAsync(HttpContent? body, RouteProbe? probe, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"{_url}/{WritePath}") { Content = body };
-        request.Headers.Authorization = options.Token is null ? null : new AuthenticationHeaderValue("Bearer", options.Token);
+        using HttpRequestMessage request = CreateRequest(options, body);
         ReceiptRequest receipt = receipts.Begin(hasLines: body is not null);
-        request.Headers.Add(ExactHeader.Name, ExactHeader.OfRequest(Id, receipt));
-        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("TsdbServer-Forward", null));
+        request.Headers.Add(ExactHeader.Name, ExactHeader.OfRequest(cycles.Id, receipt));
+        if (probe is not null)
+        {
+            request.Headers.Add(RouteProbe.Header, probe.ToString());
+        }
+
         using HttpResponseMessage response = await _connections.Get().SendAsync(request, cancellationToken).ConfigureAwait(false);
         long? raised = response.Headers.TryGetValues(ExactHeader.Name, out IEnumerable<string>? values) ? ExactHeader.ReadResponse(values.First()) : null;
-        return new Reply(response.StatusCode, receipt, raised, await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false));
+        return new Reply(response.StatusCode, receipt, raised, await ReadJsonAsync(response, cancellationToken).ConfigureAwait(false))
+        {
+            Route = RouteProbe.EndOf(response),
+        };
     }
 
     private TargetResponse Confirm(Reply reply, TimeRange times)
@@ -166,6 +205,8 @@ internal sealed partial class TargetClient(ForwardOptions options, ReceiptTracke
 
     private sealed record Reply(HttpStatusCode Status, ReceiptRequest Request, long? Receipt, JsonDocument? Json) : IDisposable
     {
+        public RouteEnd Route { get; init; }
+
         public string? Error => Member("error", JsonValueKind.String)?.GetString();
 
         public string[]? Reasons => Member("errors", JsonValueKind.Array)?.EnumerateArray()

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Time;
 using Tsdb.Monitoring.Http;
@@ -34,6 +35,24 @@ internal sealed class EndpointClient(MonitoringServices services, RemoteWriteCon
         {
             cancellationToken.ThrowIfCancellationRequested();
             return new Response(HttpErrors.Describe(error), IsRetried: true, 0, null, null);
+        }
+    }
+
+    /// <summary>Posts a message without series that carries a probe, and returns where that ends.</summary>
+    public async Task<RouteEnd> PassOnAsync(RouteProbe probe, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(RouteProbe.Timeout, services.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            using HttpRequestMessage request = CreateRequest(new RequestEncoder(config.Version, _ => null).Encode([]), attempt: 0);
+            request.Headers.Add(RouteProbe.Header, probe.ToString());
+            using HttpResponseMessage response = await _client.SendAsync(request, either.Token).ConfigureAwait(false);
+            return RouteProbe.EndOf(response);
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return RouteEnd.Unknown;
         }
     }
 

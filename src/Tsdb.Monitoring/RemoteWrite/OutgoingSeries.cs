@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Schema;
 using Tsdb.Storage.Postings;
 
 namespace Tsdb.Monitoring.RemoteWrite;
@@ -14,6 +15,7 @@ internal sealed class OutgoingSeries
     {
         Written = LabelSet.FromTrusted(SeriesNamespace.AsWritten(stored));
         Labels = relabel(Written) is { IsEmpty: false } labels ? labels : null;
+        UncheckedDatabase = Written[SchemaNames.DatabaseLabel] is not ("" or SchemaNames.DefaultDatabase) and var database ? database : null;
         Id = XxHash3.HashToUInt64(stored);
         LabelsHash = Labels is null ? 0 : XxHash3.HashToUInt64(Labels.Canonical);
     }
@@ -23,6 +25,9 @@ internal sealed class OutgoingSeries
 
     /// <summary>The labels to send; null if relabeling drops the series.</summary>
     public LabelSet? Labels { get; }
+
+    /// <summary>The value of its label <c>db</c>; null in the default database, and once it has passed the <see cref="TableFilter"/>.</summary>
+    public string? UncheckedDatabase { get; set; }
 
     /// <summary>A hash of the stored labels.</summary>
     public ulong Id { get; }

@@ -10,11 +10,15 @@ internal static class PositionFile
 {
     public const string Name = "REMOTE_WRITE";
 
-    private const int Version = 2; // version 1 has no owed ranges
+    private const int Version = 3; // version 1 has no owed ranges, and the writers of version 2 sent every database
+    private const string SentAllMember = "sentAllDatabases";
 
-    public static byte[] Encode(IReadOnlyDictionary<string, SendPosition> positions) => ChecksummedJson.Encode(json =>
+    /// <param name="positions">By the name of the endpoint.</param>
+    /// <param name="hasSentAll">See <see cref="SentDatabases.AwaitsRecord"/>.</param>
+    public static byte[] Encode(IReadOnlyDictionary<string, SendPosition> positions, bool hasSentAll = false) => ChecksummedJson.Encode(json =>
     {
         json.WriteNumber("version", Version);
+        json.WriteBoolean(SentAllMember, hasSentAll);
         json.WriteStartArray("endpoints");
         foreach ((string name, SendPosition position) in positions.OrderBy(entry => entry.Key, StringComparer.Ordinal))
         {
@@ -34,6 +38,10 @@ internal static class PositionFile
         file.GetProperty("version").GetInt32() is >= 1 and <= Version
             ? file.GetProperty("endpoints").EnumerateArray().ToDictionary(endpoint => endpoint.GetProperty("name").GetString()!, Read)
             : throw new FormatException("it was written by a newer version"));
+
+    /// <summary>Returns true if a file that <see cref="Decode"/> accepts says that an earlier release has sent every database.</summary>
+    public static bool HasSentAll(ReadOnlySpan<byte> bytes, string path) => ChecksummedJson.Decode(bytes, path, file =>
+        file.TryGetProperty(SentAllMember, out JsonElement member) ? member.GetBoolean() : file.GetProperty("endpoints").GetArrayLength() > 0);
 
     private static SendPosition Read(JsonElement endpoint)
     {

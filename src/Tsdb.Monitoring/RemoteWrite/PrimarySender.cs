@@ -145,6 +145,7 @@ internal sealed class PrimarySender
             }
 
             long readNs = _context.NowNs;
+            _round.BeginRead(cancellationToken);
             bool isAtEnd = wal.Read(cancellationToken);
 
             // A receiver may reject samples out of order. So after a move, the former owner sends its last ones at once, and the new one waits.

@@ -13,8 +13,9 @@ namespace Tsdb.Monitoring.RemoteWrite;
 /// <param name="Tenant">The tenant whose series are sent.</param>
 /// <param name="IsPrimary">Returns true while this node sends.</param>
 /// <param name="OwnedShards">Returns the virtual shards of this node; null for all.</param>
+/// <param name="Databases">The databases whose tables are sent.</param>
 internal sealed record RemoteWriteContext(
-    MonitoringServices Services, StorageEngine Storage, SeriesNamespace Tenant, Func<bool> IsPrimary, Func<ShardSet?> OwnedShards)
+    MonitoringServices Services, StorageEngine Storage, SeriesNamespace Tenant, Func<bool> IsPrimary, Func<ShardSet?> OwnedShards, SentDatabases Databases)
 {
     public ILogger Logger { get; } = Services.Logging.CreateLogger("Tsdb.Monitoring.RemoteWrite");
 

@@ -45,4 +45,8 @@ internal static partial class RemoteWriteLog
     [LoggerMessage(12, LogLevel.Warning,
         "Remote write to {Endpoint} {Effect} ({Total} so far, as in {Metric}): its protocol cannot carry them. Forward:Url sends an exact copy")]
     public static partial void Unsupported(this ILogger logger, string endpoint, string effect, long total, string metric);
+
+    [LoggerMessage(13, LogLevel.Warning,
+        "Remote write leaves out the tables of the database {Database}. To send their new rows, name it with --remote-write-database")]
+    public static partial void LeftOut(this ILogger logger, string database);
 }

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using Tsdb.Embedded;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Files;
 using Tsdb.Model.Labels;
@@ -16,13 +18,16 @@ namespace Tsdb.Monitoring.RemoteWrite;
 internal sealed class RemoteWriteManager : IAsyncDisposable
 {
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SettleInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new(); // orders Apply, Save and disposal
     private readonly RemoteWriteContext _context;
     private readonly string _path;
+    private readonly string _id = RandomNumberGenerator.GetHexString(RouteProbe.IdLength);
     private readonly CancellationTokenSource _stopping = new();
     private volatile Dictionary<string, EndpointQueue> _queues = []; // by name; replaced whole
     private Dictionary<string, SendPosition> _saved = []; // the content of the file
+    private bool _isSavedAsSendingAll; // likewise
     private Task _retiring = Task.CompletedTask; // the queues that have been replaced or removed
     private Task? _saving; // started by the first Apply
     private bool _isSaveFailing;
@@ -35,10 +40,13 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
     /// <param name="tenant">The tenant whose series are sent.</param>
     /// <param name="isPrimary">Returns true while this node is a single server or a primary; polled every second.</param>
     /// <param name="ownedShards">Returns the virtual shards of this node's group; null unless the cluster is sharded.</param>
+    /// <param name="sources">What decides on the databases that are sent.</param>
     public RemoteWriteManager(
-        MonitoringServices services, TimeSeriesDatabase database, string dataDirectory, TenantId tenant, Func<bool> isPrimary, Func<ShardSet?> ownedShards)
+        MonitoringServices services, TimeSeriesDatabase database, string dataDirectory, TenantId tenant, Func<bool> isPrimary, Func<ShardSet?> ownedShards,
+        DatabaseSources sources)
     {
-        _context = new RemoteWriteContext(services, database.Storage, SeriesNamespace.Of(tenant), isPrimary, ownedShards);
+        var series = SeriesNamespace.Of(tenant);
+        _context = new RemoteWriteContext(services, database.Storage, series, isPrimary, ownedShards, new SentDatabases(database.Storage, series, sources));
         _path = Path.Combine(dataDirectory, PositionFile.Name);
         RemoteWriteMetrics.Register(services.Meter, () => _queues.Values.Select(queue => queue.Statistics));
     }
@@ -75,9 +83,38 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
                 _context.Storage.Log.EndOpeningHold();
             }
 
+            if (next.Count == 0)
+            {
+                _context.Databases.AwaitsRecord = false;
+            }
+
             Save(); // a crash must not move the start of a new endpoint
-            _saving ??= new BackgroundLoop("send_positions", SaveInterval, _context.Time)
-                .RunAsync(BackgroundLoop.Round(Save), _context.Logger, _stopping.Token);
+            _saving ??= Task.WhenAll(
+                new BackgroundLoop("send_positions", SaveInterval, _context.Time).RunAsync(BackgroundLoop.Round(Save), _context.Logger, _stopping.Token),
+                new BackgroundLoop("kept_databases", SettleInterval, _context.Time).RunAsync(SettleAsync, _context.Logger, _stopping.Token));
+        }
+    }
+
+    /// <summary>Passes on a forwarding site's probe, and returns where it ends.</summary>
+    /// <remarks>
+    /// Selectors or relabeling may keep a series from going around, as when a center returns only the results of its rules to a site. So a route with either
+    /// is not followed.
+    /// </remarks>
+    public async Task<RouteEnd> PassOnAsync(RouteProbe probe, CancellationToken cancellationToken)
+    {
+        if (probe.IsSelective || probe.EndAt(_id) is not null)
+        {
+            return RouteEnd.Elsewhere;
+        }
+
+        IEnumerable<RemoteWriteConfig> unfiltered = _queues.Values.Select(queue => queue.Statistics.Config).Where(config => config.Relabeling.IsEmpty);
+        RouteEnd[] ends = await Task.WhenAll(unfiltered.Select(PassToAsync)).ConfigureAwait(false);
+        return ends.DefaultIfEmpty(RouteEnd.Elsewhere).Max();
+
+        async Task<RouteEnd> PassToAsync(RemoteWriteConfig config)
+        {
+            using var client = new EndpointClient(_context.Services, config);
+            return await client.PassOnAsync(probe.Through(_id, isSelective: false), cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -115,6 +152,9 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
         return queue;
     }
 
+    // This cannot wait for the first row of a table: after a restart, the databases of this run could not be told from the earlier ones.
+    private Task SettleAsync() => _queues.Count > 0 ? _context.Databases.SettleAsync(_stopping.Token) : Task.CompletedTask;
+
     private Task Retire(Task stopping)
     {
         _retiring = Task.WhenAll(_retiring, stopping);
@@ -138,7 +178,15 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
     {
         try
         {
-            return _context.Services.Files.FileExists(_path) ? PositionFile.Decode(_context.Services.Files.ReadWhole(_path), _path) : [];
+            if (!_context.Services.Files.FileExists(_path))
+            {
+                return [];
+            }
+
+            byte[] bytes = _context.Services.Files.ReadWhole(_path);
+            Dictionary<string, SendPosition> positions = PositionFile.Decode(bytes, _path);
+            _context.Databases.AwaitsRecord = _isSavedAsSendingAll = PositionFile.HasSentAll(bytes, _path);
+            return positions;
         }
         catch (Exception error) when (error is CorruptionException or IOException or UnauthorizedAccessException)
         {
@@ -152,15 +200,17 @@ internal sealed class RemoteWriteManager : IAsyncDisposable
         lock (_gate)
         {
             var positions = _queues.ToDictionary(entry => entry.Key, entry => entry.Value.Progress.Position);
-            if (positions.Count == _saved.Count && positions.All(entry => _saved.GetValueOrDefault(entry.Key)?.IsEquivalentTo(entry.Value) == true))
+            bool hasSentAll = positions.Count > 0 && _context.Databases.AwaitsRecord;
+            if (hasSentAll == _isSavedAsSendingAll && positions.Count == _saved.Count
+                && positions.All(entry => _saved.GetValueOrDefault(entry.Key)?.IsEquivalentTo(entry.Value) == true))
             {
                 return;
             }
 
             try
             {
-                _context.Services.Files.ReplaceListed(_path, PositionFile.Encode(positions));
-                (_saved, _isSaveFailing) = (positions, false);
+                _context.Services.Files.ReplaceListed(_path, PositionFile.Encode(positions, hasSentAll));
+                (_saved, _isSavedAsSendingAll, _isSaveFailing) = (positions, hasSentAll, false);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

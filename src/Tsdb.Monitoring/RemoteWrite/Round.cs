@@ -18,11 +18,12 @@ internal sealed class Round : ISampleSink<OutgoingSeries>
     private readonly RemoteWriteContext _context;
     private readonly EndpointStatistics _statistics;
     private readonly Func<LabelSet, LabelSet?> _relabel;
+    private readonly TableFilter _tables;
     private List<OutgoingSample> _samples = [];
 
     public Round(RemoteWriteContext context, EndpointStatistics statistics, LabelSet externalLabels)
     {
-        (_context, _statistics) = (context, statistics);
+        (_context, _statistics, _tables) = (context, statistics, new TableFilter(context));
         _relabel = labels => statistics.Config.Relabeling.Apply(LabelMaps.WithDefaults(labels, externalLabels));
     }
 
@@ -30,12 +31,25 @@ internal sealed class Round : ISampleSink<OutgoingSeries>
 
     public bool IsFull => Count >= _statistics.Config.Queue.RoundSamples;
 
+    /// <inheritdoc cref="TableFilter.BeginRead"/>
+    public void BeginRead(CancellationToken cancellationToken) => _tables.BeginRead(cancellationToken);
+
     public OutgoingSeries? SeriesOf(ReadOnlySpan<byte> storedLabels) => _context.IsTenants(storedLabels) ? OwnSeries(storedLabels) : null;
 
     /// <summary>Returns a series of the tenant, from its labels as stored or as written.</summary>
     public OutgoingSeries OwnSeries(ReadOnlySpan<byte> labels) => new(labels, _relabel);
 
-    public void Add(OutgoingSeries series, long timestampNs, double value) => Add(series, timestampNs, value, detail: null);
+    public void Add(OutgoingSeries series, long timestampNs, double value)
+    {
+        if (series.Labels is null || _tables.Passes(series, timestampNs))
+        {
+            Add(series, timestampNs, value, detail: null);
+        }
+        else
+        {
+            _statistics.Drop(OutgoingKind.Samples, "database_not_sent", explanation: null);
+        }
+    }
 
     public void Add(OutgoingSeries series, long timestampNs, ReadOnlySpan<byte> opaque)
     {
@@ -45,7 +59,7 @@ internal sealed class Round : ISampleSink<OutgoingSeries>
                 ? histogram
                 : throw new CorruptionException("A histogram", 0, "it cannot be decoded"));
         }
-        else if (series.Labels is not null && !ColocatedCopies.Contains(series.Written.Canonical))
+        else if (series.Labels is not null && !ColocatedCopies.Contains(series.Written.Canonical) && _tables.Passes(series, timestampNs))
         {
             _statistics.CannotCarry(isInteger: OpaqueValue.IsInteger(opaque), series.Written);
         }

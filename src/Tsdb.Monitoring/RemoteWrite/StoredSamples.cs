@@ -87,6 +87,7 @@ internal sealed class StoredSamples(RemoteWriteContext context, EndpointStatisti
         using ISeriesCursor cursor = source.Select(selection, cancellationToken);
         for (bool hasMore = true; hasMore;)
         {
+            round.BeginRead(cancellationToken);
             var read = new List<(ulong Series, long ThroughNs)>();
             while (!round.IsFull && (hasMore = cursor.MoveNext()))
             {

@@ -104,6 +104,10 @@ internal sealed class ClusterHost(NodeRuntime runtime, ClusterWideSettings setti
     public void PublishConfigChecksum(ulong checksum) => runtime.Node.Local.ConfigChecksum = checksum;
 
     /// <inheritdoc/>
+    public bool HasOlderSender =>
+        runtime.Node.Known.List().Any(other => PeerRelease.SendsAllDatabases(other.Version) && other.ConfigChecksum == runtime.Node.Local.ConfigChecksum);
+
+    /// <inheritdoc/>
     public Task<(byte[]? Body, string? Failure)[]> GetFromPrimariesAsync(HttpContext context, QueryString query) => primaries.GetAsync(context, query);
 
     /// <inheritdoc/>

@@ -91,6 +91,9 @@ internal interface IClusterHost : IClusterView, IHostedService
     /// <summary>Publishes the checksum of the running Prometheus configuration, so that the cluster status can report differences.</summary>
     void PublishConfigChecksum(ulong checksum);
 
+    /// <summary>True if another node has the same checksum, and a release whose remote write sends every database.</summary>
+    bool HasOlderSender => false;
+
     /// <summary>Sends a GET with the caller's credentials to each primary other than this node.</summary>
     /// <param name="context">The request.</param>
     /// <param name="query">The query to send instead of the request's own.</param>

@@ -16,6 +16,8 @@ internal sealed record MonitoringOptions(
 
     public bool KeepsStartTimes { get; init; }
 
+    public IReadOnlyList<string> SentDatabases { get; init; } = [];
+
     /// <summary>The values of <c>Webhook:Url</c>, which are valid and secret.</summary>
     public IReadOnlyList<string> Webhooks { get; init; } = [];
 
@@ -41,6 +43,7 @@ internal sealed record MonitoringOptions(
         ScrapesNativeHistograms = reader.Get(MonitoringSettings.NativeHistograms),
         HasExtraMetrics = reader.Get(MonitoringSettings.ExtraMetrics),
         KeepsStartTimes = reader.Get(MonitoringSettings.KeepStartTimes),
+        SentDatabases = [.. reader.GetAll(MonitoringSettings.RemoteWriteDatabase).OfType<string>()],
         Webhooks = [.. reader.GetAll(MonitoringSettings.WebhookUrl).OfType<string>()],
         WebhookGroupWait = reader.Get(MonitoringSettings.WebhookGroupWait),
         WebhookGroupInterval = reader.Get(MonitoringSettings.WebhookGroupInterval)

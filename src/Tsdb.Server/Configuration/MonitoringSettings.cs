@@ -44,6 +44,10 @@ internal static class MonitoringSettings
         "Prometheus:OpenAccess", false,
         "Allow anonymous reads with the flags of Prometheus, and writes if one enables a receiver. Any other access setting turns this off.");
 
+    public static Setting<string?> RemoteWriteDatabase { get; } = Optional(
+        "RemoteWrite:Database", "NAME", "a database name, * for all, or none",
+        "Database whose tables `remote_write` sends, besides all metrics and the database `tsdb`.", isRepeatable: true);
+
     public static Setting<bool> NativeHistograms { get; } = SettingTypes.Flag(
         "Scrape:NativeHistograms", false, "Default of `scrape_native_histograms` in the file.");
 
@@ -118,9 +122,9 @@ internal static class MonitoringSettings
     /// <summary>All of them, in <c>--help</c> order.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, AlsoListen, OpenAccess, NativeHistograms, ExtraMetrics, KeepStartTimes,
-        MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, WebhookUrl, WebhookGroupWait,
-        WebhookGroupInterval, WebhookRepeatInterval, ExternalUrl,
+        Config, Tenant, ReloadInterval, ExpandEnv, Ignore, ApplyRetention, LocalReload, AlsoListen, OpenAccess, RemoteWriteDatabase, NativeHistograms,
+        ExtraMetrics, KeepStartTimes, MaxBodyBytes, Partial, CatchUp, CatchUpDelay, OutageTolerance, ResendDelay, RulesApi, AlertmanagerUrl, WebhookUrl,
+        WebhookGroupWait, WebhookGroupInterval, WebhookRepeatInterval, ExternalUrl,
     ];
 
     private static Setting<string?> Optional(string key, string valueName, string range, string description, bool isRepeatable = false) =>

@@ -229,7 +229,7 @@ internal sealed partial class DatabaseHost(
             Tier = cluster.Options.Storage.Tier is { } tier ? tier with { Role = cluster.TierRole } : null,
             OpeningHolds = options.Cluster.Listen is not null || options.Monitoring.ConfigPath is not null ? 1 : 0, // for a node, or else for remote write
         },
-        Forward = options.Forward,
+        Forward = options.Forward with { Serving = WhenReady },
         Query = options.Query.Engine with { Memory = queryMemory, Reads = reads },
         InfluxQL = options.Query.InfluxQL,
         AddDatabaseLabel = cluster.Options.Write.AddDatabaseLabel,

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using Tsdb.AspNetCore.Configuration;
+using Tsdb.AspNetCore.Endpoints;
 using Tsdb.AspNetCore.Endpoints.Read;
 using Tsdb.Model.Files;
 using Tsdb.Monitoring.Sources;
@@ -45,6 +46,7 @@ internal static class MonitoringSetup
         services.AddSingleton<FiringAlertListing>().AddSingleton<WebhookListing>();
         services.AddSingleton<MonitoringHost>();
         services.AddSingleton<ExternalLabels.Source>(provider => provider.GetRequiredService<MonitoringHost>().ExternalLabelsOf);
+        services.AddSingleton<RouteProbes.RemoteWrite>(provider => provider.GetRequiredService<RemoteWriteService>().PassOnAsync);
         services.AddHostedService(provider => provider.GetRequiredService<MonitoringHost>());
         if (isMember)
         {

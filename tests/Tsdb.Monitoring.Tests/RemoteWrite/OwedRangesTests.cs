@@ -43,7 +43,7 @@ public sealed class OwedRangesTests
     {
         byte[] bytes = PositionFile.Encode(new Dictionary<string, SendPosition> { ["central"] = ForwardFile.Decode(Golden, "example").Position });
 
-        Assert.That(System.Text.Encoding.UTF8.GetString(bytes), Does.Contain("\"version\": 2"));
+        Assert.That(System.Text.Encoding.UTF8.GetString(bytes), Does.Contain("\"version\": 3"));
         Assert.That(
             PositionFile.Decode(bytes, "example")["central"].Owed.Hull, Is.EqualTo(new TimeRange(1_700_000_000_000_000_000, 1_700_003_590_000_000_000)));
     }

@@ -18,12 +18,16 @@ public sealed class PositionFileTests
     }
 
     [Test]
-    public void Decode_Version1_HasThePositionsOfTheExample()
+    public void Decode_EarlierVersion_HasThePositionsOfTheExample_AndHasSentAllDatabases([Values(1, 2)] int version)
     {
-        byte[] first = File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Monitoring.Tests", "RemoteWrite", "remote-write-1.json"));
+        byte[] earlier = Golden(version);
 
-        byte[] written = PositionFile.Encode(PositionFile.Decode(first, "example"));
+        byte[] written = PositionFile.Encode(PositionFile.Decode(earlier, "example"));
 
         Assert.That(System.Text.Encoding.UTF8.GetString(written), Is.EqualTo(FormatDocument.Fenced("```json REMOTE_WRITE\n")));
+        Assert.That((PositionFile.HasSentAll(earlier, "example"), PositionFile.HasSentAll(written, "example")), Is.EqualTo((true, false)));
     }
+
+    internal static byte[] Golden(int version) =>
+        File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Monitoring.Tests", "RemoteWrite", $"remote-write-{version}.json"));
 }

@@ -30,6 +30,11 @@ internal sealed class SendingNode : IAsyncDisposable
 
     public ShardSet? Owned { get; set; }
 
+    /// <summary>The values of <c>RemoteWrite:Database</c>.</summary>
+    public string[] Named { get; set; } = [];
+
+    public bool HasOlderSender { get; set; }
+
     /// <summary>The saved positions.</summary>
     public ICollection<SendPosition> Saved => PositionFile.Decode(Host.Files.ReadWhole(PositionsPath), PositionsPath).Values;
 
@@ -44,7 +49,9 @@ internal sealed class SendingNode : IAsyncDisposable
 
     public void Apply(string yaml, params (string, string)[] externalLabels)
     {
-        _manager ??= new RemoteWriteManager(Host.Services, Database, DataDirectory, Tenant, () => IsPrimary, () => Owned);
+        var sources = new DatabaseSources(
+            Named, tenant => tenant, (kind, _) => Task.FromResult(Database.Storage.Stored.State.List(kind)), () => IsPrimary, () => HasOlderSender);
+        _manager ??= new RemoteWriteManager(Host.Services, Database, DataDirectory, Tenant, () => IsPrimary, () => Owned, sources);
         _manager.Apply(Host.Read(yaml, RemoteWriteConfig.ReadAll), LabelSet.Of(externalLabels));
     }
 

@@ -74,6 +74,7 @@ public sealed partial class EverySettingTests
         ["Prometheus:Config"] = Path.Combine(RepositoryPaths.Root, "tools", "monitoring", "example", "prometheus.yml"),
         ["Prometheus:Tenant"] = "shop",
         ["Prometheus:Ignore"] = "consul_sd_configs",
+        ["RemoteWrite:Database"] = "plant",
         ["Alertmanager:Url"] = "http://alertmanager.example:9093",
         ["Webhook:Url"] = "https://hooks.example/alerts",
         ["Webhook:GroupInterval"] = "2m",

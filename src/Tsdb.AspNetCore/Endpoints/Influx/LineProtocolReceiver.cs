@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using Microsoft.Extensions.Primitives;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Hosting;
+using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Embedded.Forwarding;
@@ -46,9 +47,10 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         ResolvedDatabase resolved = databases.Resolve(database);
         if (context.Request.Headers.TryGetValue(ExactHeader.Name, out StringValues sender))
         {
-            CheckForwarded(isOwn: ExactHeader.SenderOf(sender.ToString()) == open.Open.Forwarder?.Id, resolved, write);
+            CheckForwarded(isOwn: ExactHeader.SenderOf(sender.ToString()) == host.For(context.Tenant()).Open.Forwarder?.Cycles.Id, resolved, write);
         }
 
+        await RouteProbes.ReceiveAsync(context, host);
         if (resolved.IsShared && database.Length > 0 && open.Options.AddDatabaseLabel is null)
         {
             WarnOfSecondDatabase(database);

@@ -38,6 +38,7 @@ internal sealed class RemoteWriteEndpoint(IDatabaseHost host, EndpointOptions op
         TimeSeriesDatabase database = host.For(context);
         using PooledBytes message = await decoder.ReadAsync(context, options.Write.MaxRemoteWriteBytes, WriteSettings.MaxRemoteWriteBytes);
         request = request with { Labels = await WriteParameters.ReadAsync(context, database.Open) };
+        await RouteProbes.ReceiveAsync(context, host);
         RemoteWriteReport report = await database.WriteRemoteWriteAsync(message.Memory, request, context.RequestAborted);
         RemoteWriteHeaders.SetWritten(context.Response, report);
         if (report.IsComplete)

@@ -20,7 +20,7 @@ internal static class RequestHead
     [
         "Content-Type", "Content-Encoding", "Accept", "Accept-Encoding", "Authorization", "User-Agent", "X-Prometheus-Remote-Write-Version", "tracestate",
         "Last-Event-ID", "Cookie", TenantRequests.Header, TenantRequests.OwnHeader, .. DatabaseHeaders.Names, DatabaseHeaders.Policy, DatabaseHeaders.TableType,
-        ExactHeader.Name,
+        ExactHeader.Name, RouteProbe.Header,
     ];
 
     /// <summary>Returns true unless the request declares that it has no body.</summary>
