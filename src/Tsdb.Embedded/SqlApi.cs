@@ -56,10 +56,7 @@ internal static class SqlApi
     {
         await database.Open.TryLearnTagsAsync(stop).ConfigureAwait(false);
         using SqlCursor cursor = await TranslateErrorsAsync(Task.Run(() => database.Open.Sql.Open(query, request, stop), stop)).ConfigureAwait(false);
-        var header = new RecordTable([], [.. cursor.Columns.Select(column => column.Name)], [])
-        {
-            Types = [.. cursor.Columns.Select(column => ResultTypeNames.Of(column.Type, column.IsSelector))],
-        };
+        var header = new RecordTable([], [.. cursor.Columns.Select(column => column.Name)], []) { Types = [.. cursor.Columns.Select(TypeOf)] };
         while (await TranslateErrorsAsync(Task.Run(cursor.MoveNext, stop)).ConfigureAwait(false))
         {
             IEnumerable<object?[]> rows = Enumerable.Range(0, cursor.Current.Count).Select(row => RowOf(cursor.Columns, cursor.Current.Columns, row));
@@ -82,6 +79,13 @@ internal static class SqlApi
         }
     }
 
+    private static ResultColumnType TypeOf(SqlColumn column) => new(ResultTypeNames.Of(column.Type, column.IsSelector))
+    {
+        RepeatedName = column.RepeatedName,
+        Scale = column.Scale,
+        HasZone = column.Type.NamedZone is not null,
+    };
+
     private static object?[] RowOf(IReadOnlyList<SqlColumn> columns, ColumnVector[] vectors, int row)
     {
         object?[] cells = new object?[columns.Count];
@@ -98,6 +102,7 @@ internal static class SqlApi
 
     private static object? CellOf(in ColumnVector vector, SqlType type, int row) => vector.IsNull(row) ? null : type.Kind switch
     {
+        SqlKind.Timestamp when type.NamedZone is null => TimeCell.Timestamp(vector.Bits[row]),
         SqlKind.Timestamp => TimeCell.Timestamp(vector.Bits[row], (int)(WallClock.OffsetNs(vector.Bits[row], type.Zone) / WallClock.SecondNs)),
         SqlKind.Date => TimeCell.Date(vector.Bits[row]),
         SqlKind.Duration => TimeCell.Duration(vector.Bits[row]),

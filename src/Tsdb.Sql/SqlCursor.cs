@@ -45,7 +45,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             session.Catalog.RequireDatabase();
         }
 
-        Relation result = Bind(QueryGrammar.ParseText(text, session.Limits), session, request.ShowsMixedAsText);
+        Relation result = Bind(QueryGrammar.ParseText(text, session.Limits), session, request);
         Columns = ColumnsOf(result);
         _run = () =>
         {
@@ -91,15 +91,21 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
 
     // A column takes the type of the selected rows, which the query may not expect: avg(value) of a sensor that sent only 'unavailable' in the last hour.
     // With the table's types, that is NULL, like the mean of any hour without a number.
-    private static Relation Bind(QueryNode query, BindingSession session, bool isResult)
+    private static Relation Bind(QueryNode query, BindingSession session, SqlRequest request)
     {
         try
         {
-            return new QueryBinder(session) { IsResult = isResult }.Bind(query);
+            return BindIn(session);
         }
         catch (QuerySyntaxException) when (session.HasNarrowedTypes)
         {
-            return new QueryBinder(session.WithTypesOfTables()) { IsResult = isResult }.Bind(query);
+            return BindIn(session.WithTypesOfTables());
+        }
+
+        Relation BindIn(BindingSession attempt)
+        {
+            Relation result = new QueryBinder(attempt) { IsResult = request.ShowsMixedAsText }.Bind(query);
+            return request.FindsKeys ? new ResultKeys(attempt).Mark(result) : result;
         }
     }
 
@@ -125,7 +131,13 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             }
 
             SqlType type = field.Value.Type == SqlType.Null ? SqlType.Text : field.Value.Type;
-            columns.Add(new SqlColumn(name, type, (field.Value as ColumnRef)?.Role ?? ColumnRole.Computed) { IsSelector = field.Value is SelectorValue });
+            columns.Add(new SqlColumn(name, type, (field.Value as ColumnRef)?.Role ?? ColumnRole.Computed)
+            {
+                IsSelector = field.Value is SelectorValue,
+                Key = field.Key,
+                RepeatedName = name == field.Name ? null : field.Name,
+                Scale = type == SqlType.Float64 ? field.Scale : null,
+            });
         }
 
         return columns;

@@ -38,6 +38,9 @@ internal sealed record SqlRequest
     /// <summary>False to fail, as a subquery does, if a selected field has both numbers and strings.</summary>
     public bool ShowsMixedAsText { get; init; } = true;
 
+    /// <summary>True to mark the keys of the result's groups, and to add those that the query does not select.</summary>
+    public bool FindsKeys { get; init; }
+
     public Action<CancellationToken>? GiveWay { get; init; }
 
     /// <inheritdoc cref="QueryParameters.CallHelper"/>

@@ -15,11 +15,18 @@ internal sealed class TimeExpressions(long nowNs, DateTimeZone? zone)
     private const int DateLength = 10;
     private const int DateTimeLength = 19;
 
-    /// <summary>Returns nanoseconds since the Unix epoch.</summary>
-    public long Evaluate(Expression expression) => Exact(expression) is var time && time >= Timestamps.EarliestNs && time <= Timestamps.LatestNs
-        ? (long)time
-        : throw new StatementException(
-            $"a time is outside of the range {Timestamps.ToText(Timestamps.EarliestNs)} to {Timestamps.ToText(Timestamps.LatestNs)}");
+    /// <summary>Returns nanoseconds since the Unix epoch. The first and the last day of .NET's times are open bounds.</summary>
+    public long Evaluate(Expression expression) => expression switch
+    {
+        _ when IsOn(expression, "0001-01-01T") => Timestamps.EarliestNs,
+        _ when IsOn(expression, "9999-12-31T") => Timestamps.LatestNs,
+        _ when Exact(expression) is var time && time >= Timestamps.EarliestNs && time <= Timestamps.LatestNs => (long)time,
+        _ => throw new StatementException(
+            $"a time is outside of the range {Timestamps.ToText(Timestamps.EarliestNs)} to {Timestamps.ToText(Timestamps.LatestNs)}"),
+    };
+
+    private static bool IsOn(Expression expression, string day) =>
+        expression is Literal { Value: { Type: FieldType.Text } text } && text.AsString().StartsWith(day, StringComparison.Ordinal);
 
     private static StatementException Invalid(string text) =>
         new($"invalid time '{text}': expected 2006-01-02, 2006-01-02 15:04:05 or 2006-01-02T15:04:05Z, with an optional fraction of a second");

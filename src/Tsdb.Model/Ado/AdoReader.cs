@@ -2,15 +2,19 @@ using System.Collections;
 using System.Data;
 using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
 using Tsdb.Model.Records;
+using Tsdb.Model.Text;
 
 namespace Tsdb.Model.Ado;
 
-/// <summary>Presents a result in the types of ADO.NET. A timestamp is a UTC <see cref="DateTime"/>; the typed getters convert as records do.</summary>
+/// <summary>Presents a result in the types of ADO.NET. The typed getters convert as records do.</summary>
 /// <param name="rows">The started query, which the reader owns.</param>
 /// <param name="onClosed">Called once, when the reader is closed.</param>
 internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : DbDataReader
 {
+    private const double MinWithoutFraction = 1e15;
+
     private bool _isClosed;
 
     public override int Depth => 0;
@@ -56,7 +60,8 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
         }
     }
 
-    public override string GetName(int ordinal) => rows.Names[ordinal];
+    // Dapper maps each table of a join by the plain names. GetOrdinal also finds the unique ones, such as o.time.
+    public override string GetName(int ordinal) => rows.Types[ordinal].RepeatedName ?? rows.Names[ordinal];
 
     [SuppressMessage("Usage", "CA2201", Justification = "ADO.NET specifies this exception.")]
     public override int GetOrdinal(string name)
@@ -65,17 +70,18 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
         return ordinal >= 0 ? ordinal : throw new IndexOutOfRangeException($"The result has no column \"{name}\", only {string.Join(", ", rows.Names)}.");
     }
 
-    public override string GetDataTypeName(int ordinal) => rows.Types[ordinal];
+    public override string GetDataTypeName(int ordinal) => rows.Types[ordinal].Scale is null ? rows.Types[ordinal].Name : "decimal";
 
     [return: DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicFields | DynamicallyAccessedMemberTypes.PublicProperties)]
-    public override Type GetFieldType(int ordinal) => rows.Types[ordinal] switch
+    public override Type GetFieldType(int ordinal) => GetDataTypeName(ordinal) switch
     {
+        "decimal" => typeof(decimal),
         "float" => typeof(double),
         "integer" => typeof(long),
         "unsigned" => typeof(ulong),
         "boolean" => typeof(bool),
         "string" => typeof(string),
-        "timestamp" => typeof(DateTime),
+        "timestamp" => rows.Types[ordinal].HasZone ? typeof(DateTimeOffset) : typeof(DateTime),
         "date" => typeof(DateOnly),
         "duration" => typeof(TimeSpan),
         _ => typeof(object),
@@ -105,7 +111,8 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
 
     public override object GetValue(int ordinal) => Row[ordinal] switch
     {
-        TimeCell { Value: DateTimeOffset time } => time.UtcDateTime,
+        TimeCell { HasZone: false, Value: DateTimeOffset time } => time.UtcDateTime,
+        double number when rows.Types[ordinal].Scale is { } scale => DecimalOf(number, scale, GetName(ordinal)),
         var cell => DictionaryCells.PublicCell(cell) ?? DBNull.Value,
     };
 
@@ -120,7 +127,7 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
         return count;
     }
 
-    public override T GetFieldValue<T>(int ordinal) => GetValue(ordinal) switch
+    public override T GetFieldValue<T>(int ordinal) => (typeof(T) == typeof(double) ? Row[ordinal] ?? DBNull.Value : GetValue(ordinal)) switch
     {
         T value => value,
         DBNull when Nullable.GetUnderlyingType(typeof(T)) is not null => default!,
@@ -159,6 +166,19 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
         Copy(GetString(ordinal).AsSpan(), dataOffset, buffer, bufferOffset, length);
 
     public override IEnumerator GetEnumerator() => new DbEnumerator(this);
+
+    // A cast would keep all digits of the float: 19.989999999999998436805981328 for 19.99. Only 15 are certain, unless the query has rounded it.
+    private static decimal DecimalOf(double number, int scale, string column)
+    {
+        if (Math.Abs(number) < MinWithoutFraction && scale == ResultColumnType.AnyScale)
+        {
+            return DoubleText.ToDecimal(number);
+        }
+
+        return decimal.TryParse(DoubleText.Plain(number), NumberStyles.Float, CultureInfo.InvariantCulture, out decimal digits)
+            ? Math.Round(digits, scale)
+            : throw new InvalidCastException($"The column \"{column}\" has {DoubleText.Plain(number)}, which does not fit a decimal.");
+    }
 
     // Without a buffer, the caller asks for the length.
     private static int Copy<T>(ReadOnlySpan<T> value, long dataOffset, T[]? buffer, int bufferOffset, int length)

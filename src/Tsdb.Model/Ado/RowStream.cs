@@ -35,7 +35,7 @@ internal sealed class RowStream : IAsyncDisposable
     public IReadOnlyList<string> Names { get; private set; } = [];
 
     /// <inheritdoc cref="RecordTable.Types"/>
-    public IReadOnlyList<string> Types { get; private set; } = [];
+    public IReadOnlyList<ResultColumnType> Types { get; private set; } = [];
 
     public bool HasRows { get; private set; }
 

@@ -37,7 +37,8 @@ internal static class ApiArguments
 
     public static DateTimeOffset Time(DateTime time, string name) => time.Kind != DateTimeKind.Unspecified
         ? time
-        : throw new ArgumentException($"The DateTime of {name} has the kind Unspecified, so it may be UTC or local. Use DateTime.SpecifyKind.");
+        : throw new ArgumentException($"The DateTime of {name} has the kind Unspecified, so it may be UTC or local. Use DateTime.SpecifyKind. "
+            + "A DataTable keeps the kind only in a column with DateTimeMode = DataSetDateTime.Utc.");
 
     /// <summary>Returns the time of a row that has only a date.</summary>
     public static DateTimeOffset Time(DateOnly date) => new(date, TimeOnly.MinValue, TimeSpan.Zero);

@@ -107,6 +107,9 @@ internal static class ParameterValues
         null => throw new ArgumentException($"The parameter {name} is or contains null. An absent tag equals the empty string."),
         string text => FieldValue.From(text),
         DateTimeOffset time => FieldValue.From(ResultText.Time(time)),
+
+        // MinValue and MaxValue have no kind, but are beyond every timestamp in any zone. A date field stores them without one too.
+        DateTime { Kind: not DateTimeKind.Utc, Year: < 1677 or > 2262 } bound => StoredValues.Field(new DateTime(bound.Ticks), name),
         DateTime time => FieldValue.From(ResultText.Time(ApiArguments.Time(time, name))),
         sbyte or byte or short or ushort or uint or (ulong and <= long.MaxValue) => FieldValue.From(Convert.ToInt64(value, CultureInfo.InvariantCulture)),
         decimal number => FieldValue.From(double.Parse(number.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture)),

@@ -53,11 +53,16 @@ internal sealed class SqlResponseReader(Stream body)
     [
         .. columns.EnumerateArray().Select(column => new Column(
             $"{column.GetProperty("name")}",
-            $"{column.GetProperty("type")}",
+            new ResultColumnType($"{column.GetProperty("type")}")
+            {
+                RepeatedName = column.TryGetProperty("repeats", out JsonElement repeated) ? repeated.GetString() : null,
+                Scale = column.TryGetProperty("scale", out JsonElement scale) ? Math.Clamp(scale.GetInt32(), 0, ResultColumnType.AnyScale) : null,
+                HasZone = column.TryGetProperty("zone", out _),
+            },
             column.TryGetProperty("fields", out JsonElement fields) ? ColumnsOf(fields) : [])),
     ];
 
-    private static object? CellOf(JsonElement cell, Column column) => cell.ValueKind == JsonValueKind.Null ? null : column.Type switch
+    private static object? CellOf(JsonElement cell, Column column) => cell.ValueKind == JsonValueKind.Null ? null : column.Type.Name switch
     {
         "float" => cell.ValueKind == JsonValueKind.String ? double.Parse(cell.GetString()!, CultureInfo.InvariantCulture) : cell.GetDouble(),
         "integer" => cell.GetInt64(),
@@ -68,7 +73,7 @@ internal sealed class SqlResponseReader(Stream body)
         "date" => TimeCell.Date(checked((long)(Int128.Parse(cell.GetString()!, CultureInfo.InvariantCulture) / DayNs))),
         "duration" => TimeCell.Duration(Integer(cell.GetString())),
         "struct" => MembersOf(cell, column.Fields),
-        _ => throw new TsdbSqlException($"The column \"{column.Name}\" has the type {column.Type}, which needs a newer client."),
+        _ => throw new TsdbSqlException($"The column \"{column.Name}\" has the type {column.Type.Name}, which needs a newer client."),
     };
 
     private static Dictionary<string, object?> MembersOf(JsonElement cell, Column[] fields) =>
@@ -77,7 +82,7 @@ internal sealed class SqlResponseReader(Stream body)
     // A time with a zone is followed by its offset, so a client needs no time zone data.
     private static TimeCell TimestampOf(ReadOnlySpan<char> text) => text.IndexOf(' ') is >= 0 and var space
         ? TimeCell.Timestamp(Integer(text[..space]), checked((int)Integer(text[space..])))
-        : TimeCell.Timestamp(Integer(text), offsetSeconds: 0);
+        : TimeCell.Timestamp(Integer(text));
 
     private static long Integer(ReadOnlySpan<char> text) => long.Parse(text, CultureInfo.InvariantCulture);
 
@@ -155,5 +160,5 @@ internal sealed class SqlResponseReader(Stream body)
         }
     }
 
-    private sealed record Column(string Name, string Type, Column[] Fields);
+    private sealed record Column(string Name, ResultColumnType Type, Column[] Fields);
 }

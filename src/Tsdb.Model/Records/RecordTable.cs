@@ -9,8 +9,8 @@ namespace Tsdb.Model.Records;
 /// <param name="Rows">The rows, which may be computed on demand. A time is integer nanoseconds in InfluxQL, and a <see cref="TimeCell"/> in SQL.</param>
 internal sealed record RecordTable(IReadOnlyList<Label> Tags, IReadOnlyList<string> Columns, IEnumerable<object?[]> Rows)
 {
-    /// <summary>The type of each column of an SQL result, as the format <c>typed</c> names it. Empty for InfluxQL.</summary>
-    public IReadOnlyList<string> Types { get; init; } = [];
+    /// <summary>The type of each column of an SQL result. Empty for InfluxQL.</summary>
+    public IReadOnlyList<ResultColumnType> Types { get; init; } = [];
 }
 
 /// <summary>A part of a streamed result.</summary>

@@ -9,9 +9,17 @@ internal sealed record TimeCell(long Nanoseconds, object Value)
 {
     private const int MaxOffsetMinutes = 14 * 60;
 
-    /// <summary>Returns a timestamp. A historical offset is reduced to one that a <see cref="DateTimeOffset"/> can have, at the same instant.</summary>
+    /// <inheritdoc cref="ResultColumnType.HasZone"/>
+    public bool HasZone { get; private init; }
+
+    public static TimeCell Timestamp(long timeNs) => new(timeNs, Timestamps.ToDateTimeOffset(timeNs));
+
+    /// <summary>Returns a time in a zone. A historical offset is reduced to one that a <see cref="DateTimeOffset"/> can have, at the same instant.</summary>
     public static TimeCell Timestamp(long timeNs, int offsetSeconds) =>
-        new(timeNs, Timestamps.ToDateTimeOffset(timeNs).ToOffset(TimeSpan.FromMinutes(Math.Clamp(offsetSeconds / 60, -MaxOffsetMinutes, MaxOffsetMinutes))));
+        new(timeNs, Timestamps.ToDateTimeOffset(timeNs).ToOffset(TimeSpan.FromMinutes(Math.Clamp(offsetSeconds / 60, -MaxOffsetMinutes, MaxOffsetMinutes))))
+        {
+            HasZone = true,
+        };
 
     /// <summary>Returns a date, which needs no <see cref="TimeCell"/> to be exact.</summary>
     /// <exception cref="TsdbSqlException">.NET has no such date.</exception>
@@ -30,6 +38,7 @@ internal sealed record TimeCell(long Nanoseconds, object Value)
     {
         TimeCell time when type == typeof(long) => time.Nanoseconds,
         TimeCell { Value: DateTimeOffset { TimeOfDay.Ticks: 0 } midnight } when type == typeof(DateOnly) => DateOnly.FromDateTime(midnight.DateTime),
+        TimeCell { HasZone: true, Value: DateTimeOffset local } when type == typeof(DateTime) => local.DateTime, // in UTC, October would start in September
         TimeCell time => time.Value,
         DateOnly date when type == typeof(DateTimeOffset) || type == typeof(DateTime) => new DateTimeOffset(date, TimeOnly.MinValue, TimeSpan.Zero),
         _ => cell,

@@ -24,6 +24,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
     private readonly long _reservedBytes = rule.Annotations.Any(text => text.Template is not null) ? rule.Annotations.Count * 3L * BytesPerAnnotation : 0;
     private readonly TemplateQueries _queries = new(slot, run.TimeMs, memory);
     private readonly Dictionary<LabelSet, TemplateSample> _samples = []; // by the labels of their alerts
+    private readonly Dictionary<LabelSet, (LabelSet Keys, LabelSet? Former)> _rows = []; // likewise, for SQL
     private readonly List<string> _shortfalls = [];
     private LabelOverrides? _constantLabels;
     private bool _isPartial;
@@ -36,7 +37,13 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
         FindAlerts(findsOnlyCandidates);
         memory.Reset(
             tracked.Values.Where(alert => !_samples.ContainsKey(alert.Instance.Labels)).Sum(alert => alert.Bytes) + _samples.Keys.Sum(AlertInstance.BytesOf));
-        return (Annotate(), _shortfalls.Count == 0 ? null : string.Join("; ", _shortfalls), _isPartial);
+        Dictionary<LabelSet, AlertInstance> alerts = Annotate();
+        foreach ((LabelSet labels, (LabelSet keys, LabelSet? former)) in _rows)
+        {
+            alerts[labels] = alerts[labels] with { Keys = keys, FormerLabels = former };
+        }
+
+        return (alerts, _shortfalls.Count == 0 ? null : string.Join("; ", _shortfalls), _isPartial);
     }
 
     private void FindAlerts(bool findsOnlyCandidates)
@@ -44,19 +51,34 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
         using RuleResult result = slot.Evaluate(rule, run);
         _isPartial = result.IsPartial;
         (ResultVector vector, int omitted) = (result.Vector, 0);
+        KeyedAlerts? keyed = result.Table is { } table
+            ? new KeyedAlerts(rule, table, tracked.Values.Where(alert => alert.IsCandidate || !findsOnlyCandidates), run.Scratch)
+            : null;
         for (int index = 0; index < vector.Count; index++)
         {
             (LabelSet series, ResultPoint point) = vector[index];
-            var sample = new TemplateSample(series, (object?)point.Histogram ?? point.Value);
-            LabelSet labels = ExpandLabels(sample);
-            TrackedAlert? known = tracked.GetValueOrDefault(labels);
+            SqlRow? row = result.Table?.Rows[index];
+            var sample = new TemplateSample(row?.Columns ?? series, (object?)point.Histogram ?? point.Value);
+            LabelSet labels = ExpandLabels(series, sample);
+            LabelSet? keys = keyed?.KeysOf(labels);
+            TrackedAlert? known = (row is { SharesKeys: false } ? keyed!.Take(keys!, labels) : null) ?? tracked.GetValueOrDefault(labels);
             if (findsOnlyCandidates ? known is not { IsCandidate: true } : known is null && !memory.TryTake(AlertInstance.BytesOf(labels) + _reservedBytes))
             {
                 omitted++;
+                continue;
             }
-            else if (!_samples.TryAdd(known?.Instance.Labels ?? labels, sample))
+
+            // The labels follow the row until the alert fires. From then on, receivers know it by them.
+            bool isRelabeled = known is { FiredAtMs: null } && !findsOnlyCandidates && known.Instance.Labels != labels;
+            labels = isRelabeled ? labels : known?.Instance.Labels ?? labels;
+            if (!_samples.TryAdd(labels, sample))
             {
                 throw new QueryExecutionException("vector contains metrics with the same labelset after applying alert labels");
+            }
+
+            if (keys is not null)
+            {
+                _rows[labels] = (keys == labels ? labels : keys, isRelabeled ? known!.Instance.Labels : null);
             }
         }
 
@@ -66,7 +88,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
         }
     }
 
-    private LabelSet ExpandLabels(TemplateSample sample)
+    private LabelSet ExpandLabels(LabelSet series, TemplateSample sample)
     {
         LabelOverrides? overrides = _constantLabels;
         if (overrides is null)
@@ -77,7 +99,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
             _constantLabels = rule.Labels.All(label => label.Template is null) ? overrides : null;
         }
 
-        return overrides.Apply(sample.Labels, run.Scratch);
+        return overrides.Apply(series, run.Scratch);
     }
 
     private Dictionary<LabelSet, AlertInstance> Annotate()

@@ -210,6 +210,11 @@ internal sealed class AlertingState(RuleOutput output, AlertMemory memory) : Rul
     {
         foreach ((LabelSet labels, AlertInstance instance) in present)
         {
+            if (instance.FormerLabels is { } former && _alerts.Remove(former, out TrackedAlert? pending))
+            {
+                (_alerts[labels], pending.Series) = (pending, null);
+            }
+
             if (!_alerts.TryGetValue(labels, out TrackedAlert? alert) || alert.ResolvedAtMs is not null)
             {
                 _alerts[labels] = alert = new TrackedAlert(instance, run.TimeMs);

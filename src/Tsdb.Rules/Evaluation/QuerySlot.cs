@@ -38,6 +38,7 @@ internal sealed class QuerySlot(
             AsOfNs = run.IsLive ? null : run.TimeMs * Timestamps.NsPerMillisecond,
             AllowsPartial = parameters.AllowsPartial ?? false,
             ShowsMixedAsText = false, // one stray string would turn the value into a label
+            FindsKeys = true,
             Memory = parameters.Memory,
             Progress = parameters.Progress,
             GiveWay = parameters.GiveWay,
@@ -45,8 +46,8 @@ internal sealed class QuerySlot(
         };
         SqlEngine engine = Tables?.Open.Sql ?? throw new QueryExecutionException("a rule in SQL reads tables, and a test has only series");
         using SqlCursor cursor = engine.Open(rule.Expression, request, stop);
-        var vector = new ResultVector(SqlSamples.Read(cursor, rule.IsAlerting));
-        return new RuleResult(vector, ResultVector.IsPartial(cursor.Warnings));
+        SqlRows table = SqlSamples.Read(cursor, rule.IsAlerting);
+        return new RuleResult(new ResultVector(table.Rows), ResultVector.IsPartial(cursor.Warnings)) { Table = table };
     }
 
     /// <summary>Evaluates an instant query, optionally with another lookback delta. The caller disposes the result.</summary>

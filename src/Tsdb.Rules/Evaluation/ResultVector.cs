@@ -9,9 +9,9 @@ namespace Tsdb.Rules.Evaluation;
 internal readonly struct ResultVector
 {
     private readonly QueryResult? _result;
-    private readonly List<(LabelSet Labels, double Value)>? _samples;
+    private readonly List<SqlRow>? _samples;
 
-    public ResultVector(List<(LabelSet Labels, double Value)> samples) => _samples = samples;
+    public ResultVector(List<SqlRow> samples) => _samples = samples;
 
     /// <exception cref="QueryExecutionException">The result is a range vector or a string.</exception>
     public ResultVector(QueryResult result) => _result = result.Kind is QueryResultKind.Vector or QueryResultKind.Scalar

@@ -8,6 +8,9 @@ namespace Tsdb.Rules.Evaluation;
 /// <param name="Owner">What holds the samples of PromQL.</param>
 internal sealed record RuleResult(ResultVector Vector, bool IsPartial, QueryResult? Owner = null) : IDisposable
 {
+    /// <summary>The rows of the samples; null for PromQL.</summary>
+    public SqlRows? Table { get; init; }
+
     /// <summary>Takes over a result of PromQL.</summary>
     /// <inheritdoc cref="ResultVector(QueryResult)" path="/exception"/>
     public static RuleResult Of(QueryResult result)

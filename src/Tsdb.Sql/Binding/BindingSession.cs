@@ -20,6 +20,7 @@ internal sealed class BindingSession(StatementContext context, SyntaxLimits limi
     private const int TextBytes = 16; // for each character: a plan's text and a result's header hold it several times
 
     private readonly Dictionary<Expr, long> _sizes = new(ReferenceEqualityComparer.Instance); // of the folded expressions, as trees
+    private readonly HashSet<Expr> _strings = new(ReferenceEqualityComparer.Instance);
     private int _operators;
     private long _terms;
 
@@ -48,6 +49,20 @@ internal sealed class BindingSession(StatementContext context, SyntaxLimits limi
     /// <summary>Returns a new session, in which each field has the type that all rows of its table give it.</summary>
     public BindingSession WithTypesOfTables() =>
         new(context, limits) { Parameters = Parameters, Optimize = Optimize, RunsSubqueries = RunsSubqueries, NarrowsTypes = false };
+
+    public Constant Literal(FieldValue value)
+    {
+        var literal = Constant.Of(value);
+        if (value.Type == FieldType.Text)
+        {
+            _strings.Add(literal);
+        }
+
+        return literal;
+    }
+
+    /// <summary>Returns true for a string that the query spells out. Other constants, such as that of a subquery, may differ each time that it runs.</summary>
+    public bool IsStringLiteral(Expr value) => _strings.Contains(value);
 
     public void CountOperator(Token at) => at.RequireWithin(++_operators, limits.MaxOperators, "operators", nameof(limits.MaxOperators));
 

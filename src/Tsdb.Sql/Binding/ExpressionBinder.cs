@@ -43,7 +43,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
         return node.At.Locate(() => Session.Fold(node.At, node switch
         {
-            LiteralNode literal => Constant.Of(literal.Value),
+            LiteralNode literal => Session.Literal(literal.Value),
             ParameterNode => ValuesOf(node.At) is [var only] ? only : throw node.At.Error($"the parameter {node.At} is a list, which only IN takes"),
             NameNode name => Session.Reuse(name.At, Resolve(name)),
             OperatorNode operation => OperatorBinder.Bind(this, operation),

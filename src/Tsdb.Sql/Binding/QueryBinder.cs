@@ -62,7 +62,8 @@ internal sealed record QueryBinder(BindingSession Session)
         (this with { Outer = outer, NarrowedTables = ReadOnlyDictionary<TableNode, StoredTable>.Empty }).Bind(query);
 
     /// <summary>Removes duplicate rows. The columns keep their positions.</summary>
-    public static Plan Distinct(Plan plan) => new AggregatePlan(plan, [.. plan.Output.Select(column => new Projection(column with { }, column))], []);
+    public static Plan Distinct(Plan plan) =>
+        new AggregatePlan(plan, [.. plan.Output.Select(column => new Projection(column with { }, column))], []) { IsDistinct = true };
 
     private static Relation Rename(Relation relation, AliasNode alias)
     {
@@ -72,7 +73,8 @@ internal sealed record QueryBinder(BindingSession Session)
             ? throw alias.At.Error($"{alias.At} has {fields.Length} columns, but {names.Length} names")
             : relation with { Fields = [.. fields.Select(Renamed), .. hidden] };
 
-        NamedValue Renamed(NamedValue field, int position) => new(alias.At.Text, alias.Columns?[position].Text ?? field.Name, field.Value);
+        NamedValue Renamed(NamedValue field, int position) =>
+            new(alias.At.Text, alias.Columns?[position].Text ?? field.Name, field.Value) { Scale = field.Scale };
     }
 
     private static Relation BindUnion(UnionNode node, Relation left, Relation right)
@@ -90,7 +92,11 @@ internal sealed record QueryBinder(BindingSession Session)
         ValueList<Expr>[] pairs = node.At.Locate(() => left.Fields.Zip(right.Fields, (a, b) => Coercions.UnifyBranches([a.Value, b.Value])).ToArray());
         ColumnRef[] columns = [.. pairs.Select((pair, i) => new ColumnRef(left.Fields[i].Name, pair[0].Type, RoleOf(pair)))];
         var union = new UnionPlan(columns, [.. Branches(left.Plan, 0), .. Branches(right.Plan, 1)]);
-        return Relation.Of(node.KeepsDuplicates ? union : Distinct(union));
+        var rows = Relation.Of(node.KeepsDuplicates ? union : Distinct(union));
+        return rows with
+        {
+            Fields = [.. rows.Fields.Select((own, i) => own with { Scale = DecimalScales.OfEither(left.Fields[i].Scale, right.Fields[i].Scale) })],
+        };
 
         static ColumnRole RoleOf(ValueList<Expr> pair) => pair is [ColumnRef a, ColumnRef b] && a.Role == b.Role ? a.Role : ColumnRole.Computed;
 

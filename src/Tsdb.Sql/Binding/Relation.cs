@@ -5,6 +5,7 @@ using Tsdb.Sql.Catalog;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Syntax;
+using Tsdb.Sql.Types;
 
 namespace Tsdb.Sql.Binding;
 
@@ -24,6 +25,12 @@ internal sealed record NamedValue(string? Table, string Name, Expr Value)
 
     /// <summary>True if <c>*</c> omits it.</summary>
     public bool IsHidden { get; init; }
+
+    /// <inheritdoc cref="SqlColumn.Scale"/>
+    public int? Scale { get; init; }
+
+    /// <inheritdoc cref="SqlColumn.Key"/>
+    public KeyRole Key { get; init; }
 
     public bool IsIn(string? table) => table is null ? !NeedsTable : Table == table;
 

@@ -66,7 +66,7 @@ internal sealed class SelectBinder
         keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, key))];
         SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst))];
 
-        plan = _select.IsDistinct ? new AggregatePlan(plan, _projections, []) : new ProjectPlan(plan, _projections);
+        plan = _select.IsDistinct ? new AggregatePlan(plan, _projections, []) { IsDistinct = true } : new ProjectPlan(plan, _projections);
         plan = _select.DistinctOn is null ? plan : FirstOfEach(plan, keys[order.Length..], order);
         plan = ApplyLimit(order.Length == 0 ? plan : new SortPlan(plan, order));
         if (plan.Output.Count > selectedCount)
@@ -90,9 +90,10 @@ internal sealed class SelectBinder
     {
         Expr value = binder.BindItem(item.Value);
         value = item.Value.At.Locate(() => value.To(value.Type)); // a column cannot hold months
-        return item is { Alias: null, Value: NameNode name }
+        NamedValue named = item is { Alias: null, Value: NameNode name }
             ? new NamedValue(binder.Input.Find(name)?.Table, name.Name, value)
             : new NamedValue(null, item.Alias?.Text ?? new ExpressionNames(binder.Input).Of(item.Value), value);
+        return value.Type == SqlType.Float64 ? named with { Scale = DecimalScales.Of(item.Value, binder.Input) } : named;
     }
 
     // Only text can show both 840 and 'unavailable'. A subquery must not do this, or max(value) above it would compare the numbers as text.

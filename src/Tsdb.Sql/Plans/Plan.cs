@@ -75,6 +75,9 @@ internal sealed record ProjectPlan(Plan Input, IReadOnlyList<Projection> Items) 
 /// <summary>Also <c>DISTINCT</c>, which has no aggregates. Without keys, there is always one row.</summary>
 internal sealed record AggregatePlan(Plan Input, IReadOnlyList<Projection> Keys, IReadOnlyList<Aggregation> Aggregates) : UnaryPlan(Input)
 {
+    /// <summary>True if its keys are just the columns of <c>DISTINCT</c> or <c>UNION</c>.</summary>
+    public bool IsDistinct { get; init; }
+
     public override IReadOnlyList<ColumnRef> Output => [.. Keys.Select(key => key.Column), .. Aggregates.Select(aggregate => aggregate.Column)];
 }
 

@@ -33,7 +33,10 @@ internal sealed record StarNode(Token At, string? Table = null, Token[]? Exclude
 internal sealed record OperatorNode(Token At, string Name, params Node[] Operands) : Node(At);
 
 /// <summary>A type, with the decimal places of <c>numeric(p, s)</c> or <c>timestamp(p)</c>.</summary>
-internal sealed record TypeName(SqlType Type, Node? Scale = null);
+internal sealed record TypeName(SqlType Type, Node? Scale = null)
+{
+    public bool IsDecimal { get; init; }
+}
 
 internal sealed record CastNode(Token At, Node Operand, TypeName Target, bool IsTry = false) : Node(At);
 

@@ -15,7 +15,7 @@ internal static class OperandGrammar
         from precision in Take(token => name.Text == "double" && token.Keyword == "precision", "").OrNull()
         from sizes in Number("").Commas().InParentheses().OrNull()
         from suffix in OneOf("", Key("unsigned"), Key("with", "without").Before("time").Before("zone")).OrNull()
-        select Resolve(name, sizes, suffix?.Text);
+        select Resolve(name, sizes, suffix?.Text) with { IsDecimal = name.Text is "numeric" or "decimal" };
 
     private static readonly Parser<Node> CaseExpression =
         from at in Key("case")

@@ -104,6 +104,8 @@ public sealed class SqlRuleTests
     [TestCase("SELECT id, load > 1 AS value FROM press", "{id=\"a\"} 0; {id=\"b\"} 1")]
     [TestCase("SELECT now() + INTERVAL '90 seconds' - max(time) FROM press", "{} 90")]
     [TestCase("SELECT avg(load) FROM press WHERE id = 'c'", "")]
+    [TestCase("SELECT load, max(id) AS id, sum(load) FROM press GROUP BY load", "{id=\"a\",load=\"1\"} 1; {id=\"b\",load=\"2\"} 2")]
+    [TestCase("SELECT upper(id) AS name, sum(load) FROM press GROUP BY id", "{name=\"A\"} 1; {name=\"B\"} 2")]
     public async Task Row_IsASample(string query, string expected)
     {
         await using RuleHarness rules = await StartAsync("record: r", query);

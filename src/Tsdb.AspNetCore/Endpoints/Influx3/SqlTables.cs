@@ -75,7 +75,8 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
         int index = 0;
         foreach (SqlColumn column in columns)
         {
-            layout.Add(column.IsSelector ? SelectorOf(column, index) : new ResultColumn(column.Name, column.Type, column.Role, index));
+            ResultColumn plain = column.IsSelector ? SelectorOf(column, index) : new ResultColumn(column.Name, column.Type, column.Role, index);
+            layout.Add(plain with { RepeatedName = column.RepeatedName, Scale = column.Scale });
             index += column.IsSelector ? 2 : 1;
         }
 

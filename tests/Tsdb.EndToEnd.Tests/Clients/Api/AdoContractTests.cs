@@ -42,7 +42,7 @@ public sealed class AdoContractTests(string implementation) : AdoFixture(impleme
         Assert.That(() => reader.GetValue(0), Throws.InvalidOperationException);
         Assert.That(reader.Read(), Is.True);
 
-        Assert.That(reader.GetDateTime(0), Is.EqualTo(Time).And.Property("Kind").EqualTo(DateTimeKind.Utc));
+        Assert.That(reader.GetDateTime(0), Is.EqualTo(Time.AddHours(1)).And.Property("Kind").EqualTo(DateTimeKind.Unspecified));
         Assert.That(reader.GetFieldValue<DateTimeOffset>(0), Is.EqualTo(new DateTimeOffset(Time)).And.Property("Offset").EqualTo(TimeSpan.FromHours(1)));
         Assert.That(reader.GetInt64(0), Is.EqualTo((Time - DateTime.UnixEpoch).Ticks * 100));
         Assert.That((reader.GetInt32(1), reader.GetDouble(1), reader.GetDecimal(3), reader["SERIAL"]), Is.EqualTo((2, 2.0, 0.5m, (object)2L)));
@@ -58,6 +58,7 @@ public sealed class AdoContractTests(string implementation) : AdoFixture(impleme
     [TestCase("SELECT room, level, room AS \"ROOM\", level FROM meter", 3)]
     [TestCase("SELECT * FROM meter WHERE level < 0", 0)]
     [TestCase("SELECT selector_max(level, time), NULL, min(time)::date, max(time) - min(time) FROM meter", 1)]
+    [TestCase("SELECT tz(time, 'Asia/Tokyo'), level::decimal FROM meter", 3)]
     [TestCase("SELECT * FROM tick", TickCount)]
     public void DataTable_Load_KeepsEveryRowAndCell(string query, int count)
     {
@@ -73,6 +74,27 @@ public sealed class AdoContractTests(string implementation) : AdoFixture(impleme
         Assert.That(
             table.Rows.Cast<DataRow>().Select(row => row.ItemArray),
             Is.EqualTo(reader.Cast<IDataRecord>().Select(row => Enumerable.Range(0, row.FieldCount).Select(row.GetValue).ToArray()).ToList()));
+    }
+
+    [Test]
+    public void DataTable_TimeInAZone_IsAParameter()
+    {
+        using DbConnection connection = Open();
+        using var table = new DataTable();
+        table.Load(Command(connection, "SELECT tz(min(time), 'UTC'), min(time) FROM meter").ExecuteReader());
+        const string Count = "SELECT count(*) FROM meter WHERE time = @p";
+
+        Assert.That(Command(connection, Count, table.Rows[0][0]).ExecuteScalar(), Is.EqualTo(2));
+        Assert.That(() => Command(connection, Count, table.Rows[0][1]).ExecuteScalar(), Throws.ArgumentException.With.Message.Contain("DateTimeMode"));
+    }
+
+    [Test]
+    public void Columns_WithOneName_KeepIt_AndAreFoundByTheirTable()
+    {
+        using DbConnection connection = Open();
+        using DbDataReader reader = Command(connection, "SELECT m.time, t.time FROM meter m JOIN tick t ON m.time = t.time").ExecuteReader();
+
+        Assert.That((reader.GetName(0), reader.GetName(1), reader.GetOrdinal("time"), reader.GetOrdinal("t.time")), Is.EqualTo(("time", "time", 0, 1)));
     }
 
     [Test]

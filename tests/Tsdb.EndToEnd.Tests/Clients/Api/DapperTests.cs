@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Globalization;
 using Dapper;
 
 namespace Tsdb.EndToEnd.Tests.Clients.Api;
@@ -17,6 +18,8 @@ public sealed class DapperTests(string implementation) : AdoFixture(implementati
         new("room = @p", "' OR true --", 0), new("serial = @p", long.MaxValue, 1), new("level > @p", 1.75m, 2), new("working = @p", true, 2),
         new("time = @p", Time, 2), new("time > @p", new DateTimeOffset(Time).ToOffset(TimeSpan.FromHours(5)), 1),
         new("time < now() - @p", TimeSpan.FromDays(1), 3), new("@p IS NULL", null, 3), new("room = @p OR note = @p", "attic", 1),
+        new("time > @p", DateTime.MinValue, 3), new("time < @p", DateTime.MaxValue, 3), new("time >= @p", DateTime.MaxValue.Date, 0),
+        new("time >= @p", DateTimeOffset.MinValue, 3), new("time <= @p", DateTimeOffset.MaxValue, 3), new("time = @p", DateTimeOffset.MinValue, 0),
     ];
 
     [Test]
@@ -51,6 +54,61 @@ public sealed class DapperTests(string implementation) : AdoFixture(implementati
         using DbConnection connection = Open();
 
         Assert.That(connection.QuerySingle<int>($"SELECT count(*) FROM meter WHERE {condition}", new { p }), Is.EqualTo(count));
+    }
+
+    [Test]
+    public async Task OpenBounds_OutsideOfAdo_SelectAllRows()
+    {
+        const string Count = "SELECT count(level) FROM meter WHERE time >= $min AND time <= $max";
+        object[] bounds = [new { min = DateTime.MinValue, max = DateTime.MaxValue }, new { min = DateTimeOffset.MinValue, max = DateTimeOffset.MaxValue }];
+        foreach (object range in bounds)
+        {
+            Assert.That((await Db.QuerySqlAsync(Count, range, Database)).Tables.Single().Rows.Single()[^1], Is.EqualTo(3));
+            Assert.That((await Db.QueryInfluxQLAsync(Count, range, Database)).Tables.Single().Rows.Single()[^1], Is.EqualTo(3));
+        }
+    }
+
+    [Test]
+    public void Query_JoinOfEqualNames_FillsBothObjects()
+    {
+        using DbConnection connection = Open();
+
+        (Converted first, Converted second) = connection.Query<Converted, Converted, (Converted, Converted)>(
+            "SELECT a.serial, a.time, a.level, b.serial, b.time, b.level FROM meter a JOIN meter b ON a.serial + 0.0 = b.serial - 1.0 AND a.serial = 1",
+            (a, b) => (a, b),
+            splitOn: "serial").Single();
+
+        Assert.That(first, Is.EqualTo(new Converted { Serial = 1, Time = Time, Level = 1.5m }));
+        Assert.That(second, Is.EqualTo(new Converted { Serial = 2, Time = Time, Level = 2 }));
+    }
+
+    [TestCase("CAST(level + 18.49 AS DECIMAL(10, 2)) FROM meter WHERE serial = 1", "19.99")]
+    [TestCase("19.99::numeric", "19.99")]
+    [TestCase("sum(p) FROM (SELECT 0.1::decimal(5, 1) AS p FROM meter) prices", "0.3")]
+    [TestCase("1000000.01::decimal(12, 2) - 1000000", "0.01")]
+    [TestCase("coalesce(max(level)::decimal * 0.1 * 3, 0) FROM meter", "0.6")]
+    [TestCase("* FROM (SELECT 1.1::decimal(3, 1) UNION SELECT 1.1)", "1.1")]
+    public void Query_CastToDecimal_HasItsDigits(string select, string expected)
+    {
+        using DbConnection connection = Open();
+
+        Assert.That(connection.QuerySingle<decimal>($"SELECT {select}"), Is.EqualTo(decimal.Parse(expected, CultureInfo.InvariantCulture)));
+        Assert.That(connection.QuerySingle<double>($"SELECT {select}"), Is.EqualTo(double.Parse(expected, CultureInfo.InvariantCulture)));
+    }
+
+    [Test]
+    public void Query_TimeInAZone_HasItsOffset()
+    {
+        const string Month = "date_trunc('month', tz(min(time), @zone))";
+        using DbConnection connection = Open();
+        var berlin = new { zone = "Europe/Berlin" };
+
+        DateTimeOffset month = connection.QuerySingle<Converted>($"SELECT {Month} AS time FROM meter", berlin).Time;
+
+        Assert.That((month.DateTime, month.Offset), Is.EqualTo((new DateTime(2026, 1, 1), TimeSpan.FromHours(1))));
+        Assert.That(connection.QuerySingle<DateTime>($"SELECT to_local_time({Month}) FROM meter", berlin), Is.EqualTo(month.DateTime));
+        Assert.That(connection.QuerySingle<DateTimeOffset>($"SELECT {Month} FROM meter", new { zone = "UTC" }), Is.EqualTo(month.AddHours(1)));
+        Assert.That(connection.QuerySingle<DateTime>("SELECT now()").Kind, Is.EqualTo(DateTimeKind.Utc));
     }
 
     [Test]

@@ -90,6 +90,7 @@ public sealed class SqlContractTests(string implementation)
         const string Days = "SELECT date_trunc('day', tz(time, 'Europe/Berlin')) FROM job ORDER BY 1";
         Assert.That((await ReadAsync<DateTimeOffset>(Days)).Select(day => day.Offset.Hours), Is.EqualTo([1, 2]));
         Assert.That(await ReadAsync<DateOnly>(Days), Is.EqualTo([new DateOnly(2026, 3, 29), new DateOnly(2026, 3, 30)]));
+        Assert.That(await ReadAsync<DateTime>(Days), Is.EqualTo([new DateTime(2026, 3, 29), new DateTime(2026, 3, 30)]));
     }
 
     [Test]
@@ -118,7 +119,7 @@ public sealed class SqlContractTests(string implementation)
     [TestCase("DELETE FROM job", "DELETE")]
     [TestCase("SELECT serial + 1 FROM job", "overflow")]
     [TestCase("SELECT 1 / (9999 - n) FROM tick", "zero")]
-    [TestCase("SELECT n FROM tick WHERE time < '9999-12-31T00:00:00Z'", "cannot cast")]
+    [TestCase("SELECT n FROM tick WHERE time < TIMESTAMP '9999-12-31T00:00:00Z'", "cannot cast")]
     public async Task Query_ThatFails_ThrowsSqlException(string query, string word)
     {
         await Assert.ThatAsync(() => ReadAsync<long>(query), Throws.TypeOf<TsdbSqlException>().With.Message.Contain(word));

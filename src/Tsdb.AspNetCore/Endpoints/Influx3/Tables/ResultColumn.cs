@@ -14,6 +14,12 @@ internal sealed record ResultColumn(string Name, SqlType Type, ColumnRole Role, 
 
     public bool IsStruct => Members.Count > 0;
 
+    /// <inheritdoc cref="SqlColumn.RepeatedName"/>
+    public string? RepeatedName { get; init; }
+
+    /// <inheritdoc cref="SqlColumn.Scale"/>
+    public int? Scale { get; init; }
+
     public bool IsNullable { get; init; } = true;
 
     /// <summary>True if the empty string stands for null, as it does for a missing tag in InfluxQL.</summary>

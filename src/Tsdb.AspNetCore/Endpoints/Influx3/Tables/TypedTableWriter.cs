@@ -78,7 +78,19 @@ internal sealed class TypedTableWriter : ITableWriter
             output.Items(column.Members, WriteColumn);
         }
 
-        if (column.Type.ZoneName is { } zone)
+        if (column.RepeatedName is { } repeated)
+        {
+            output.Raw(",\"repeats\":"u8);
+            output.Text(repeated);
+        }
+
+        if (column.Scale is { } scale)
+        {
+            output.Raw(",\"scale\":"u8);
+            output.Integer(scale);
+        }
+
+        if (column.Type is { NamedZone: not null, ZoneName: { } zone })
         {
             output.Raw(",\"zone\":"u8);
             output.Text(zone);
@@ -139,7 +151,7 @@ internal sealed class TypedTableWriter : ITableWriter
         {
             _output.Raw("\""u8);
             _output.Integer(value.AsInt64());
-            if (cells.Column.Type.Zone is { } zone) // clients may have no data on time zones
+            if (cells.Column.Type.NamedZone is { } zone) // clients may have no data on time zones
             {
                 _output.Raw(" "u8);
                 _output.Integer(zone.GetUtcOffset(NodaConstants.UnixEpoch.PlusNanoseconds(value.AsInt64())).Seconds);
