@@ -145,7 +145,7 @@ public sealed class TenantStore : ITenantData
     internal SeriesCardinality ReadCardinality(int limit, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
-        return _statistics.ReadCardinality(_labels, limit, cancellationToken);
+        return _statistics.ReadCardinality(Id, limit, cancellationToken);
     }
 
     /// <inheritdoc cref="Retention.TenantRetention.SetName"/>

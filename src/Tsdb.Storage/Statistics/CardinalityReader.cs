@@ -1,4 +1,6 @@
+using System.Buffers;
 using Tsdb.Model.Labels;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
@@ -8,7 +10,7 @@ namespace Tsdb.Storage.Statistics;
 
 /// <summary>
 /// Computes the cardinality statistics of the head. Posting lists store their lengths, so it iterates over label pairs rather than series. A pair in several
-/// shards is counted in the first, which trades lookups for memory.
+/// shards or namespaces is counted in the first, which trades lookups for memory.
 /// </summary>
 internal static class CardinalityReader
 {
@@ -16,21 +18,28 @@ internal static class CardinalityReader
 
     /// <summary>Computes the statistics. Series added concurrently may be partly counted.</summary>
     /// <param name="shards">All shards.</param>
-    /// <param name="tenant">The tenant whose series are counted.</param>
+    /// <param name="tenant">The tenant whose series are counted, in both of its namespaces.</param>
     /// <param name="deleted">The slots to exclude, by shard.</param>
     /// <param name="limit">The maximum length of each list; at least 1.</param>
     /// <param name="cancellationToken">Cancels the computation.</param>
-    public static SeriesCardinality Read(Shard[] shards, SeriesNamespace tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
+    public static SeriesCardinality Read(Shard[] shards, TenantId tenant, HashSet<uint>[] deleted, int limit, CancellationToken cancellationToken)
     {
         SeriesTable[] tables = Array.ConvertAll(shards, shard => shard.Series);
-        var left = new DeletedPairs(tables, deleted, tenant);
+        SeriesNamespace[] spaces = SeriesNamespace.BothOf(tenant);
+        Part[] parts =
+        [
+            .. from space in spaces
+               from table in tables.Index()
+               where table.Item.CountOf(space) > 0
+               select new Part(table.Item, space, new OmittedSeries(table.Item, deleted[table.Index], space, cancellationToken)),
+        ];
         var metrics = new TopCounts(limit);
         var pairs = new TopCounts(limit);
         var labels = new Dictionary<string, (long Values, long Bytes)>(StringComparer.Ordinal);
         long pairCount = 0;
-        for (int shard = 0; shard < tables.Length; shard++)
+        foreach ((int index, Part part) in parts.Index())
         {
-            uint count = tables[shard].PairCount;
+            uint count = part.Table.PairCount;
             for (uint pair = 0; pair < count; pair++)
             {
                 if (pair % PairsBetweenChecks == 0)
@@ -38,27 +47,26 @@ internal static class CardinalityReader
                     cancellationToken.ThrowIfCancellationRequested();
                 }
 
-                ReadOnlySpan<byte> name = tables[shard].NameOf(pair);
-                ReadOnlySpan<byte> value = tables[shard].ValueOf(pair);
-                if (!tenant.Owns(name) || IsCounted(tables.AsSpan(0, shard), name, value))
+                ReadOnlySpan<byte> name = part.Table.NameOf(pair);
+                if (!part.Space.Owns(name))
                 {
                     continue;
                 }
 
-                long series = tables[shard].SeriesOf(pair);
-                for (int later = shard + 1; later < tables.Length; later++)
-                {
-                    series += tables[later].CountPostings(name, value);
-                }
-
-                series -= left.CountOf(name, value);
-                if (series <= 0)
+                ReadOnlySpan<byte> value = part.Table.ValueOf(pair);
+                long series = part.Table.SeriesOf(pair) - part.Omitted.CountOf(name, value);
+                name = name[part.Space.Prefix.Length..];
+                if (series <= 0 || IsCounted(parts.AsSpan(0, index), name, value))
                 {
                     continue;
+                }
+
+                foreach (Part later in parts.AsSpan(index + 1))
+                {
+                    series += later.CountOf(name, value);
                 }
 
                 pairCount++;
-                name = name[tenant.Prefix.Length..];
                 pairs.Offer(name, value, series);
                 if (name.SequenceEqual(LabelNames.MetricNameUtf8))
                 {
@@ -69,22 +77,23 @@ internal static class CardinalityReader
             }
         }
 
-        var chunks = HeadChunks.Of(shards, tenant, withTimes: true, cancellationToken);
+        HeadChunks[] chunks = Array.ConvertAll(spaces, space => HeadChunks.Of(shards, space, withTimes: true, cancellationToken));
         return new SeriesCardinality(
-            tables.Sum(table => (long)table.CountOf(tenant)) - left.SeriesCount, pairCount, chunks.MinTimeNs, chunks.MaxTimeNs, metrics.Sorted(),
+            parts.Sum(part => part.Table.CountOf(part.Space) - part.Omitted.DeletedCount), pairCount,
+            chunks.Min(own => own.MinTimeNs), chunks.Max(own => own.MaxTimeNs), metrics.Sorted(),
             Top(labels.Select(label => new NamedCount(label.Key, label.Value.Values)), limit),
             Top(labels.Select(label => new NamedCount(label.Key, label.Value.Bytes)), limit),
             pairs.Sorted())
         {
-            ChunkCount = chunks.Count,
+            ChunkCount = chunks.Sum(own => own.Count),
         };
     }
 
-    private static bool IsCounted(ReadOnlySpan<SeriesTable> earlier, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    private static bool IsCounted(ReadOnlySpan<Part> earlier, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
-        foreach (SeriesTable table in earlier)
+        foreach (Part part in earlier)
         {
-            if (table.CountPostings(name, value) > 0)
+            if (part.CountOf(name, value) > 0)
             {
                 return true;
             }
@@ -102,4 +111,19 @@ internal static class CardinalityReader
 
     private static IReadOnlyList<NamedCount> Top(IEnumerable<NamedCount> counts, int limit) =>
         [.. counts.OrderByDescending(count => count.Count).ThenBy(count => count.Name, StringComparer.Ordinal).Take(limit)];
+
+    /// <summary>The series of one namespace in one shard.</summary>
+    private sealed record Part(SeriesTable Table, SeriesNamespace Space, OmittedSeries Omitted)
+    {
+        private readonly ArrayBufferWriter<byte> _storedName = new();
+
+        /// <summary>Returns the number of series with a label, whose name is as written.</summary>
+        public long CountOf(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+        {
+            _storedName.ResetWrittenCount();
+            _storedName.Write(Space.Prefix);
+            _storedName.Write(name);
+            return Table.CountPostings(_storedName.WrittenSpan, value) - Omitted.CountOf(_storedName.WrittenSpan, value);
+        }
+    }
 }

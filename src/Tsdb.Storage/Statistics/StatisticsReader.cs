@@ -34,7 +34,7 @@ internal sealed class StatisticsReader(Shard[] shards, PublishedBlocks published
     public long CreatedSeries => shards.Sum(shard => (long)shard.Series.NextSlot);
 
     /// <summary>Computes a tenant's head cardinality, with lists of a limited length.</summary>
-    public SeriesCardinality ReadCardinality(SeriesNamespace tenant, int limit, CancellationToken cancellationToken) =>
+    public SeriesCardinality ReadCardinality(TenantId tenant, int limit, CancellationToken cancellationToken) =>
         CardinalityReader.Read(shards, tenant, deleted.Find(cancellationToken), limit, cancellationToken);
 
     /// <summary>Measures a tenant's series count and size, over both of its namespaces.</summary>

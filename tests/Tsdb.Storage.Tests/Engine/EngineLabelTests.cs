@@ -2,6 +2,7 @@ using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;
+using Tsdb.Storage.Tests.Packing;
 using Tsdb.Testing.Files;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
@@ -48,6 +49,22 @@ internal sealed class EngineLabelTests
             Assert.That(
                 source.LabelValues(name, direct, CancellationToken.None), Is.EqualTo(source.LabelValues(name, walked, CancellationToken.None)), name);
         }
+    }
+
+    [Test]
+    public async Task ReadCardinality_NumbersAndStrings_CountsBothAndEachPairOnce([Values(0u, 5u)] uint id)
+    {
+        await using EngineHarness harness = await EngineHarness.OpenAsync(new InMemoryFileSystem(), shards: 4);
+        TenantStore tenant = harness.Tenant(id);
+        await tenant.WriteRowsAsync(Enumerable.Range(0, 30).Select(i => new FleetRow($"v{i}", "z", i, i < 10 ? 1 : null, i >= 5 ? "ok" : null)));
+        await tenant.DeleteAsync([[LabelMatcher.OneOf("id", ["v9"])]], TimeRange.All, CancellationToken.None);
+
+        SeriesCardinality found = tenant.ReadCardinality(2, CancellationToken.None);
+
+        Assert.That((found.SeriesCount, found.LabelPairCount, found.MaxTimeNs), Is.EqualTo((33L, 33L, 29L)));
+        Assert.That(found.SeriesByMetricName, Is.EqualTo(new[] { new NamedCount("m_status", 24), new NamedCount("m_speed", 9) }));
+        Assert.That(found.ValuesByLabelName[0], Is.EqualTo(new NamedCount("id", 29)));
+        Assert.That(found.SeriesByLabelPair[0], Is.EqualTo(new NamedCount("Zone=z", 33)));
     }
 
     [Test]

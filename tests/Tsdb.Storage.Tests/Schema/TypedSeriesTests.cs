@@ -70,7 +70,7 @@ public sealed class TypedSeriesTests
             Assert.That(tenant.TypedSeries.LabelValues("owner", all, None), Is.EqualTo((string[])[$"{tenant.Id.Value}"]));
             using ISeriesCursor visible = tenant.Series.Select(all, None);
             Assert.That((visible.MoveNext(), tenant.Series.LabelNames(all, None).Count), Is.EqualTo((false, 0)));
-            Assert.That(tenant.ReadCardinality(1, None).SeriesCount, Is.Zero);
+            Assert.That(tenant.ReadCardinality(1, None).SeriesCount, Is.EqualTo(1));
             Assert.That(tenant.Measure() is { Series: 1, Bytes: > 0 }, "the typed series count as the tenant's usage");
         }
     }

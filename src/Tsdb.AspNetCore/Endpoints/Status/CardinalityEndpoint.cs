@@ -59,10 +59,11 @@ internal sealed class CardinalityEndpoint(IDatabaseHost host, IAccessPolicy acce
         TimeRange range = RangeOf(parameters.Find("date"));
         string? focusLabel = parameters.Find("focusLabel");
         LabelLookup lookup = await LabelLookup.ReadAsync(context, host, range);
-        ISeriesSource source = host.ReadableFor(context).SeriesSource;
+        TimeSeriesDatabase database = host.For(context);
+        ISeriesSource[] sources = [database.SeriesSource, database.Open.Data.TypedSeries];
         await gate.RunAsync(
             lookup.Description,
-            running => SeriesTally.Of(source, lookup.Selections(running, requiresSelector: false, mayMatchAll: true), running).Rank(range, limit, focusLabel),
+            running => SeriesTally.Of(sources, lookup.Selections(running, requiresSelector: false, mayMatchAll: true), running).Rank(range, limit, focusLabel),
             (counts, running) => Envelope.WriteAsync(context, counts, DatabaseStatusJson.Default.Cardinality, [.. lookup.Notes.Warnings], running.Stop),
             timeout: null,
             context.RequestAborted);

@@ -15,12 +15,12 @@ internal sealed class SeriesTally
     private readonly Dictionary<string, Dictionary<string, long>> _valuesByLabel = [];
     private long _seriesCount;
 
-    /// <summary>Counts each series once, also if several selections have it.</summary>
-    public static SeriesTally Of(ISeriesSource source, IReadOnlyList<SeriesSelection> selections, RunningQuery running)
+    /// <summary>Counts each series of some sources once, also if several selections have it.</summary>
+    public static SeriesTally Of(ISeriesSource[] sources, IReadOnlyList<SeriesSelection> selections, RunningQuery running)
     {
         var tally = new SeriesTally();
-        HashSet<LabelSet>? seen = selections.Count > 1 ? [] : null; // one cursor returns each series once
-        foreach (SeriesSelection selection in selections)
+        HashSet<(int Source, LabelSet Labels)>? seen = selections.Count > 1 ? [] : null; // one cursor returns each series once
+        foreach (((int index, ISeriesSource source), SeriesSelection selection) in sources.Index().SelectMany(_ => selections, ValueTuple.Create))
         {
             using ISeriesCursor cursor = source.Select(selection with { LabelsOnly = true, Limit = int.MaxValue }, running.Stop);
             while (cursor.MoveNext())
@@ -28,7 +28,7 @@ internal sealed class SeriesTally
                 running.Stop.ThrowIfCancellationRequested();
                 selection.GiveWay?.Invoke(running.Stop);
                 var labels = LabelSet.FromTrusted(cursor.Labels);
-                if (seen?.Add(labels) == false)
+                if (seen?.Add((index, labels)) == false)
                 {
                     continue;
                 }

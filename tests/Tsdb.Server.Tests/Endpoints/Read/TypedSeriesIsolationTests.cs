@@ -6,7 +6,7 @@ using ReadQuery = Tsdb.Testing.RemoteRead.Query;
 
 namespace Tsdb.Server.Tests.Endpoints.Read;
 
-/// <summary>The Prometheus side of the API shows the numbers of a line, and nothing of its strings or exact integers.</summary>
+/// <summary>The Prometheus side of the API shows the numbers of a line, and of its strings or exact integers only the cardinality.</summary>
 public sealed class TypedSeriesIsolationTests
 {
     private const string All = "%7Bhost%3D~%22.%2B%22%7D"; // {host=~".+"}
@@ -32,8 +32,6 @@ public sealed class TypedSeriesIsolationTests
     [TestCase("/api/v1/label/host/values")]
     [TestCase("/api/v1/label/__name__/values")]
     [TestCase("/api/v1/labels")]
-    [TestCase("/api/v1/status/tsdb")]
-    [TestCase("/api/v1/status/tsdb?date=0")]
     [TestCase($"/api/v1/export?match[]={All}")]
     [TestCase($"/api/v1/export/csv?match[]={All}&format=__name__,host,__value__")]
     [TestCase($"/federate?match[]={All}")]
@@ -44,6 +42,23 @@ public sealed class TypedSeriesIsolationTests
         Assert.That(response.Status, Is.EqualTo(200), response.Text);
         AssertOnlyFloats(response.Text);
     }
+
+    // The float, its exact copy, and two strings.
+    [TestCase("/api/v1/status/tsdb")]
+    [TestCase("/api/v1/status/tsdb?date=0")]
+    [TestCase($"/api/v1/status/tsdb?date=0&match[]={All}&match[]=hidden_m_s")]
+    public async Task Cardinality_CountsTheTypedSeriesToo(string path)
+    {
+        Response response = await _server.GetAsync(path);
+
+        Assert.That(response.Data.GetProperty("headStats").GetProperty("numSeries").GetInt32(), Is.EqualTo(4));
+        Assert.That(response.Text, Does.Contain("hidden_m_s").And.Contain("hidden_tag").And.Not.Contain("g0000000"));
+    }
+
+    [TestCase("SHOW SERIES CARDINALITY", "[[2]]")]
+    [TestCase("SHOW TAG VALUES CARDINALITY FROM hidden_m WITH KEY = hidden_tag", "[[1]]")]
+    public async Task ShowCardinality_CountsTheTagSetsOfStrings(string statement, string values) =>
+        Assert.That((await _server.GetAsync($"/query?db=db&q={Uri.EscapeDataString(statement)}")).Text, Does.Contain(values));
 
     [TestCase("/api/v1/series?match[]=%7B__field__%3D~%22.%2B%22%7D")]
     [TestCase("/api/v1/label/__field__/values")]
