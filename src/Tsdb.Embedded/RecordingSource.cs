@@ -14,7 +14,7 @@ internal sealed class RecordingSource(ISeriesSource source, TenantId tenant, IRe
     public static ISeriesSource Of(ISeriesSource source, TenantId tenant, TimeSeriesDatabaseOptions options) =>
         options.Query.Reads is { } reads ? new RecordingSource(source, tenant, reads) : source;
 
-    IReadPoint? ISeriesSource.TakeReadPoint() => source.TakeReadPoint();
+    IReadPoint? ISeriesSource.TakeReadPoint(bool hidesLaterWrites) => source.TakeReadPoint(hidesLaterWrites);
 
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {

@@ -92,7 +92,11 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
                     }
                 });
                 hasMore &= error is null;
-                snapshot?.Release();
+                if (!hasMore)
+                {
+                    snapshot?.Dispose(); // before the client takes its time with the last part
+                }
+
                 yield return new ResultPart(id, ResultOf(statement, context, part, error), IsLast: !hasMore);
             }
 
@@ -120,7 +124,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         return schedule.Run(store.Schema, new PolicyReader(planning), (job, lastNs) =>
         {
             using var deadline = new Deadline(Capped(parameters.Timeout), time, cancellationToken);
-            using var snapshot = new StatementSnapshot(store.Series);
+            using var snapshot = new StatementSnapshot(store);
             StatementContext context = AsQuery(Open(parameters, deadline.Token), allowsPartial: false) with { Snapshot = snapshot };
             using QueryBudget budget = context.Budget;
             long written = 0;
@@ -135,7 +139,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
     public IEnumerable<ReadOnlyMemory<byte>> ExportLines(
         string? database, TimeRange range, InfluxQueryParameters parameters, LineExport.Supplement supplement, CancellationToken cancellationToken)
     {
-        using var snapshot = new StatementSnapshot(store.Series);
+        using var snapshot = new StatementSnapshot(store);
         StatementContext context = Open(parameters, cancellationToken) with { ToleratesCorruption = false, Snapshot = snapshot };
         using QueryBudget budget = context.Budget;
         foreach (ReadOnlyMemory<byte> lines in new LineExport(context, supplement).Export(database, range))
@@ -204,7 +208,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
 
     private TimeSpan Capped(TimeSpan? timeout) => timeout < limits.Timeout ? timeout.Value : limits.Timeout;
 
-    private StatementSnapshot? SnapshotFor(Statement statement) => statement is SelectStatement ? new StatementSnapshot(store.Series) : null;
+    private StatementSnapshot? SnapshotFor(Statement statement) => statement is SelectStatement or ShowStatement ? new StatementSnapshot(store) : null;
 
     // Returns the context of the request's next statement.
     private StatementContext Begin(Statement statement, StatementContext request, InfluxQueryParameters parameters, StatementSnapshot? snapshot)
@@ -285,6 +289,7 @@ internal sealed class InfluxEngine(ITableStore store, QueryEngineOptions limits,
         var deletions = new Deletions(context);
         Action change = statement switch
         {
+            DeleteStatement { IsOfOnePolicy: true } delete => () => new Deletions(context.WithQueriedNames()).Delete(delete),
             DeleteStatement delete => () => deletions.Delete(delete),
             DropMeasurementStatement drop => () => deletions.DropMeasurement(drop),
             DropDatabaseStatement drop => () => deletions.DropDatabase(drop.Name),

@@ -124,9 +124,12 @@ internal sealed class QueryEngine
     /// <param name="request">The part.</param>
     /// <param name="shards">The virtual shards to read; null for all series of the source.</param>
     /// <param name="parameters">The tenant, and how this node runs the part. The request sets its memory.</param>
+    /// <param name="shared">The read point of all parts of the query; null to take one.</param>
     /// <param name="cancellationToken">Cancels the evaluation.</param>
-    internal PartResult EvaluatePart(PartRequest request, ShardSet? shards, QueryParameters parameters, CancellationToken cancellationToken)
+    internal PartResult EvaluatePart(
+        PartRequest request, ShardSet? shards, QueryParameters parameters, IReadPoint? shared, CancellationToken cancellationToken)
     {
+        using IReadPoint? own = shared is null ? _source.TakeReadPoint(hidesLaterWrites: false) : null;
         _parsedParts ??= new ParsedQueries(QueryFeatures.Default, _options.Syntax);
         Expression query = _parsedParts.Get(request.QueryText, parameters.Tenant, cancellationToken);
         QueryMemory memory = MemoryOfParts(parameters.Tenant, request) ?? _options.Memory;
@@ -134,6 +137,7 @@ internal sealed class QueryEngine
         QueryContext context = NewContext(request.QueryText, request.QueryGrid, request.QueryEnd, request.IsRangeQuery, parameters, cancellationToken) with
         {
             Shards = shards,
+            ReadPoint = shared ?? own,
             Features = request.Features,
             LookbackMs = request.LookbackMs,
             DefaultSubqueryStepMs = request.DefaultSubqueryStepMs,
@@ -216,8 +220,8 @@ internal sealed class QueryEngine
         };
     }
 
-    private QueryCaching? CachingOf(Expression expression, QueryParameters parameters, CancellationToken stop) =>
-        _cache is not null && !parameters.BypassCache && _source.Changes is { } changes
+    private QueryCaching? CachingOf(Expression expression, StepGrid grid, QueryParameters parameters, CancellationToken stop) =>
+        _cache is not null && !parameters.BypassCache && _source.Changes is { } changes && QueryCaching.Suits(expression, grid)
             ? new QueryCaching(_cache, changes, expression, () => NewBudget(parameters, stop), _timeProvider)
             : null;
 
@@ -262,6 +266,10 @@ internal sealed class QueryEngine
         QueryContext Context(string text) => NewContext(text, grid, end, isRangeQuery, parameters, either.Token);
     }
 
+    // With shard groups it keeps a call to each open. The group that evaluates the only selector takes its own.
+    private bool NeedsReadPoint(Expression expression) =>
+        _source is not IRemoteParts || TreeWalk.SelfAndDescendants(expression).Count(node => node is VectorSelector) > 1;
+
     private QueryResult Execute(Expression expression, QueryContext context, QueryParameters parameters)
     {
         PlanRecorder? recorder = parameters.Explain == ExplainMode.None
@@ -270,7 +278,10 @@ internal sealed class QueryEngine
         QueryResult? result = null;
         try
         {
-            result = recorder is null && CachingOf(expression, parameters, context.CancellationToken) is { } caching
+            QueryCaching? caching = recorder is null ? CachingOf(expression, context.QueryGrid, parameters, context.CancellationToken) : null;
+            using IReadPoint? point = NeedsReadPoint(expression) ? _source.TakeReadPoint(hidesLaterWrites: false) : null;
+            context = context with { ReadPoint = point };
+            result = caching is not null
                 ? caching.Execute(context, parameters.Limit)
                 : new QueryRun(context, recorder, parameters.Limit, _timeProvider).Execute(expression);
             context.ReportProgress();

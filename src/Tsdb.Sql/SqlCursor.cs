@@ -62,7 +62,6 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
         {
             _findOmissions = null;
             Guard(find);
-            context.Snapshot?.Release();
         }
     }
 
@@ -71,7 +70,11 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         bool hasBatch = false;
         Guard(() => hasBatch = (_batches ??= _run().GetEnumerator()).MoveNext());
-        context.Snapshot?.Release();
+        if (!hasBatch)
+        {
+            context.Snapshot?.Dispose();
+        }
+
         return hasBatch;
     }
 

@@ -73,7 +73,7 @@ internal sealed class SqlEngine(ITableStore store, QueryEngineOptions limits, in
 
     private StatementContext ContextOf(SqlRequest request, CancellationToken stop)
     {
-        var snapshot = new StatementSnapshot(store.Series);
+        var snapshot = new StatementSnapshot(store);
         var budget = new QueryBudget(limits.MaxSamplesPerQuery, (request.Memory ?? limits.Memory).Open(limits.MaxBytesPerQuery), stop, request.GiveWay);
         string? database = request.Database is "" ? null : request.Database;
         long nowNs = request.NowNs ?? Timestamps.FromDateTimeOffset(time.GetUtcNow());

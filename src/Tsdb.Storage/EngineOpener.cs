@@ -212,7 +212,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
         compaction.Picker.IsInBurst = () => flushing.IsInBurst;
         flushing.OnBurstFlushed = () => compaction.Picker.SealsBefore = sequence.Last.Value + 1;
         var digester = new ContentDigester(series, published.Samples, shards, masks, retention, tenantRetention, policies, logged);
-        var deleter = new SampleDeleter(shards, stored, deletedSeries, tombstones, sequence, _changes);
+        var deleter = new SampleDeleter(shards, stored, deletedSeries, deleted, tombstones, sequence, _changes);
         var recovered = new RecoveredWal(replayed, rebuild?.Gone.Count ?? 0) { StateLoss = losses.StateDamage, LostFiles = losses.Replicated };
         TierHolder? holder = published.Files.Tier is null ? null : Own(new TierHolder(published.Files, directory, manifest, services.Time, _log));
         TierWorker? tiering = holder is null ? null : new TierWorker(published, shards, compaction, deleted, holder, services.Time, _log)

@@ -21,6 +21,8 @@ internal static class Messages
         if (part.Deletion is { } deletion)
         {
             step.Deletion = ToMessage(deletion.ToSelection());
+            step.Companions.Add(part.Companions.Select(companion => ToMessage(companion.Matchers, TimeRange.None)));
+            step.IsRepeated = part.IsRepeated;
         }
         else
         {

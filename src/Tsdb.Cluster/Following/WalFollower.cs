@@ -216,10 +216,11 @@ internal sealed partial class WalFollower(
     // Idempotent.
     private async Task WriteAsync(Step step, WalApplier applier, CancellationToken cancellationToken)
     {
-        if (step.Deletion is { } deletion)
+        if (step is { Deletion: { } deletion, IsRepeated: false })
         {
             await database.Storage.DeleteLocalAsync(
-                [Messages.ToMatchers(deletion)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken).ConfigureAwait(false);
+                [.. step.Companions.Prepend(deletion).Select(Messages.ToMatchers)], Messages.ToRange(deletion), Messages.ToShards(deletion), cancellationToken)
+                .ConfigureAwait(false);
             await database.SyncAsync(cancellationToken).ConfigureAwait(false); // makes the deletion's WAL marker durable
         }
 

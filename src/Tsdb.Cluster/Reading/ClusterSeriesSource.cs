@@ -17,10 +17,14 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
     public bool IsTyped { get; init; }
 
     /// <inheritdoc/>
+    IReadPoint? ISeriesSource.TakeReadPoint(bool hidesLaterWrites) => new ClusterReadPoint(hidesLaterWrites);
+
+    /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
         var request = new ShardRead { Tenant = (only ?? selection.Tenant).Value, IsTyped = IsTyped, Series = ReadMessages.ToMessage(selection) };
-        List<GroupResponse> responses = reader.Open(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, cancellationToken);
+        List<GroupResponse> responses =
+            reader.Open(request, selection.Shards ?? ShardSet.All, selection.ReadPoint, selection.Notes, allowsPartial, cancellationToken);
         if (selection.OnReadAhead is { } report)
         {
             responses.ForEach(response => response.ReportReadAhead(report));
@@ -39,11 +43,12 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
         selection, selection.Limit, cancellationToken);
 
     /// <inheritdoc/>
-    public (string Group, Stream?[] Results)[] Evaluate(TenantId tenant, PartRequest[] parts, ReadingNotes notes, CancellationToken cancellationToken)
+    public (string Group, Stream?[] Results)[] Evaluate(
+        TenantId tenant, PartRequest[] parts, IReadPoint? point, ReadingNotes notes, CancellationToken cancellationToken)
     {
         ByteString[] encoded = Array.ConvertAll(parts, part => UnsafeByteOperations.UnsafeWrap(part.ToBytes()));
         var read = new ShardRead { Tenant = (only ?? tenant).Value, Part = encoded[0], EarlyParts = { encoded[1..] } };
-        List<GroupResponse> responses = reader.Open(read, ShardSet.All, notes, allowsPartial, cancellationToken);
+        List<GroupResponse> responses = reader.Open(read, ShardSet.All, point, notes, allowsPartial, cancellationToken);
         try
         {
             return [.. responses.Select(response => (response.Group.Name, PartStream.Open(response, read.EarlyParts.Count)))];
@@ -59,7 +64,7 @@ internal sealed class ClusterSeriesSource(ShardReader reader, bool allowsPartial
     {
         var texts = new Utf8StringSet(selection.Memory, limit);
         (request.Tenant, request.IsTyped) = ((only ?? selection.Tenant).Value, IsTyped);
-        reader.Read(request, selection.Shards ?? ShardSet.All, selection.Notes, allowsPartial, Take, cancellationToken);
+        reader.Read(request, selection.Shards ?? ShardSet.All, selection.ReadPoint, selection.Notes, allowsPartial, Take, cancellationToken);
         return texts.ToSortedStrings();
 
         void Take(ShardReadPart part)

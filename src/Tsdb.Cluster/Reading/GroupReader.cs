@@ -20,6 +20,8 @@ internal sealed class GroupReader(GroupContext context)
 {
     private const string Moving = "Some of its virtual shards are being moved.";
 
+    private readonly HeldReadPoints _points = new();
+
     /// <summary>Sends the parts of the response. A failure is its last part.</summary>
     public async Task ReadAsync(ShardRead request, Func<ShardReadPart, Task> send, CancellationToken cancellationToken)
     {
@@ -77,12 +79,17 @@ internal sealed class GroupReader(GroupContext context)
         // could not be retried if that changed.
         bool isSettled = stale is null && group.Map.IsSettled;
         bool storesOnlyThese = shards.Equals(group.Owned) && shards.Equals(context.Held?.Stored);
-        bool isFiltered = !isSettled || !storesOnlyThese || request.Series is not null;
+        bool hasOnlyThese = isSettled && storesOnlyThese;
+        TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
+        using HeldReadPoints.Held? held = request.HoldsPoint
+            ? new HeldReadPoints.Held(tenant.Series.TakeReadPoint(request.HidesLaterWrites), shards, hasOnlyThese && context.Map.LastMove == group.Map.LastMove)
+            : _points.Find(request.ReadPoint, shards);
+        bool isFiltered = !hasOnlyThese || request.Series is not null || held?.HasOnly(shards) == false;
         ShardSet? filter = isFiltered ? shards : null;
         ReadingNotes? notes = request.TakesNotes
             ? new ReadingNotes { AllowsPartial = request.AllowsPartial, OnCorruption = (CorruptionHandling)request.OnCorruption }
             : null;
-        var scope = new Scope(filter, notes);
+        var scope = new Scope(filter, notes, held?.Point);
         if (stale is not null)
         {
             scope.Notes?.Warn($"Shard group {group.Name} was read from {context.Node.Local.ClusterAddress?.Authority}: {stale}");
@@ -96,11 +103,19 @@ internal sealed class GroupReader(GroupContext context)
             return send(isValid ? part : new ShardReadPart { Failure = ShardFailures.Misrouted(context, request.MapVersion, Moving) });
         }
 
-        TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
+        async Task RespondAsync()
+        {
+            await (request.Series is { } series
+                ? StreamAsync(tenant, request, scope.Of(series), SendIfValid, cancellationToken)
+                : EvaluateAsync(tenant, request, scope, SendIfValid, send, cancellationToken)).ConfigureAwait(false);
+            if (request.HoldsPoint)
+            {
+                await send(new ShardReadPart { IsEnd = true }).ConfigureAwait(false);
+            }
+        }
+
         storage.Stored.Incarnations.ThrowIfForeign(tenant.Id);
-        await (request.Series is { } series
-            ? StreamAsync(tenant, request, scope.Of(series), SendIfValid, cancellationToken)
-            : EvaluateAsync(tenant, request, scope, SendIfValid, send, cancellationToken)).ConfigureAwait(false);
+        await (request.HoldsPoint ? _points.KeepAsync(request.ReadPoint, held!, RespondAsync, cancellationToken) : RespondAsync()).ConfigureAwait(false);
     }
 
     // The result is complete before its first part is sent, so only that part must be valid.
@@ -152,15 +167,15 @@ internal sealed class GroupReader(GroupContext context)
             var part = PartRequest.Read(encoded.ToByteArray());
             results[index] = (PartResult)await context.RunRead(
                 parameters.Tenant, part.QueryText, part.Shape,
-                (giveWay, token) => queries.EvaluatePart(part, scope.Filter, parameters with { GiveWay = giveWay }, token),
+                (giveWay, token) => queries.EvaluatePart(part, scope.Filter, parameters with { GiveWay = giveWay }, scope.Point, token),
                 sendPage: null, ended.Token).ConfigureAwait(false);
         }
     }
 
     private static ISeriesCursor SelectWholeRows(ISeriesSource source, SeriesSelection selection, CancellationToken cancellationToken)
     {
-        using IReadPoint? point = selection is { AsWritten: true, LabelsOnly: false } ? source.TakeReadPoint() : null;
-        return source.Select(selection with { ReadPoint = point }, cancellationToken);
+        using IReadPoint? point = selection is { ReadPoint: null, AsWritten: true, LabelsOnly: false } ? source.TakeReadPoint() : null;
+        return source.Select(selection with { ReadPoint = selection.ReadPoint ?? point }, cancellationToken);
     }
 
     private async Task StreamAsync(TenantStore tenant, ShardRead request, SeriesSelection selection, Func<ShardReadPart, Task> send, CancellationToken stop)
@@ -205,8 +220,8 @@ internal sealed class GroupReader(GroupContext context)
         (T)await context.RunRead(new TenantId(request.Tenant), TextOf(request), shape: null, (_, token) => work(token), sendPage: null, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
-    private sealed record Scope(ShardSet? Filter, ReadingNotes? Notes)
+    private sealed record Scope(ShardSet? Filter, ReadingNotes? Notes, IReadPoint? Point)
     {
-        public SeriesSelection Of(Selection message) => ReadMessages.ToSelection(message) with { Shards = Filter, Notes = Notes };
+        public SeriesSelection Of(Selection message) => ReadMessages.ToSelection(message) with { Shards = Filter, Notes = Notes, ReadPoint = Point };
     }
 }

@@ -9,7 +9,7 @@ using Tsdb.Model.Reading;
 
 namespace Tsdb.Cluster.Reading;
 
-/// <summary>The response of one member of a shard group to a read. Disposing it cancels the call. Not thread-safe.</summary>
+/// <summary>The response of one member of a shard group to a read. Disposing it cancels the call, unless a read point shares that. Not thread-safe.</summary>
 internal sealed class GroupResponse : IDisposable
 {
     private const int LongPartBytes = ReadMessages.PartBytes / 2; // a smaller first part is usually the only one
@@ -24,6 +24,9 @@ internal sealed class GroupResponse : IDisposable
     private readonly IAsyncEnumerator<ShardReadPart> _parts;
     private ShardReadPart? _first; // until it is read
     private Action? _releaseReadAhead;
+    private int _users = 1; // counted atomically
+    private bool _isComplete;
+    private bool _isDisposed;
 
     /// <summary>Starts the read.</summary>
     /// <param name="context">This member.</param>
@@ -83,6 +86,11 @@ internal sealed class GroupResponse : IDisposable
     /// <exception cref="TsdbException">The read failed after it had begun.</exception>
     public ShardReadPart? Next()
     {
+        if (_isComplete)
+        {
+            return null;
+        }
+
         try
         {
             ShardReadPart? part = Interlocked.Exchange(ref _first, null) ?? (_parts.MoveNextAsync().AsTask().GetAwaiter().GetResult() ? _parts.Current : null);
@@ -93,7 +101,8 @@ internal sealed class GroupResponse : IDisposable
 
             part?.Warnings.ToList().ForEach(warning => _notes?.Warn(warning));
             part?.Infos.ToList().ForEach(info => _notes?.Inform(info));
-            return part;
+            _isComplete = part?.IsEnd == true;
+            return _isComplete ? null : part;
         }
         catch (RpcException failure)
         {
@@ -111,17 +120,28 @@ internal sealed class GroupResponse : IDisposable
         }
     }
 
+    /// <summary>Keeps the call open until <see cref="Release"/> is called too.</summary>
+    public void Share() => Interlocked.Increment(ref _users);
+
+    /// <summary>Cancels the call if nothing else shares it.</summary>
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _users) == 0)
+        {
+            _ended.Cancel();
+            _call?.Dispose();
+            _ended.Dispose();
+        }
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
-        if (!_ended.IsCancellationRequested)
-        {
-            _ended.Cancel();
-        }
-
         Interlocked.Exchange(ref _releaseReadAhead, null)?.Invoke();
-        _call?.Dispose();
-        _ended.Dispose();
+        if (!Interlocked.Exchange(ref _isDisposed, true))
+        {
+            Release();
+        }
     }
 
     private static async Task ReadLocallyAsync(GroupReader local, ShardRead request, ChannelWriter<ShardReadPart> parts, CancellationToken cancellationToken)

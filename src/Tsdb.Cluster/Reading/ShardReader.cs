@@ -29,13 +29,14 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
     /// <summary>Completes when each group has begun to respond.</summary>
     /// <param name="request">The request, without its shards.</param>
     /// <param name="shards">The virtual shards to read.</param>
+    /// <param name="point">The statement's read point, if it has one.</param>
     /// <param name="notes">Receives warnings. Without it, a group that may be stale counts as unavailable.</param>
     /// <param name="allowsPartial">True to omit an unavailable group with a warning, if there are notes.</param>
     /// <param name="cancellationToken">Cancels the reads.</param>
     /// <returns>The responses in group order, which the caller disposes.</returns>
     /// <exception cref="UnavailableException">A group is unavailable.</exception>
     public async Task<List<GroupResponse>> OpenAsync(
-        ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken)
+        ShardRead request, ShardSet shards, IReadPoint? point, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken)
     {
         var responses = new ConcurrentQueue<GroupResponse>();
         uint turn = Interlocked.Increment(ref _turn);
@@ -58,20 +59,22 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
             var read = new ShardRead(request) { Shards = ByteString.CopyFrom(part.Bitmap), MapVersion = group.Map.Version, TakesNotes = notes is not null };
             read.AllowsPartial = allowsPartial;
             read.OnCorruption = (int)(notes?.OnCorruption ?? default);
-            responses.Enqueue(await OpenGroupAsync(group, read, turn, notes, cancellationToken).ConfigureAwait(false));
+            responses.Enqueue(await OpenGroupAsync(group, read, turn, point as ClusterReadPoint, notes, cancellationToken).ConfigureAwait(false));
             activity?.SetStatus(ActivityStatusCode.Unset);
         }
     }
 
     /// <summary>Blocks until each group has begun to respond.</summary>
-    public List<GroupResponse> Open(ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken) =>
-        OpenAsync(request, shards, notes, allowsPartial, cancellationToken).GetAwaiter().GetResult();
+    public List<GroupResponse> Open(
+        ShardRead request, ShardSet shards, IReadPoint? point, ReadingNotes? notes, bool allowsPartial, CancellationToken cancellationToken) =>
+        OpenAsync(request, shards, point, notes, allowsPartial, cancellationToken).GetAwaiter().GetResult();
 
     /// <summary>Like <see cref="Open"/>, and passes each part of each response to a callback.</summary>
     public void Read(
-        ShardRead request, ShardSet shards, ReadingNotes? notes, bool allowsPartial, Action<ShardReadPart> take, CancellationToken cancellationToken)
+        ShardRead request, ShardSet shards, IReadPoint? point, ReadingNotes? notes, bool allowsPartial, Action<ShardReadPart> take,
+        CancellationToken cancellationToken)
     {
-        List<GroupResponse> responses = Open(request, shards, notes, allowsPartial, cancellationToken);
+        List<GroupResponse> responses = Open(request, shards, point, notes, allowsPartial, cancellationToken);
         try
         {
             foreach (ShardReadPart part in responses.SelectMany(response => response.ReadAll()))
@@ -88,12 +91,15 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
     /// <inheritdoc/>
     public void Dispose() => _activities.Dispose();
 
-    // This node first, then the others in turn. A member that may be stale is asked again once no other has responded.
-    private async Task<GroupResponse> OpenGroupAsync(GroupView group, ShardRead request, uint turn, ReadingNotes? notes, CancellationToken cancellationToken)
+    // The member with the read point first, then this node, then the others in turn. One that may be stale is asked again once no other has responded.
+    private async Task<GroupResponse> OpenGroupAsync(
+        GroupView group, ShardRead request, uint turn, ClusterReadPoint? point, ReadingNotes? notes, CancellationToken cancellationToken)
     {
         Member[] members = [.. group.Members.Where(group.IsInSync)];
         var attempts = new Queue<(Member Member, ShardRead Request)>(
-            members.Index().OrderBy(member => (HasFailed(member.Item), !context.IsSelf(member.Item), (member.Index + turn) % members.Length))
+            members.Index()
+                .OrderBy(member => (HasFailed(member.Item), point?.IsHeldBy(member.Item) != true, !context.IsSelf(member.Item)))
+                .ThenBy(member => (member.Index + turn) % members.Length)
                 .Select(member => (member.Item, request)));
         Exception? error = null;
         while (attempts.TryDequeue(out (Member Member, ShardRead Request) attempt))
@@ -104,9 +110,15 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
                 continue;
             }
 
-            var response = new GroupResponse(context, local, group, attempt.Member, attempt.Request, notes, cancellationToken);
+            ShardRead read = point?.RequestFor(attempt.Member, attempt.Request) ?? attempt.Request;
+            var response = new GroupResponse(context, local, group, attempt.Member, read, notes, cancellationToken);
             if (await TryOpenAsync(response, attempt.Member, cancellationToken).ConfigureAwait(false) is not { } failure)
             {
+                if (read.HoldsPoint)
+                {
+                    point!.Keep(attempt.Member, response);
+                }
+
                 Activity.Current?.SetTag("server.address", attempt.Member.Address);
                 return response;
             }

@@ -121,7 +121,7 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     {
         var read = new List<ShardReadPart>();
         request.Tenant = tenant.Id.Value;
-        parts.Reader.Read(request, shards, notes: null, allowsPartial: false, read.Add, cancellationToken);
+        parts.Reader.Read(request, shards, point: null, notes: null, allowsPartial: false, read.Add, cancellationToken);
         return read;
     }
 

@@ -28,7 +28,7 @@ internal sealed class ShardsService(
         {
             // Unless it is a page, a short part is the last one, and shares a packet with the end of the response.
             int bytes = part.CalculateSize();
-            responseStream.WriteOptions = part.Page is null && bytes < ReadMessages.PartBytes ? Buffered : null;
+            responseStream.WriteOptions = part is { Page: null, IsEnd: false } && bytes < ReadMessages.PartBytes ? Buffered : null;
             member.CountSent("query", bytes);
             return responseStream.WriteAsync(part, context.CancellationToken);
         },

@@ -9,7 +9,7 @@ internal sealed class ScopedSource(ISeriesSource whole, DataScope scope) : ISeri
 {
     public IRollupSource? Rollups => whole.Rollups is null ? null : this;
 
-    IReadPoint? ISeriesSource.TakeReadPoint() => whole.TakeReadPoint();
+    IReadPoint? ISeriesSource.TakeReadPoint(bool hidesLaterWrites) => whole.TakeReadPoint(hidesLaterWrites);
 
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken) => whole.Select(Restrict(selection), cancellationToken);
 

@@ -33,7 +33,8 @@ internal sealed class LatestReader(ITableStore store, InfluxEngine engine)
     public RecordTable? TryRead(PlainSelection selection, string databaseName)
     {
         using IReadPoint? point = store.Series.TakeReadPoint(); // before the catalog is read, which therefore has the fields of every visible row
-        if (point is null || store.Schema.LossWarning is not null || FindTable(databaseName, selection.Measurement) is not { } table)
+        if (point is not { IsRemote: false } || store.Schema.LossWarning is not null || FindTable(databaseName, selection.Measurement) is not { } table
+            || point.PrecedesDeletion)
         {
             return null;
         }

@@ -29,7 +29,6 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         string[] databases = [.. (database is null ? _schema.StoredDatabases() : [database]).Where(LineSyntax.IsContextName)];
         Scope[][] scopes = [.. databases.Select(name => _schema.ExistingScopes(name).Select(scope => _schema.WithUnlisted(scope)).ToArray())];
         IEnumerable<string> definitions = databases.Zip(scopes, (name, own) => name == SchemaNames.DefaultDatabase ? "" : Define(name, PoliciesOf(own[^1])));
-        bool keepsSnapshot = scopes.SelectMany(own => own).SelectMany(scope => scope.Schema.Measurements.Values).Any(NeedsSeveralPasses);
         yield return Text($"# INFLUXDB EXPORT: precision=ns\n# DDL\n{string.Concat(definitions)}# DML\n");
 
         // Series without a database come before the first comment that names one.
@@ -57,11 +56,6 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
                         yield return heading;
                     }
 
-                    if (!keepsSnapshot)
-                    {
-                        context.Snapshot?.Release();
-                    }
-
                     yield return lines;
                 }
             }
@@ -83,10 +77,6 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
         .. policies.Where(policy => LineSyntax.IsContextName(policy.Name))
             .OrderBy(policy => (!policy.IsBase, policy.IsBase && !policy.IsDefault)).DistinctBy(policy => policy.Label),
     ];
-
-    // Each pass writes some fields of a row, so all passes must see the same rows.
-    private static bool NeedsSeveralPasses(IReadOnlyDictionary<string, FieldEntry> fields) =>
-        fields.Count > FieldsPerPass || fields.Values.Any(field => field.Types.Length > 1 || LacksMetricName(field));
 
     private static bool LacksMetricName(FieldEntry field) => !field.OwnsMetricName && field.NumericType != FieldType.None;
 

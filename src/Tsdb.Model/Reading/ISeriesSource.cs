@@ -18,8 +18,9 @@ internal interface ISeriesSource
     /// <summary>Reports changes to the samples; null if the source does not track them, so that results cannot be cached.</summary>
     internal ISourceChanges? Changes => null;
 
-    /// <summary>Returns the present moment, for <see cref="SeriesSelection.ReadPoint"/> in any namespace of the same engine; null if it is remote.</summary>
-    internal IReadPoint? TakeReadPoint() => null;
+    /// <summary>Returns the present moment, for <see cref="SeriesSelection.ReadPoint"/> in any namespace of the same data; null if it has none.</summary>
+    /// <param name="hidesLaterWrites">False to hide only later deletions, which costs the writers nothing.</param>
+    internal IReadPoint? TakeReadPoint(bool hidesLaterWrites = true) => null;
 
     /// <summary>Selects the rows of a table with many short series, in both namespaces; null if reading its series is as fast.</summary>
     internal IRowSet? SelectRows(RowQuery query, CancellationToken cancellationToken) => null;

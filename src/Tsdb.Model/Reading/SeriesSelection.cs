@@ -72,7 +72,7 @@ internal sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatch
     /// </summary>
     public ReadingNotes? Notes { get; init; }
 
-    /// <summary>Set to hide the samples that were appended after a moment.</summary>
+    /// <summary>Set to read as of a moment, without the later writes and deletions.</summary>
     internal IReadPoint? ReadPoint { get; init; }
 
     /// <summary>True if <see cref="LatestOnly"/> also applies to histograms.</summary>

@@ -26,6 +26,9 @@ internal interface ISchemaCatalog
     /// <remarks>With shard groups this and <see cref="Databases"/> block for a call to another node.</remarks>
     DatabaseSchema Read(string database);
 
+    /// <summary>Returns a <see cref="Read"/> that no later change affects; null if that would cost more than a read.</summary>
+    Func<string, DatabaseSchema>? Freeze() => null;
+
     /// <summary>Like <see cref="Read"/>, but with what a scope hides from readers. An import must give a column the role that it has for all writers.</summary>
     DatabaseSchema ReadForImport(string database) => Read(database);
 

@@ -27,7 +27,6 @@ internal sealed class CachedRun(QueryCaching caching, QueryContext query, CacheK
     private readonly ResultCache _cache = caching.Cache;
     private readonly ISourceChanges _changes = caching.Changes;
     private readonly StepGrid _grid = query.QueryGrid;
-    private readonly long _mark = caching.Changes.Mark(); // before anything is read
 
     /// <summary>Returns the result of the query.</summary>
     public QueryResult Execute(Expression expression)
@@ -87,7 +86,9 @@ internal sealed class CachedRun(QueryCaching caching, QueryContext query, CacheK
             return null; // rollups that replace expired samples are chosen for the whole range
         }
 
-        (int First, int End) valid = cached.ValidSteps(_grid, expired, _changes.Since(cached.Mark));
+        // The entry may be from a later query, which saw a deletion that this one does not.
+        long mark = Math.Min(cached.Mark, caching.Mark);
+        (int First, int End) valid = cached.ValidSteps(_grid, expired, _changes.Since(mark));
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
             // Evaluation overlaps the valid run by a step, so that it also reads the samples between two windows. Annotations must be raised again.
@@ -107,7 +108,7 @@ internal sealed class CachedRun(QueryCaching caching, QueryContext query, CacheK
             }
 
             // The evaluated steps may reflect a concurrent change. The cached ones must not be older than that.
-            valid = cached.ValidSteps(_grid, expired, _changes.Since(cached.Mark));
+            valid = cached.ValidSteps(_grid, expired, _changes.Since(mark));
             if (valid.First <= first && end <= valid.End)
             {
                 query.Annotations.MoveFrom(ofTail.IsEmpty ? ofHead : ofTail);
@@ -167,7 +168,7 @@ internal sealed class CachedRun(QueryCaching caching, QueryContext query, CacheK
             return false;
         }
 
-        _cache.Set(key, new CachedResult(result, _grid, reach, _mark), sizeBytes);
+        _cache.Set(key, new CachedResult(result, _grid, reach, caching.Mark), sizeBytes);
         return true;
     }
 }

@@ -19,6 +19,12 @@ namespace Tsdb.Query.Caching;
 internal sealed record QueryCaching(ResultCache Cache, ISourceChanges Changes, Expression Query, Func<QueryBudget> NewBudget, TimeProvider Time)
     : ISubqueryCache
 {
+    /// <summary>The mark of the changes that the query may miss. Its read point must be taken afterward.</summary>
+    public long Mark { get; } = Changes.Mark();
+
+    /// <summary>Returns false if a query has no use for the cache. Such a one takes no mark, after which every write would be recorded.</summary>
+    public static bool Suits(Expression query, StepGrid grid) => IsCacheable(grid) || TreeWalk.SelfAndDescendants(query).Any(node => node is Subquery);
+
     /// <summary>Returns the result of the query.</summary>
     /// <param name="context">The query's context.</param>
     /// <param name="limit">The maximum number of series to return; 0 for no limit.</param>

@@ -96,7 +96,7 @@ internal sealed class RemoteRows : IDisposable
     }
 
     private (string Group, Stream?[] Results)[] Evaluate(PartRequest[] parts) =>
-        _remote.Evaluate(_context.Tenant, parts, _context.Notes, _context.CancellationToken);
+        _remote.Evaluate(_context.Tenant, parts, _context.ReadPoint, _context.Notes, _context.CancellationToken);
 
     // A result is of use only if every group has one.
     private void Keep((string Group, Stream?[] Results)[] groups, int index)

@@ -17,6 +17,9 @@ internal sealed record QueryContext
 
     public required TenantId Tenant { get; init; }
 
+    /// <summary>Gives all selections the same deletions; null if the query needs none.</summary>
+    public IReadPoint? ReadPoint { get; init; }
+
     /// <summary>Limits every selection to these virtual shards; null for all.</summary>
     public ShardSet? Shards { get; init; }
 
@@ -99,7 +102,7 @@ internal sealed record QueryContext
 
     /// <summary>Creates a series selection that is charged to the query's budget.</summary>
     public SeriesSelection SelectionOf(IReadOnlyList<LabelMatcher> matchers, TimeRange range) =>
-        new(Tenant, matchers, range) { Memory = Budget, Notes = Notes, Shards = Shards, GiveWay = _ => Budget.ThrowIfStopped() };
+        new(Tenant, matchers, range) { Memory = Budget, Notes = Notes, Shards = Shards, ReadPoint = ReadPoint, GiveWay = _ => Budget.ThrowIfStopped() };
 
     public void ReportProgress() => Progress?.Report(Statistics.SeriesRead, Statistics.SamplesRead, Budget.HeldBytes);
 

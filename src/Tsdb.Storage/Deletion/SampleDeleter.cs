@@ -15,11 +15,13 @@ namespace Tsdb.Storage.Deletion;
 /// <param name="shards">All shards.</param>
 /// <param name="series">Used to check whether there is anything to delete.</param>
 /// <param name="deleted">Notified of the selectors.</param>
+/// <param name="masks">Orders deletions relative to readers.</param>
 /// <param name="tombstones">Where deletions are recorded.</param>
 /// <param name="sequence">Orders deletions relative to writes.</param>
 /// <param name="changes">Records the range of each deletion.</param>
 internal sealed class SampleDeleter(
-    Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, TombstoneStore tombstones, SequenceCounter sequence, ChangeJournal changes)
+    Shard[] shards, EngineSeriesSource series, DeletedSeries deleted, DeletedSamples masks, TombstoneStore tombstones, SequenceCounter sequence,
+    ChangeJournal changes)
 {
     private const int MaxMatcherBytes = 8 << 20; // per selector, which must fit into a record
 
@@ -69,15 +71,7 @@ internal sealed class SampleDeleter(
 
             if (wanted.Length > 0)
             {
-                try
-                {
-                    WithoutWrites(0, () => Delete(wanted, matches, range));
-                }
-                finally
-                {
-                    changes.Record(range); // the samples are hidden even if the WAL then rejects the marker
-                }
-
+                WithoutWrites(0, () => Delete(wanted, matches, range));
                 Array.ForEach(wanted, deleted.Add);
             }
         }
@@ -109,13 +103,23 @@ internal sealed class SampleDeleter(
     // No write is in flight, so each write is entirely before or after the deletion, in every shard and also after a restart.
     private void Delete(SeriesSelection[] selections, HeadMatches[] matches, TimeRange range)
     {
-        for (int i = 0; i < shards.Length; i++)
-        {
-            shards[i].Delete(matches[i].Complete(shards[i].Series), range);
-        }
-
         Tombstone[] added = [.. selections.Select(one => new Tombstone(sequence.Next(), TenantId.Default, one.Matchers, range) { Shards = one.Shards })];
-        tombstones.Add(added);
+        masks.Apply(() =>
+        {
+            try
+            {
+                for (int i = 0; i < shards.Length; i++)
+                {
+                    shards[i].Delete(matches[i].Complete(shards[i].Series), range);
+                }
+
+                tombstones.Add(added);
+            }
+            finally
+            {
+                changes.Record(range); // before a query can see the deletion, which would otherwise join its steps with cached ones
+            }
+        });
         foreach (Tombstone tombstone in added)
         {
             Array.ForEach(shards, shard => shard.Mark(tombstone.Sequence, MarkPayload.Plain));

@@ -9,13 +9,21 @@ namespace Tsdb.Storage.Masking;
 /// <param name="origins">The mask sources.</param>
 internal sealed class SampleMasks(IReadOnlyList<IMaskOrigin> origins)
 {
+    private readonly IDeletionOrigin? _deletions = origins.OfType<IDeletionOrigin>().SingleOrDefault();
+
+    /// <summary>Returns the deletions so far; null if these masks have none.</summary>
+    public IDeletionView? DeletionsNow() => _deletions?.Now();
+
     /// <summary>Returns the mask of a block that the caller holds, or null.</summary>
-    public ISeriesMask? Of(Block block)
+    public ISeriesMask? Of(Block block) => Of(block, deletions: null);
+
+    /// <summary>Like the other overload, with the deletions of an earlier moment unless they are null.</summary>
+    public ISeriesMask? Of(Block block, IDeletionView? deletions)
     {
         ISeriesMask? mask = null;
         foreach (IMaskOrigin origin in origins)
         {
-            mask = Join(mask, origin.MaskOf(block));
+            mask = Join(mask, (origin == _deletions ? deletions ?? origin : origin).MaskOf(block));
         }
 
         return mask;

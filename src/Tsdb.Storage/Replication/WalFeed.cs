@@ -20,10 +20,12 @@ namespace Tsdb.Storage.Replication;
 internal sealed class WalFeed : IDisposable
 {
     private const int MaxPartBytes = 16 << 20; // half of a message between nodes; a larger write is divided
+    private const int BytesPerMatcher = 32; // in a message, beside its name and value
 
     private readonly ShardTail[] _tails;
     private readonly TombstoneStore _tombstones;
     private readonly ArrayBufferWriter<byte> _part = new();
+    private ulong _lastCompanion; // the sequence number of the last tombstone that was sent ahead of its marker
 
     /// <summary>Creates a feed, and retains the WAL until it is disposed.</summary>
     /// <param name="files">The file system.</param>
@@ -104,8 +106,27 @@ internal sealed class WalFeed : IDisposable
 
         Tombstone deletion = _tombstones.All.FirstOrDefault(tombstone => tombstone.Sequence.Value == sequence)
             ?? throw new WalGoneException($"the tombstone of deletion {sequence} no longer exists");
+        Tombstone[] companions = sequence <= _lastCompanion ? [] : CompanionsOf(deletion);
         _tombstones.Record(); // durable before it is replicated, so that a crash cannot undo it on this node alone
         Array.ForEach(marked, tail => tail.SkipMarker());
-        return new WalPart([], deletion, Positions);
+        if (sequence <= _lastCompanion)
+        {
+            return new WalPart([], deletion, Positions) { IsRepeated = true };
+        }
+
+        _lastCompanion = sequence + (ulong)companions.Length;
+        return new WalPart([], deletion, Positions) { Companions = companions };
+    }
+
+    // The tombstones of one deletion have consecutive numbers, so no write is between them. The markers of the later ones may not be durable yet.
+    private Tombstone[] CompanionsOf(Tombstone first)
+    {
+        long sizeBytes = 0;
+        return
+        [
+            .. Tombstone.After(_tombstones.All, first.Sequence).TakeWhile((next, index) =>
+                next.Sequence.Value == first.Sequence.Value + (ulong)index + 1 && next.Range == first.Range && Equals(next.Shards, first.Shards)
+                && (sizeBytes += next.Matchers.Sum(matcher => matcher.NameUtf8.Length + matcher.ValueUtf8.Length + BytesPerMatcher)) <= MaxPartBytes),
+        ];
     }
 }

@@ -116,17 +116,6 @@ internal sealed class RollupSet(IReadOnlyList<RollupRule> rules, BlockSet blocks
         }
     }
 
-    /// <summary>Acquires the blocks of a range that are not hidden; the caller releases each.</summary>
-    public void HoldVisible(TimeRange range, List<Block> held)
-    {
-        blocks.Hold(range, held);
-        foreach (Block hidden in held.FindAll(IsHidden))
-        {
-            held.Remove(hidden);
-            hidden.Release();
-        }
-    }
-
     /// <inheritdoc/>
     public void Dispose() => blocks.Dispose();
 }

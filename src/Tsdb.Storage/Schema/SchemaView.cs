@@ -41,6 +41,9 @@ internal abstract class SchemaView(TenantId tenant, ISeriesSource series) : ISch
     public DatabaseSchema Read(string database) => ReadLatest().Of(tenant).Read(database);
 
     /// <inheritdoc/>
+    public virtual Func<string, DatabaseSchema>? Freeze() => null;
+
+    /// <inheritdoc/>
     public virtual ValueTask<long> BeginWriteAsync(CancellationToken cancellationToken) => new(Generation);
 
     /// <inheritdoc/>

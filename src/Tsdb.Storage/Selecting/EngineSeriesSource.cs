@@ -43,12 +43,13 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private IReadOnlyCollection<Block>? Omitted { get; init; }
 
     /// <inheritdoc/>
-    IReadPoint? ISeriesSource.TakeReadPoint() => Epochs is null ? null : ReadPoint.Take(shards, blocks, Epochs);
+    IReadPoint? ISeriesSource.TakeReadPoint(bool hidesLaterWrites) =>
+        Epochs is null ? null : ReadPoint.Take(shards, blocks, masks, TimeRange.All, rollups.Blocks, hidesLaterWrites ? Epochs : null);
 
     /// <inheritdoc/>
     IRowSet? ISeriesSource.SelectRows(RowQuery query, CancellationToken cancellationToken)
     {
-        if (Rows is null || query.Selection.ReadPoint is not ReadPoint point)
+        if (Rows is null || query.Selection.ReadPoint is not ReadPoint { Later.Length: > 0 } point)
         {
             return null;
         }
@@ -59,6 +60,7 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
         }
 
         TimeRange range = retention.Clamp(query.Selection.Range);
+        point.WarnOfExcluded(range, query.Selection.Notes);
         blocks.WarnOfExcluded(range, query.Selection.Notes);
         Block[] recent = RecentPacks.BlocksOf(point);
         using var snapshot = SourceSnapshot.Take(point, masks, recent.Aggregate(range, (all, block) => all.Hull(block.Meta.Range)));
@@ -217,16 +219,21 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     // A selector also finds series that have only rollups left. Which of those apply is decided series by series.
     private bool ListsRollups(SeriesSelection selection) => selection is not { Matchers.Count: 0, Shards: null } && ReachesRollups(selection);
 
-    private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range)
+    private SourceSnapshot SnapshotOf(SeriesSelection selection, out TimeRange range, bool withRollups = false)
     {
         range = retention.Clamp(selection.Range);
-        blocks.WarnOfExcluded(range, selection.Notes); // before: a repair may replace an excluded block after the snapshot
-        SourceSnapshot snapshot = selection.ReadPoint is ReadPoint point
-            ? SourceSnapshot.Take(point, masks, range)
-            : SourceSnapshot.Take(shards, blocks, masks, range, Omitted);
+        using ReadPoint? own = selection.ReadPoint is ReadPoint ? null : ReadPoint.Take(shards, blocks, masks, range, withRollups ? rollups.Blocks : null);
+        ReadPoint point = own ?? (ReadPoint)selection.ReadPoint!;
+        point.WarnOfExcluded(range, selection.Notes);
+        var snapshot = SourceSnapshot.Take(point, masks, range, Omitted);
         try
         {
-            blocks.WarnOfExcluded(range, selection.Notes); // after: taking the snapshot may exclude a block
+            blocks.WarnOfExcluded(range, selection.Notes); // taking the read point may have excluded a block
+            if (withRollups)
+            {
+                snapshot.TakeRollups(point, rollups, selection.Range with { MaxTimeNs = Math.Min(selection.Range.MaxTimeNs, retention.LatestExpiredNs) });
+            }
+
             return snapshot;
         }
         catch
@@ -243,17 +250,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     private SeriesCursor Open(SeriesSelection selection, ReadingNotes? missingChunks, bool readsSamples, CancellationToken cancellationToken)
     {
         bool wantsRollups = missingChunks is not null && ReachesRollups(selection);
-        SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range);
+        SourceSnapshot snapshot = SnapshotOf(selection, out TimeRange range, wantsRollups);
         try
         {
             selection = selection with { Range = wantsRollups ? selection.Range : range, Notes = missingChunks };
-            RollupSamples? kept = null;
-            if (wantsRollups)
-            {
-                snapshot.TakeRollups(rollups, selection.Range with { MaxTimeNs = Math.Min(selection.Range.MaxTimeNs, retention.LatestExpiredNs) });
-                kept = new RollupSamples(rollups, retention, snapshot, selection);
-            }
-
+            RollupSamples? kept = wantsRollups ? new RollupSamples(rollups, retention, snapshot, selection) : null;
             snapshot.ReadsSummaries = (selection.AsWritten || selection.WantsSummaries) && readsSamples;
 
             // PromQL selects too many series to keep their labels.

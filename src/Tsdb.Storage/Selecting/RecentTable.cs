@@ -105,6 +105,12 @@ internal sealed class RecentTable(TableFields table, RowSources first)
             owner.Watch(watch, metrics, reader);
         }
 
+        // The watch has missed that deletion, so later queries would get the deleted rows.
+        if (point.PrecedesDeletion)
+        {
+            return null;
+        }
+
         return sources.TryPackRecent(added) is { } packed ? rows.TryWiden(point.Epoch, added, packed.Rows, MergerFor(sources)) : null;
     }
 

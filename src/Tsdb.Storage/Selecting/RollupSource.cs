@@ -28,11 +28,15 @@ internal sealed class RollupSource(Shard[] shards, BlockSet blocks, SampleMasks 
             return null;
         }
 
-        blocks.WarnOfExcluded(retention.Clamp(selection.Range), selection.Notes); // a repair may replace an excluded block after the snapshot
-        SourceSnapshot snapshot = SourceSnapshot.Take(shards, blocks, masks, retention.Clamp(selection.Range));
+        TimeRange kept = retention.Clamp(selection.Range);
+        using ReadPoint? own = selection.ReadPoint is ReadPoint ? null : ReadPoint.Take(shards, blocks, masks, kept, set.Blocks);
+        ReadPoint point = own ?? (ReadPoint)selection.ReadPoint!;
+        point.WarnOfExcluded(kept, selection.Notes);
+        blocks.WarnOfExcluded(kept, selection.Notes);
+        var snapshot = SourceSnapshot.Take(point, masks, kept);
         try
         {
-            snapshot.TakeRollups(set, selection.Range);
+            snapshot.TakeRollups(point, set, selection.Range);
             var choice = new RollupChoice(set, retention, snapshot, selection.Range, wish.EdgeNs, selection.Tenant);
             if (choice.Resolutions.Count == 0 || !AnyIsRolledUp(snapshot, selection, cancellationToken))
             {

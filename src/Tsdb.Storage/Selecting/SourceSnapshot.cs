@@ -26,7 +26,7 @@ internal sealed class SourceSnapshot : IDisposable
     private RollupIndex[] _rollupIndexes = [];
     private ISeriesMask?[] _rollupMasks = [];
     private ISeriesMask?[]? _masks; // by source; null when nothing is hidden
-    private LaterSamples[]? _later; // by shard; null to read the active memtables as they grow
+    private List<MemtableView>[] _views = []; // hold and read the memtables
     private int _users = 1; // counted atomically
 
     private SourceSnapshot()
@@ -48,46 +48,24 @@ internal sealed class SourceSnapshot : IDisposable
     /// <summary>The storage tier; null if none of the blocks is tiered.</summary>
     public StorageTier? Tier { get; private set; }
 
-    /// <summary>Acquires all sources that may have samples in a range.</summary>
-    /// <remarks>
-    /// Memtables are acquired before blocks. A flush publishes its block before releasing the memtable, so a concurrently flushed sample is in at least one of
-    /// them; duplicates are merged. The series tables are captured in between: a series evicted by then has been flushed and is in the blocks, and a series
-    /// found only in memtables is still in its table.
-    /// </remarks>
-    /// <param name="shards">All shards.</param>
-    /// <param name="blocks">The published blocks.</param>
-    /// <param name="masks">The sample masks.</param>
-    /// <param name="range">The range.</param>
-    /// <param name="omitted">Blocks to leave out; may be null.</param>
-    public static SourceSnapshot Take(Shard[] shards, BlockSet blocks, SampleMasks masks, TimeRange range, IReadOnlyCollection<Block>? omitted = null)
+    /// <summary>Acquires all sources that may have samples in a range, as they are now.</summary>
+    public static SourceSnapshot Take(Shard[] shards, BlockSet blocks, SampleMasks masks, TimeRange range)
     {
-        var snapshot = new SourceSnapshot { Memtables = new List<ShardMemtable>[shards.Length] };
-        for (int i = 0; i < shards.Length; i++)
-        {
-            snapshot.Memtables[i] = HeldMemtables.Hold(shards[i]);
-        }
-
-        snapshot.Series = Array.ConvertAll(shards, shard => shard.Series);
-        blocks.Hold(range, snapshot._blocks);
-        foreach (Block block in omitted?.Where(snapshot._blocks.Remove) ?? [])
-        {
-            block.Release();
-        }
-
-        return snapshot.Complete(masks);
+        using var point = ReadPoint.Take(shards, blocks, masks, range);
+        return Take(point, masks, range);
     }
 
-    /// <summary>Acquires the sources of a read point that may have samples in a range. The snapshot may outlive the read point.</summary>
-    public static SourceSnapshot Take(ReadPoint point, SampleMasks masks, TimeRange range)
+    /// <summary>Acquires the sources of a read point that may have samples in a range, without some blocks. The snapshot may outlive the read point.</summary>
+    public static SourceSnapshot Take(ReadPoint point, SampleMasks masks, TimeRange range, IReadOnlyCollection<Block>? omitted = null)
     {
         var snapshot = new SourceSnapshot
         {
-            _later = Array.ConvertAll(point.Later, later => later.Share()), // throws if the read point is disposed
-            Memtables = Array.ConvertAll(point.Memtables, held => held.FindAll(memtable => memtable.TryAcquire())),
+            _views = Array.ConvertAll(point.Views, views => views.ConvertAll(view => view.Share())), // throws if the read point is disposed
+            Memtables = point.Memtables,
             Series = point.Series,
         };
-        snapshot._blocks.AddRange(point.Blocks.Where(block => block.Meta.Range.Overlaps(range) && block.TryAcquire()));
-        return snapshot.Complete(masks);
+        snapshot._blocks.AddRange(point.Blocks.Where(block => block.Meta.Range.Overlaps(range) && omitted?.Contains(block) != true && block.TryAcquire()));
+        return snapshot.Complete(masks, point.Deletions);
     }
 
     /// <summary>Creates a snapshot of one local block that the caller holds, without masks.</summary>
@@ -108,12 +86,12 @@ internal sealed class SourceSnapshot : IDisposable
 
     /// <summary>Also acquires the rollup blocks that a read of a range of samples may need. Must be called before the snapshot is shared.</summary>
     /// <remarks>A rollup is stored under the start of its interval, which lasts up to a day, and readers also look at the intervals on either side.</remarks>
-    public void TakeRollups(RollupSet rollups, TimeRange range)
+    public void TakeRollups(ReadPoint point, RollupSet rollups, TimeRange range)
     {
-        rollups.HoldVisible(
-            new(Timestamps.AddSaturating(range.MinTimeNs, -2 * Days.LengthNs), Timestamps.AddSaturating(range.MaxTimeNs, Days.LengthNs)), _rollups);
+        range = new(Timestamps.AddSaturating(range.MinTimeNs, -2 * Days.LengthNs), Timestamps.AddSaturating(range.MaxTimeNs, Days.LengthNs));
+        _rollups.AddRange(point.Rollups.Where(block => block.Meta.Range.Overlaps(range) && !rollups.IsHidden(block) && block.TryAcquire()));
         _rollupIndexes = [.. _rollups.Select(block => new RollupIndex(block))];
-        _rollupMasks = [.. _rollups.Select(rollups.Deletions.Of)];
+        _rollupMasks = [.. _rollups.Select(block => rollups.Deletions.Of(block, point.Deletions))];
     }
 
     /// <summary>The rows that hold a series in a source of rollups.</summary>
@@ -277,20 +255,13 @@ internal sealed class SourceSnapshot : IDisposable
             {
                 mayHaveOpaque |= memtables[age].HasOpaque;
                 long rank = _blocks.Count + (age * ShardMemtable.RankCount);
-                switch (LaterIn(source, age), toDecode)
+                if (toDecode)
                 {
-                    case (null, true):
-                        memtables[age].CollectColumns(series, range, rank, into);
-                        break;
-                    case (null, false):
-                        memtables[age].CollectChunks(series, range, rank, into);
-                        break;
-                    case ({ } later, true):
-                        later.CollectColumns(series, range, rank, into);
-                        break;
-                    case ({ } later, false):
-                        later.CollectChunks(series, range, rank, into);
-                        break;
+                    _views[source][age].CollectColumns(series, range, rank, into);
+                }
+                else
+                {
+                    _views[source][age].CollectChunks(series, range, rank, into);
                 }
             }
         }
@@ -319,17 +290,9 @@ internal sealed class SourceSnapshot : IDisposable
         }
         else
         {
-            List<ShardMemtable> memtables = Memtables[source];
-            for (int age = 0; age < memtables.Count; age++)
+            for (int age = 0; age < _views[source].Count; age++)
             {
-                if (LaterIn(source, age) is { } later)
-                {
-                    later.CollectOpaque(series, range, _blocks.Count + age, into);
-                }
-                else
-                {
-                    memtables[age].CollectOpaque(series, range, _blocks.Count + age, into);
-                }
+                _views[source][age].CollectOpaque(series, range, _blocks.Count + age, into);
             }
         }
 
@@ -347,28 +310,21 @@ internal sealed class SourceSnapshot : IDisposable
             return false;
         }
 
-        Array.ForEach(_later ?? [], later => later.Release());
-        foreach (List<ShardMemtable> memtables in Memtables)
-        {
-            memtables.ForEach(memtable => memtable.Release());
-        }
-
+        Array.ForEach(_views, views => views.ForEach(view => view.Release()));
         _blocks.ForEach(block => block.Release());
         _blocks.Clear();
         _rollups.ForEach(block => block.Release());
         _rollups.Clear();
-        Memtables = [];
+        (Memtables, _views) = ([], []);
         return true;
     }
 
-    private LaterSamples? LaterIn(int shard, int age) => age == Memtables[shard].Count - 1 ? _later?[shard] : null;
-
-    private SourceSnapshot Complete(SampleMasks masks)
+    private SourceSnapshot Complete(SampleMasks masks, IDeletionView? deletions)
     {
         Tier = _blocks.Find(block => block.IsTiered)?.Tier;
         try
         {
-            Mask(masks);
+            Mask(masks, deletions);
             return this;
         }
         catch
@@ -393,11 +349,11 @@ internal sealed class SourceSnapshot : IDisposable
         }
     }
 
-    private void Mask(SampleMasks masks)
+    private void Mask(SampleMasks masks, IDeletionView? deletions)
     {
         for (int source = 0; source < SourceCount; source++)
         {
-            ISeriesMask? mask = source < Series.Length ? masks.Of(Series[source], HeldBy(source)) : masks.Of(_blocks[source - Series.Length]);
+            ISeriesMask? mask = source < Series.Length ? masks.Of(Series[source], HeldBy(source)) : masks.Of(_blocks[source - Series.Length], deletions);
             if (mask is not null)
             {
                 _masks ??= new ISeriesMask?[SourceCount];

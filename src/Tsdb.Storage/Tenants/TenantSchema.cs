@@ -21,6 +21,9 @@ internal sealed class TenantSchema(StoredData stored, TenantAppender appender, I
     protected override SchemaState Cached => stored.Schema.State;
 
     /// <inheritdoc/>
+    public override Func<string, DatabaseSchema> Freeze() => Cached.Of(appender.Tenant).Read;
+
+    /// <inheritdoc/>
     public override long OldestKeptNs(string database, string policyLabel) => stored.Policies.OldestKeptNs(ReadCached(database), database, policyLabel);
 
     /// <inheritdoc/>

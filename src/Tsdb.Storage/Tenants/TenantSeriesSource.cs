@@ -19,7 +19,7 @@ internal sealed class TenantSeriesSource(ISeriesSource stored, TenantRetention r
     ISourceChanges? ISeriesSource.Changes => only is null ? stored.Changes : null; // a cache would ask for the retention of the wrong tenant
 
     /// <inheritdoc/>
-    IReadPoint? ISeriesSource.TakeReadPoint() => stored.TakeReadPoint();
+    IReadPoint? ISeriesSource.TakeReadPoint(bool hidesLaterWrites) => stored.TakeReadPoint(hidesLaterWrites);
 
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)

@@ -106,7 +106,8 @@ internal sealed class UnmatchedIntegers(Func<int, (LabelSet Tags, long TimeNs)> 
             OnCorruption = context.Notes.OnCorruption,
             IsTierUnavailable = context.Notes.IsTierUnavailable,
         };
-        using IReadPoint? point = context.Store.Series.TakeReadPoint(); // waits for the writes that have begun
+        using IReadPoint? present = context.Store.Series.TakeReadPoint(); // waits for the writes that have begun
+        IReadPoint? point = context.Snapshot?.Point is { PrecedesDeletion: true } own ? own : present; // the row's other fields are from before that deletion
         var any = new SeriesSelection([], TimeRange.All) { AsWritten = true, ReadPoint = point, Notes = notes };
         (LabelSet, long) at = (Join(tags, field), timeNs);
         double? number = SamplesAt.Floats(context.Store.Series, [at], any, context.Stop).TryGetValue(at, out FieldValue found) ? found.AsDouble() : null;

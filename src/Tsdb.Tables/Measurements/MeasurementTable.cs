@@ -145,8 +145,7 @@ internal sealed class MeasurementTable(
         return series;
     }
 
-    private SeriesSelection SelectionOf(LabelMatcher[] all, ScanRequest request) =>
-        context.Selection(all, request.Range.Intersect(readable)) with { ReadPoint = context.Snapshot?.Point };
+    private SeriesSelection SelectionOf(LabelMatcher[] all, ScanRequest request) => context.Selection(all, request.Range.Intersect(readable));
 
     private IEnumerable<LabelMatcher> TagMatchersOf(ScanRequest request) =>
         [.. measurement.Scope.Matchers(), .. matchers, .. request.Groups is { } groups ? MatchersOf(groups) : []];

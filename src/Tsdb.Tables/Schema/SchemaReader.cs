@@ -64,11 +64,11 @@ internal sealed class SchemaReader(StatementContext context)
         ResolvedDatabase resolved = Store.Databases.Resolve(database);
         if (resolved.IsShared)
         {
-            return [new Scope(Database: null, Policy: null, Store.Schema.Read("")) { Owner = resolved.PolicyOwner, Exclusion = Store.Databases.Exclusion }];
+            return [new Scope(Database: null, Policy: null, context.SchemaOf("")) { Owner = resolved.PolicyOwner, Exclusion = Store.Databases.Exclusion }];
         }
 
         IEnumerable<string> labels = resolved.IsUnifiedDefault && !HasLabeledDefault ? [resolved.Label] : resolved.ReadLabels;
-        return [.. labels.Select(label => new Scope(label, Policy: null, Store.Schema.Read(label)) { IsUnifiedDefault = resolved.IsUnifiedDefault })];
+        return [.. labels.Select(label => new Scope(label, Policy: null, context.SchemaOf(label)) { IsUnifiedDefault = resolved.IsUnifiedDefault })];
     }
 
     /// <summary>Like <see cref="ScopesOf"/>, but fails if the database is not listed and has no series.</summary>

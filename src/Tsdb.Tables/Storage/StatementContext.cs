@@ -47,7 +47,7 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     /// <summary>Runs a worker of a scan on another thread.</summary>
     public Action<IThreadPoolWorkItem> ScheduleWorker { get; init; } = QueryParameters.OnThreadPool;
 
-    /// <summary>The moment as of which scans read; null for a statement that returns no rows.</summary>
+    /// <summary>The moment as of which it reads; null for a statement that returns no stored data.</summary>
     public StatementSnapshot? Snapshot { get; init; }
 
     /// <summary>Called before a change whose effect needs the admin permission. Throws if the request lacks it.</summary>
@@ -57,19 +57,25 @@ internal sealed record StatementContext(ITableStore Store, string? Database, str
     public int BatchRowsOf(int columnCount) => (int)Math.Clamp(Math.Min(MaxBatchBytes, Budget.MaxBytes / 64) / sizeof(long) / (columnCount + 1), 1, BatchRows);
 
     /// <summary>Returns the context of a statement that only reads. Its database may name a policy. A partial one may use an outdated catalog.</summary>
-    public StatementContext ForQuery()
+    public StatementContext ForQuery() => (Notes.AllowsPartial ? this with { Store = Store.ForPartialRead(Notes) } : this).WithQueriedNames();
+
+    /// <summary>Returns the context in which a database such as <c>home/week</c> stands for that policy of <c>home</c>, as in a query.</summary>
+    public StatementContext WithQueriedNames()
     {
-        ITableStore store = Notes.AllowsPartial ? Store.ForPartialRead(Notes) : Store;
-        (string? database, string? policy) = store.Databases.SplitQueried(Database, Policy);
-        return this with { Store = store, Database = database, Policy = policy };
+        (string? database, string? policy) = Store.Databases.SplitQueried(Database, Policy);
+        return this with { Database = database, Policy = policy };
     }
 
     /// <summary>Reports progress. Any thread may call it.</summary>
     public void CountRead(int series, long samples) => Progress?.Add(series, samples, Budget.HeldBytes);
 
+    /// <summary>Returns the schema of a database, as of the <see cref="Snapshot"/> if there is one.</summary>
+    public DatabaseSchema SchemaOf(string database) => Snapshot?.SchemaOf(database, Store.Schema) ?? Store.Schema.Read(database);
+
     public SeriesSelection Selection(IReadOnlyList<LabelMatcher> matchers, TimeRange range) => new(matchers, range)
     {
         AsWritten = true,
+        ReadPoint = Snapshot?.Point,
         Memory = Budget,
         OnReadAhead = Progress is null ? null : Progress.AddReadAhead,
         Notes = ToleratesCorruption ? Notes : null,

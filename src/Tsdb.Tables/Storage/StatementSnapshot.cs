@@ -1,26 +1,56 @@
+using System.Collections.Concurrent;
 using Tsdb.Model.Reading;
+using Tsdb.Model.Schema;
 
 namespace Tsdb.Tables.Storage;
 
-/// <summary>The moment as of which a statement reads rows, so that all its selections agree on them. Not thread-safe.</summary>
-/// <remarks>It is taken before the catalog is read, which therefore has the fields of every visible row.</remarks>
-/// <param name="source">The series.</param>
-internal sealed class StatementSnapshot(ISeriesSource source) : IDisposable
+/// <summary>The moment as of which a statement reads, so that all its selections and its catalog agree on the rows.</summary>
+/// <remarks>
+/// It lasts until the last row is computed, however slowly the client reads: a later selection could not undo a deletion that the earlier ones have not seen.
+/// </remarks>
+internal sealed class StatementSnapshot : IDisposable
 {
-    private IReadPoint? _point = source.TakeReadPoint();
+    private readonly ISeriesSource _series;
+    private readonly ConcurrentDictionary<string, DatabaseSchema> _firstRead = new(concurrencyLevel: 1, capacity: 1);
+    private readonly Func<string, DatabaseSchema>? _frozen;
 
-    /// <summary>The read point; null with shard groups, which take their own for each selection.</summary>
-    public IReadPoint? Point => _point ??= source.TakeReadPoint();
-
-    /// <summary>
-    /// Lets later selections see a later moment. Call it before a client gets a part of the result, so that a slow one pins no more than its open cursors.
-    /// A scan opens all selections of a row before it returns that row.
-    /// </summary>
-    public void Release()
+    /// <summary>Takes the present moment.</summary>
+    public StatementSnapshot(ITableStore store)
     {
-        _point?.Dispose();
-        _point = null;
+        _series = store.Series;
+        Point = _series.TakeReadPoint();
+        _frozen = InStep(store.Schema.Freeze);
     }
 
-    public void Dispose() => Release();
+    /// <summary>The read point; null once disposed.</summary>
+    public IReadPoint? Point { get; private set; }
+
+    /// <summary>Returns the schema of a database. From a catalog that cannot be frozen, it is that of the first call.</summary>
+    /// <remarks>No row is read before the first schema, so the read point may still move then.</remarks>
+    public DatabaseSchema SchemaOf(string database, ISchemaCatalog catalog) =>
+        _frozen?.Invoke(database) ?? _firstRead.GetOrAdd(database, name => _firstRead.IsEmpty ? InStep(() => catalog.Read(name)) : catalog.Read(name));
+
+    public void Dispose()
+    {
+        Point?.Dispose();
+        Point = null;
+    }
+
+    // A field enters the catalog before its rows are written, and leaves it after they are deleted. So a catalog that is read after the read point, and
+    // before the next deletion, has the fields of every visible row. A read that deletions keep overtaking must end all the same.
+    private T InStep<T>(Func<T> read)
+    {
+        const int maxAttempts = 8;
+        for (int attempt = 1; ; attempt++)
+        {
+            T found = read();
+            if (Point is not { PrecedesDeletion: true } outdated || attempt == maxAttempts)
+            {
+                return found;
+            }
+
+            outdated.Dispose();
+            Point = _series.TakeReadPoint();
+        }
+    }
 }

@@ -28,7 +28,8 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
     public IReadOnlyList<string> LabelValues(string labelName, SeriesSelection selection, CancellationToken cancellationToken) =>
         source.LabelValues(labelName, selection, cancellationToken);
 
-    public (string Group, Stream?[] Results)[] Evaluate(TenantId tenant, PartRequest[] parts, ReadingNotes notes, CancellationToken cancellationToken)
+    public (string Group, Stream?[] Results)[] Evaluate(
+        TenantId tenant, PartRequest[] parts, IReadPoint? point, ReadingNotes notes, CancellationToken cancellationToken)
     {
         OnCall?.Invoke(parts);
         return [.. Groups.Select((shards, index) => ($"{index + 1}", Array.ConvertAll(parts, part => ResultOf(PartRequest.Read(part.ToBytes()), shards))))];
@@ -37,7 +38,7 @@ internal sealed class ShardedSource(ISeriesSource source) : ISeriesSource, IRemo
         {
             try
             {
-                using PartResult result = _member.EvaluatePart(part, shards, new QueryParameters { Tenant = tenant }, cancellationToken);
+                using PartResult result = _member.EvaluatePart(part, shards, new QueryParameters { Tenant = tenant }, point, cancellationToken);
                 return new MemoryStream([.. result.Chunks.SelectMany(static chunk => chunk)]);
             }
             catch (TsdbException) when (part.IsEarly)

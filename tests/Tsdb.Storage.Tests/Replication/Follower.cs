@@ -50,9 +50,10 @@ internal sealed class Follower(InMemoryFileSystem disk, string directory, int sh
     {
         for (; maxParts > 0 && _feed!.TryRead() is { } part; maxParts--)
         {
-            if (part.Deletion is { } deletion)
+            if (part is { Deletion: { } deletion, IsRepeated: false })
             {
-                await Bed.Engine.DeleteLocalAsync([deletion.Matchers], deletion.Range, deletion.Shards, CancellationToken.None);
+                await Bed.Engine.DeleteLocalAsync(
+                    [.. part.Companions.Prepend(deletion).Select(own => own.Matchers)], deletion.Range, deletion.Shards, CancellationToken.None);
             }
 
             _applier!.Apply(part.Records);

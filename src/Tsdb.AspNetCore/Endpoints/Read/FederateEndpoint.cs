@@ -92,9 +92,10 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         var latest = new SortedDictionary<LabelSet, FederatedSample>();
         long[] times = [];
         double[] values = [];
+        using IReadPoint? point = selections.Length > 1 ? source.TakeReadPoint(hidesLaterWrites: false) : null;
         foreach (SeriesSelection selection in selections)
         {
-            using ISeriesCursor cursor = source.Select(selection with { Memory = running.Memory }, running.Stop);
+            using ISeriesCursor cursor = source.Select(selection with { Memory = running.Memory, ReadPoint = point }, running.Stop);
             while (cursor.MoveNext())
             {
                 QueryThread.GiveWay(running.Stop);

@@ -57,6 +57,9 @@ internal sealed record KillStatement(long QueryId) : Statement;
 /// <summary><c>DELETE</c>, or <c>DROP SERIES</c>, which takes no time range.</summary>
 internal sealed record DeleteStatement(IReadOnlyList<MeasurementSource> Sources, Expression? Condition, bool AllowsTime) : Statement
 {
+    /// <summary>True for <c>DELETE ONLY</c>, which deletes from the retention policy that a <c>SELECT</c> of the same request reads.</summary>
+    public bool IsOfOnePolicy { get; init; }
+
     /// <summary>The only field to delete; null for all.</summary>
     public string? Field { get; init; }
 }

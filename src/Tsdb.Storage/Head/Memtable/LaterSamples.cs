@@ -1,11 +1,10 @@
 using System.Runtime.InteropServices;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Chunks;
-using Tsdb.Storage.Threads;
 
 namespace Tsdb.Storage.Head.Memtable;
 
-/// <summary>Reads an active memtable without the samples of the epochs from one on. Safe for concurrent use.</summary>
+/// <summary>Hides the samples that an active memtable gains in the epochs from one on. Safe for concurrent use.</summary>
 /// <remarks>
 /// The log is read after the chunks, so it lists every later sample in them. A sample is hidden only in the lane or the leaves that it went to, so the value
 /// that it overwrote in another lane stays visible. A value that is replaced within a leaf shows at once.
@@ -17,7 +16,6 @@ internal sealed class LaterSamples
     private readonly ShardMemtable _memtable;
     private readonly long _start;
     private readonly AdditionLog.Page _firstPage;
-    private readonly ReferenceCount _holders = new();
     private readonly Lock _gate = new(); // guards the fields below
     private readonly Dictionary<uint, int> _lastBySlot = [];
     private readonly List<Addition> _additions = [];
@@ -25,7 +23,7 @@ internal sealed class LaterSamples
     private long _next;
     private bool _isInHiddenEpoch;
 
-    /// <summary>Starts watching a memtable that the caller holds. The caller has the first reference.</summary>
+    /// <summary>Starts watching a memtable that the caller holds.</summary>
     public LaterSamples(ShardMemtable memtable)
     {
         _memtable = memtable;
@@ -38,57 +36,35 @@ internal sealed class LaterSamples
 
     private bool IsUnchanged => _memtable.Additions.Count == _start;
 
-    /// <summary>Adds a reference to one that the caller has.</summary>
-    public LaterSamples Share()
-    {
-        ObjectDisposedException.ThrowIf(!_holders.TryAcquire(), this);
-        return this;
-    }
+    /// <summary>Stops watching. Call it once.</summary>
+    public void Release() => _memtable.Additions.Unwatch(_start);
 
-    public void Release()
-    {
-        if (_holders.Release())
-        {
-            _memtable.Additions.Unwatch(_start);
-        }
-    }
+    /// <summary>Returns true if a series has gained samples while it was watched.</summary>
+    public bool Has(uint slot) => Find(slot, before: null) is not null;
 
-    /// <summary>Like <see cref="ShardMemtable.CollectChunks"/>.</summary>
-    public void CollectChunks(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
+    /// <summary>Hides the later samples in the chunks that <see cref="ShardMemtable.CollectChunks"/> has just added from an index on.</summary>
+    /// <param name="slot">The series.</param>
+    /// <param name="range">The requested range.</param>
+    /// <param name="rank">The memtable's first rank.</param>
+    /// <param name="chunks">The chunks.</param>
+    /// <param name="first">The index of the first.</param>
+    /// <param name="before">Set if the leaves are those from before a deletion.</param>
+    public void HideFloats(uint slot, TimeRange range, long rank, List<ChunkSlice> chunks, int first, UndeletedSeries? before)
     {
-        int first = into.Count;
-        _memtable.CollectChunks(slot, range, rank, into);
-        if (Find(slot) is not { } hidden)
+        if (Find(slot, before) is not { } hidden)
         {
             return;
         }
 
         for (int part = 0; part <= AdditionLog.FloatLeaves; part++)
         {
-            Hide(hidden[part], range, rank + part, into, first);
+            Hide(hidden[part], range, rank + part, chunks, first);
         }
     }
 
-    /// <summary>Like <see cref="ShardMemtable.CollectColumns"/>.</summary>
-    public void CollectColumns(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
-    {
-        int first = into.Count;
-        _memtable.CollectColumns(slot, range, rank, into);
-        if (Find(slot) is not null)
-        {
-            // A decoded column no longer tells the lanes apart.
-            into.RemoveRange(first, into.Count - first);
-            CollectChunks(slot, range, rank, into);
-        }
-    }
-
-    /// <summary>Like <see cref="ShardMemtable.CollectOpaque"/>.</summary>
-    public void CollectOpaque(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
-    {
-        int first = into.Count;
-        _memtable.CollectOpaque(slot, range, rank, into);
-        Hide(Find(slot)?[AdditionLog.OpaqueLeaves], range, rank, into, first);
-    }
+    /// <summary>Like <see cref="HideFloats"/>, for <see cref="ShardMemtable.CollectOpaque"/>.</summary>
+    public void HideOpaque(uint slot, TimeRange range, long rank, List<ChunkSlice> chunks, int first, UndeletedSeries? before) =>
+        Hide(Find(slot, before)?[AdditionLog.OpaqueLeaves], range, rank, chunks, first);
 
     /// <summary>Adds the samples that are hidden so far to a watch.</summary>
     public void CopyHidden(WriteWatch watch)
@@ -127,7 +103,7 @@ internal sealed class LaterSamples
     }
 
     // Returns the hidden times of a series by part; null if it has not changed.
-    private List<TimeRange>?[]? Find(uint slot)
+    private List<TimeRange>?[]? Find(uint slot, UndeletedSeries? before)
     {
         if (IsUnchanged)
         {
@@ -137,26 +113,27 @@ internal sealed class LaterSamples
         lock (_gate)
         {
             ReadLog();
-            return _lastBySlot.TryGetValue(slot, out int last) ? HiddenTimesFrom(last) : null;
+            return _lastBySlot.TryGetValue(slot, out int last) ? HiddenTimesFrom(last, before?.AdditionCount ?? long.MaxValue) : null;
         }
     }
 
     // An entry of a lane lasts until the next one. That may be of a visible epoch, if its writer came to this shard late.
-    private List<TimeRange>?[] HiddenTimesFrom(int last)
+    // The leaves lack the entries from leavesEnd on. Such an entry may have the time of a deleted sample, which must stay visible.
+    private List<TimeRange>?[] HiddenTimesFrom(int last, long leavesEnd)
     {
         var hidden = new List<TimeRange>?[AdditionLog.OpaqueLeaves + 1];
         Span<long> laneEndsNs = stackalloc long[AdditionLog.FloatLeaves];
         laneEndsNs.Fill(long.MaxValue);
         for (int index = last; index != None; index = _additions[index].Previous)
         {
-            (long timeNs, _, byte part, bool isHidden) = _additions[index];
+            (long timeNs, long entry, _, byte part, bool isHidden) = _additions[index];
             long endNs = timeNs;
             if (part < AdditionLog.FloatLeaves)
             {
                 (endNs, laneEndsNs[part]) = (laneEndsNs[part], timeNs - 1);
             }
 
-            if (isHidden)
+            if (isHidden && (part < AdditionLog.FloatLeaves || entry < leavesEnd))
             {
                 (hidden[part] ??= []).Add(new TimeRange(timeNs, endNs));
             }
@@ -177,11 +154,11 @@ internal sealed class LaterSamples
             }
 
             ref int last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastBySlot, entry.Slot, out bool exists);
-            _additions.Add(new Addition(entry.TimeNs, exists ? last : None, entry.Part, _isInHiddenEpoch));
+            _additions.Add(new Addition(entry.TimeNs, _next, exists ? last : None, entry.Part, _isInHiddenEpoch));
             last = _additions.Count - 1;
         }
     }
 
-    /// <summary>An entry of the log, with the index of the previous one of its series.</summary>
-    private readonly record struct Addition(long TimeNs, int Previous, byte Part, bool IsHidden);
+    /// <summary>An entry with its position in the log, and the index of the previous one of its series.</summary>
+    private readonly record struct Addition(long TimeNs, long Entry, int Previous, byte Part, bool IsHidden);
 }

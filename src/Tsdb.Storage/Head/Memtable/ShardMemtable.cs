@@ -67,6 +67,7 @@ internal sealed unsafe class ShardMemtable
         _leaves = new LeafAppender(_arena, _inOrder.List, _pieces, Additions, AdditionLog.FloatLeaves);
         _decoded = new DecodedColumns(this, _lanes, _leaves, limit.MinBytes / 4);
         Watches = new WriteWatches(limit.MinBytes / 4);
+        Readers = new ReaderGroups(this, _lanes, _leaves);
     }
 
     /// <summary>True when the memtable should be rotated; it still accepts samples.</summary>
@@ -77,6 +78,9 @@ internal sealed unsafe class ShardMemtable
 
     /// <summary>The readers that follow some metrics. The shard reports its changes to them.</summary>
     public WriteWatches Watches { get; }
+
+    /// <summary>The readers that must not see a later deletion.</summary>
+    public ReaderGroups Readers { get; }
 
     /// <summary>True when a slow reader keeps so much of <see cref="Additions"/> alive that the memtable should be rotated, which ends that log.</summary>
     public bool HasLongAdditionLog => Additions.RetainedBytes >= _limit.For(SeriesCount) / 4;
@@ -170,6 +174,7 @@ internal sealed unsafe class ShardMemtable
     {
         if (Range.Overlaps(range))
         {
+            Readers.BeforeDeletion(slots);
             foreach (uint slot in slots)
             {
                 Delete(slot, range);
@@ -256,7 +261,8 @@ internal sealed unsafe class ShardMemtable
     /// Adds the chunks of a series that may overlap <paramref name="range"/>, oldest first within each rank. Lanes get consecutive ranks from
     /// <paramref name="rank"/>, and leaves the last of <see cref="RankCount"/>. Slices of one rank do not overlap. They are valid while the memtable is held.
     /// </summary>
-    public void CollectChunks(uint slot, TimeRange range, long rank, List<ChunkSlice> into)
+    /// <remarks>With <paramref name="deletedByLane"/>, the lanes hide those times instead of the ones that are deleted now.</remarks>
+    public void CollectChunks(uint slot, TimeRange range, long rank, List<ChunkSlice> into, HiddenTimes?[]? deletedByLane = null)
     {
         for (int lane = 0; lane < LaneCount; lane++)
         {
@@ -264,7 +270,7 @@ internal sealed unsafe class ShardMemtable
             {
                 int first = into.Count;
                 new ChunkCollector(_arena, chunks.List, hot, slot, range, rank + lane, rank + LaneCount, ref _maxTimeNs, into).Collect();
-                if (chunks.DeletedOf(slot) is { } deleted)
+                if ((deletedByLane is null ? chunks.DeletedOf(slot) : deletedByLane[lane]) is { } deleted)
                 {
                     MaskedChunks.Hide(deleted, range, into, first, static chunk => chunk.Codec == ChunkCodec.Gorilla); // excludes the leaves
                 }
