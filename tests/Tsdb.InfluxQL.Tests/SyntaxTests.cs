@@ -40,6 +40,8 @@ public sealed class SyntaxTests
     [TestCase("SELECT f FROM m tz('Mars/Olympus')", "1:17: parse error: unknown time zone Mars/Olympus")]
     [TestCase("SELECT name FROM m", "1:8: parse error: found name, expected a name, string, number or Boolean; a name that is a keyword needs double quotes")]
     [TestCase("DELETE FROM p.m", "1:8: parse error: a deletion applies to all retention policies")]
+    [TestCase("DELETE ONLY FROM p.m", "1:13: parse error: DELETE ONLY applies to the request's database and retention policy")]
+    [TestCase("DROP SERIES ONLY FROM m", "1:13: parse error: found ONLY, expected FROM or WHERE")]
     public void Parse_InvalidText_NamesThePosition(string query, string message) =>
         Assert.That(() => InfluxParser.Parse(query, null, SyntaxLimits.Default), Throws.TypeOf<QuerySyntaxException>().With.Message.StartsWith(message));
 

@@ -31,7 +31,8 @@ internal sealed class Deletions(StatementContext context)
         }
 
         var series = new DeletedSeries(statement with { Condition = condition.Rest }, condition.Range, context);
-        (Scope Scope, Measurement[] Found)[] scopes = [.. RequestScopes().Select(scope => (scope, series.Measurements(scope)))];
+        Scope[] named = statement.IsOfOnePolicy ? _policies.InPolicy(_schema.DatabaseName(null), context.Policy) : RequestScopes();
+        (Scope Scope, Measurement[] Found)[] scopes = [.. named.Select(scope => (scope, series.Measurements(scope)))];
         var shared = new SharedSeries(scopes[0].Scope, context.Database, context);
         Apply(
             shared.Confine(scopes.SelectMany(own => series.Selectors(own.Scope, own.Found)), condition.Range),
@@ -39,7 +40,8 @@ internal sealed class Deletions(StatementContext context)
             condition.Rest is not null ? [] : scopes.SelectMany(own => PeriodRemovals(
                 own.Scope,
                 own.Found.Select(found => found.Name),
-                period => shared.Owns(period.Policy) && condition.Range.Intersect(period.Range) == period.Range)));
+                period => (own.Scope.Policy ?? period.Policy) == period.Policy && shared.Owns(period.Policy)
+                    && condition.Range.Intersect(period.Range) == period.Range)));
     }
 
     /// <summary>Returns the selectors of a deletion from one policy, for a caller whose response cannot carry warnings.</summary>
@@ -75,18 +77,22 @@ internal sealed class Deletions(StatementContext context)
     public void DropMeasurement(DropMeasurementStatement statement)
     {
         var deletion = new DeleteStatement([new MeasurementSource(null, null, statement.Measurement)], null, AllowsTime: false) { Field = statement.Field };
-        foreach (Measurement found in RequestScopes().SelectMany(new DeletedSeries(deletion, TimeRange.All, context).Measurements).ToArray())
+        (List<LabelMatcher[]> selectors, IEnumerable<SchemaChange> removals) = ([], []);
+        foreach (Measurement found in RequestScopes().SelectMany(new DeletedSeries(deletion, TimeRange.All, context).Measurements))
         {
             IEnumerable<SchemaEntry> tag = found.Scope.Schema.DatabaseTags.Values.Where(entry => statement.Field is null && entry.Measurement == found.Name);
             bool dropsAllFields = found.Scope.Schema.FieldsOf(found.Name).Keys.All(found.Fields.ContainsKey);
             IEnumerable<SchemaEntry> columns = dropsAllFields ? RecordedTags(found.Scope).Where(own => own.Measurement == found.Name) : [];
             IEnumerable<SchemaEntry> mapping = found.Scope.Schema.Mappings.Values.Where(own => dropsAllFields && own.Measurement == found.Name);
             var shared = new SharedSeries(found.Scope, context.Database, context);
-            Apply(
-                shared.Confine(found.DeletionSelectors(), TimeRange.All),
-                TimeRange.All,
-                shared.IsUsedByOthers(found) ? [] : Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns).Concat(mapping)));
+            selectors.AddRange(shared.Confine(found.DeletionSelectors(), TimeRange.All));
+            if (!shared.IsUsedByOthers(found))
+            {
+                removals = removals.Concat(Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns).Concat(mapping)));
+            }
         }
+
+        Apply(selectors, TimeRange.All, removals); // one deletion, so that no query sees a part of it
     }
 
     public void DropDatabase(string name)

@@ -161,7 +161,7 @@ public interface ITsdb : IAsyncDisposable
         TsdbFilter? filter = null, Action<string>? onWarning = null, CancellationToken cancellationToken = default) =>
         new FilteredRecords<T>(this, filter, isLatest: true, onWarning, cancellationToken).LastAsync(cancellationToken);
 
-    /// <summary>Durably deletes the rows of a measurement that match a filter, from all retention policies. Later writes are unaffected.</summary>
+    /// <summary>Durably deletes the rows that <see cref="ReadRecordsAsync"/> returns for a filter. Other retention policies and later writes stay.</summary>
     /// <exception cref="ArgumentException">The filter names a tag that the type lacks, or would match all dictionaries because none has its tag.</exception>
     async Task DeleteRecordsAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(TsdbFilter filter, CancellationToken cancellationToken = default)
     {

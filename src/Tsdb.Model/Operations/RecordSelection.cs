@@ -73,9 +73,10 @@ internal sealed record RecordSelection
         $"SELECT {string.Join(", ", ListedColumns ?? (IsPlain ? PlainColumns() : _properties.SelectMany(FormsOf)))} {Clauses}" +
         (IsDescending ? " ORDER BY time DESC" : "") + (Limit is null ? "" : string.Create(CultureInfo.InvariantCulture, $" LIMIT {Limit}"));
 
+    /// <summary>Deletes the rows of <see cref="Select"/>. Without <c>ONLY</c>, it would also delete from the other retention policies.</summary>
     /// <exception cref="ArgumentException">The filter has a limit.</exception>
     public string Delete => Limit is null
-        ? $"DELETE {Clauses}"
+        ? $"DELETE ONLY {Clauses}"
         : throw new ArgumentException("A deletion takes no Limit. Select the records to delete with Start, End and Tags. Nothing was deleted.");
 
     public Dictionary<string, object> Parameters { get; private init; } = [];

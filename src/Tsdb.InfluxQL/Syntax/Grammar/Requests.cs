@@ -93,13 +93,17 @@ internal static class Requests
     }
 
     private static Parser<Statement> Deletion(bool allowsTime) =>
+        from next in Peek
+        from isOfOnePolicy in allowsTime && next.IsWord("ONLY") ? AnyToken.Return(true) : Parse.Return(false)
         from first in Peek
         from sources in Clause("FROM", Selects.Measurement(Identifier, isTarget: false).SeparatedBy(","), [])
         from condition in Selects.Where
         select sources.Count == 0 && condition is null ? throw first.Unexpected("FROM or WHERE")
             : sources.Any(source => (source.Database ?? source.Policy) is not null)
-                ? throw first.Error("a deletion applies to all retention policies of the request's database, so FROM cannot name either")
-            : new DeleteStatement(sources, condition, allowsTime);
+                ? throw first.Error(isOfOnePolicy
+                    ? "DELETE ONLY applies to the request's database and retention policy, so FROM cannot name either"
+                    : "a deletion applies to all retention policies of the request's database, so FROM cannot name either")
+            : new DeleteStatement(sources, condition, allowsTime) { IsOfOnePolicy = isOfOnePolicy };
 
     // Skips the rest of the statement.
     private static Parser<Statement> Unsupported(string message) => input =>

@@ -59,6 +59,29 @@ public sealed class RecordOperationTests(string implementation)
     }
 
     [Test]
+    public async Task DeleteRecords_OtherPoliciesAndDatabases_DeletesOnlyWhatTheFilterReads([Values] bool namesPolicy, [Values] bool isAll)
+    {
+        (string other, string years) = ($"{Database} other", $"{Database}/years");
+        await WriteAsync(Sales);
+        await _db.WriteRecordsAsync(Sales, new() { Database = other });
+        await _db.QueryInfluxQLAsync($"CREATE RETENTION POLICY years ON \"{Database}\" DURATION INF REPLICATION 1", null, Database);
+        await _db.QueryInfluxQLAsync($"SELECT * INTO \"{Database}\".years.sale FROM sale GROUP BY *", null, Database);
+        (string named, string spared) = namesPolicy ? (years, Database) : (Database, years);
+        TsdbFilter filter = isAll
+            ? new() { Database = named }
+            : new() { Database = named, Start = Time.AddHours(1), End = Time.AddHours(5), Tags = { ["ShopName"] = new Regex("^a") } };
+        int[] all = [0, 1, 2, 3, 4, 5];
+        int[] read = await ReadAsync(filter);
+
+        await _db.DeleteRecordsAsync<Sale>(filter);
+
+        Assert.That(read, Is.EqualTo(isAll ? all : [1, 5]));
+        Assert.That(await ReadAsync(new() { Database = named }), Is.EqualTo(all.Except(read)));
+        Assert.That(await ReadAsync(new() { Database = spared }), Is.EqualTo(all));
+        Assert.That(await ReadAsync(new() { Database = other }), Is.EqualTo(all));
+    }
+
+    [Test]
     public async Task WriteRecords_EqualTimes_FollowTheOption()
     {
         Sale[] sales = [new("a", Time, 0), new("b", Time, 1), new("a", Time, 2)];
