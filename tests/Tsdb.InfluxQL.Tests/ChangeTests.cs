@@ -177,7 +177,7 @@ public sealed class ChangeTests
         await source.WriteAsync("other v=1 1", database: "");
         await using TestDatabase target = await TestDatabase.OpenAsync();
 
-        byte[] dump = [.. source.Database.Open.InfluxQL.ExportLines(null, TimeRange.All, new(), _ => [], default).SelectMany(lines => lines.ToArray())];
+        byte[] dump = [.. source.Database.Open.InfluxQL.ExportLines(null, TimeRange.All, new(), (_, _) => [], default).SelectMany(lines => lines.ToArray())];
         WriteReport report = await target.Database.WriteLineProtocolAsync(
             PipeReader.Create(new ReadOnlySequence<byte>(dump)),
             new LineProtocolRequest { ReceivedNs = 0, TakesDatabasesFromComments = true, TakesPoliciesFromComments = true });

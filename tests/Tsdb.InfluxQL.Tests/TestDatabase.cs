@@ -92,7 +92,7 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     /// <summary>Returns the database <c>d</c> as line protocol.</summary>
     public string Export() =>
-        string.Concat(Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), _ => [], default).Select(lines => Text.UTF8.GetString(lines.Span)));
+        string.Concat(Database.Open.InfluxQL.ExportLines("d", TimeRange.All, new(), (_, _) => [], default).Select(lines => Text.UTF8.GetString(lines.Span)));
 
     /// <summary>Returns the printed results of the statements, separated by semicolons.</summary>
     public async Task<string> RunAsync(string query, InfluxQueryParameters? parameters = null)

@@ -103,6 +103,6 @@ public sealed class DeletionBesideQueriesTests
         select $"{table},id=d{device} a={value},b={value}i,s=\"{value}\" {time}\n");
 
     private static IEnumerable<string> Export(TestDatabase test) => test.Database.Open.InfluxQL
-        .ExportLines("d", TimeRange.All, new InfluxQueryParameters(), _ => [], CancellationToken.None)
+        .ExportLines("d", TimeRange.All, new InfluxQueryParameters(), (_, _) => [], CancellationToken.None)
         .SelectMany(part => System.Text.Encoding.UTF8.GetString(part.Span).Split('\n')).Where(line => line.Contains(",id=", StringComparison.Ordinal));
 }

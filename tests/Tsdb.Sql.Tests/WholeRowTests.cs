@@ -127,7 +127,7 @@ public sealed class WholeRowTests
     }
 
     private static IEnumerable<string> ExportedLines(TestDatabase test, long sinceNs) => test.Database.Open.InfluxQL
-        .ExportLines("d", new TimeRange(sinceNs, long.MaxValue), new InfluxQueryParameters(), _ => [], CancellationToken.None)
+        .ExportLines("d", new TimeRange(sinceNs, long.MaxValue), new InfluxQueryParameters(), (_, _) => [], CancellationToken.None)
         .SelectMany(part => System.Text.Encoding.UTF8.GetString(part.Span).Split('\n')).Where(line => line.StartsWith("m,", StringComparison.Ordinal));
 
     private static string? ValueOf(string line, int field) => line.Split(' ')[1].Split(',').ElementAtOrDefault(field)?[2..].Trim('"', 'i');

@@ -3,6 +3,7 @@ using Tsdb.InfluxQL.Analysis;
 using Tsdb.InfluxQL.Rows;
 using Tsdb.InfluxQL.Syntax.Tree;
 using Tsdb.Model.Matching;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Tables.Schema;
@@ -19,8 +20,8 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
 
     private readonly SchemaReader _schema = new(context);
 
-    /// <summary>Returns further text for the series of one database and policy, which the matchers select.</summary>
-    public delegate IEnumerable<ReadOnlyMemory<byte>> Supplement(IReadOnlyList<LabelMatcher> matchers);
+    /// <summary>Returns further text for the series of one database and policy, which the matchers select, as of the export's read point.</summary>
+    public delegate IEnumerable<ReadOnlyMemory<byte>> Supplement(IReadOnlyList<LabelMatcher> matchers, IReadPoint? point);
 
     /// <param name="database">The database; null for all.</param>
     /// <param name="range">The range.</param>
@@ -47,7 +48,7 @@ internal sealed class LineExport(StatementContext context, LineExport.Supplement
                 string named = (scope.Database ?? database) is { Length: > 0 } name ? $"# CONTEXT-DATABASE:{name}\n" : "";
                 byte[] heading = Text($"{named}# CONTEXT-RETENTION-POLICY:{policy.Name}\n");
                 IEnumerable<ReadOnlyMemory<byte>> parts = measurements.SelectMany(Plans).SelectMany(plan => Lines(plan, range))
-                    .Concat(lacksName ? [] : supplement([.. (scope with { Policy = policy.Label }).Matchers()]));
+                    .Concat(lacksName ? [] : supplement([.. (scope with { Policy = policy.Label }).Matchers()], context.Snapshot?.Point));
                 bool isNamedIfEmpty = measurements.Length > 0 || !policies.SequenceEqual([PolicyEntry.Autogen]);
                 foreach ((int index, ReadOnlyMemory<byte> lines) in (isNamedIfEmpty ? parts.DefaultIfEmpty() : parts).Index())
                 {

@@ -14,28 +14,30 @@ internal sealed class SampleComments(OpenDatabase database, SeriesSelection sele
 {
     private const int SamplesPerLine = 1000; // far below the limit of a line
 
-    private OverwrittenIntegers Overwritten => field ??= new(database, selection with { Matchers = [] }, cancellationToken);
+    private OverwrittenIntegers? _overwritten;
 
     /// <summary>Finds the series that neither lines nor comments hold.</summary>
     public IEnumerable<LabelSet> Missing() => LabelsIn(database.Data.Series).Where(series => !HasContext(series))
         .Concat(LabelsIn(database.Data.TypedSeries).Where(series => !HasContext(series) || !FitsLine(series)));
 
     /// <summary>Returns the comments of one database and policy. Each is valid until the next is requested.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Of(IReadOnlyList<LabelMatcher> matchers)
+    public IEnumerable<ReadOnlyMemory<byte>> Of(IReadOnlyList<LabelMatcher> matchers, IReadPoint? point)
     {
+        SeriesSelection any = selection with { Matchers = [], ReadPoint = point };
+        _overwritten ??= new OverwrittenIntegers(database, any, cancellationToken); // all calls have the same read point
         var line = new ArrayBufferWriter<byte>();
         var json = new JsonText(line);
         var writer = new JsonLineWriter(new JsonValues(IsLossless: true, WritesStaleAsText: true));
         var samples = new ExportedSeries(SamplesPerLine, withMarkers: true);
         (long[] timestampsNs, double[] values) = (new long[SamplesPerLine], new double[SamplesPerLine]);
-        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.Series, [selection with { Matchers = matchers }], cancellationToken))
+        foreach (ISeriesCursor cursor in SelectedSeries.Of(database.Data.Series, [any with { Matchers = matchers }], cancellationToken))
         {
             var labels = LabelSet.FromTrusted(cursor.Labels);
             bool hasLines = FitsLine(labels);
             writer.BeginSeries(LabelSet.Of([.. labels.Where(label => !IsContext(label)).Select(label => (label.Name, label.Value))]).Canonical);
             for (samples.Begin(); samples.MoveNext(cursor.Columns);)
             {
-                if (CopyRemaining(samples, hasLines, Overwritten.TimesIn(labels, samples), timestampsNs, values) is > 0 and int count)
+                if (CopyRemaining(samples, hasLines, _overwritten.TimesIn(labels, samples), timestampsNs, values) is > 0 and int count)
                 {
                     yield return Comment(() => writer.Write(json, timestampsNs.AsSpan(0, count), values.AsSpan(0, count)));
                 }
