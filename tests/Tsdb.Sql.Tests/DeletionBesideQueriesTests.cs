@@ -1,4 +1,3 @@
-using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Time;
 using Tsdb.Storage.Packing;

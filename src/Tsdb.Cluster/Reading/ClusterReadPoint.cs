@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
@@ -11,7 +12,7 @@ namespace Tsdb.Cluster.Reading;
 /// <param name="hidesLaterWrites">False to fix only the deletions.</param>
 internal sealed class ClusterReadPoint(bool hidesLaterWrites) : IReadPoint
 {
-    private readonly ByteString _id = ByteString.CopyFrom(Guid.NewGuid().ToByteArray());
+    private readonly ByteString _id = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(16));
     private readonly ConcurrentQueue<(MemberNumber Member, GroupResponse Response)> _calls = [];
 
     /// <inheritdoc/>
