@@ -1,4 +1,5 @@
 using Tsdb.Cluster.Membership;
+using Tsdb.Cluster.Nodes;
 using Tsdb.Cluster.Security;
 using Tsdb.Embedded;
 using Tsdb.Model.Placement;
