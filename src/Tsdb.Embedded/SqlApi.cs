@@ -81,7 +81,7 @@ internal static class SqlApi
 
     private static ResultColumnType TypeOf(SqlColumn column) => new(ResultTypeNames.Of(column.Type, column.IsSelector))
     {
-        RepeatedName = column.RepeatedName,
+        PlainName = column.PlainName,
         Scale = column.Scale,
         HasZone = column.Type.NamedZone is not null,
     };

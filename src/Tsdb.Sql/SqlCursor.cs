@@ -138,7 +138,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             {
                 IsSelector = field.Value is SelectorValue,
                 Key = field.Key,
-                RepeatedName = name == field.Name ? null : field.Name,
+                PlainName = field.CastColumn is { } cast && !taken.Contains(cast) ? cast : name == field.Name ? null : field.Name,
                 Scale = type == SqlType.Float64 ? field.Scale : null,
             });
         }

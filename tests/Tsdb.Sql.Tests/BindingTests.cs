@@ -53,6 +53,11 @@ public sealed class BindingTests
         Is.EqualTo(["n", "b.n", "n:3"]));
 
     [Test]
+    public void Describe_CastOfAColumn_HasItsPlainNameUnlessThatIsTaken() => Assert.That(
+        _test.Database.Open.Sql.Describe("SELECT n::decimal, time, time::date FROM m", TestDatabase.Request, default).Select(c => c.PlainName ?? c.Name),
+        Is.EqualTo(["n", "time", "m.time"]));
+
+    [Test]
     public void Describe_OrderedAggregate_HasTheOrderInItsName() => Assert.That(
         _test.Database.Open.Sql.Describe("SELECT first_value(n ORDER BY time DESC) FROM m", TestDatabase.Request, default)[0].Name,
         Is.EqualTo("first_value(m.n) ORDER BY [m.time DESC NULLS FIRST]"));

@@ -61,7 +61,7 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
     }
 
     // Dapper maps each table of a join by the plain names. GetOrdinal also finds the unique ones, such as o.time.
-    public override string GetName(int ordinal) => rows.Types[ordinal].RepeatedName ?? rows.Names[ordinal];
+    public override string GetName(int ordinal) => rows.Types[ordinal].PlainName ?? rows.Names[ordinal];
 
     [SuppressMessage("Usage", "CA2201", Justification = "ADO.NET specifies this exception.")]
     public override int GetOrdinal(string name)
@@ -198,7 +198,7 @@ internal sealed class AdoReader(RowStream rows, Action<AdoReader> onClosed) : Db
     {
         for (int i = 0; i < FieldCount; i++)
         {
-            if (rows.Names[i].Equals(name, comparison))
+            if (rows.Names[i].Equals(name, comparison) || GetName(i).Equals(name, comparison))
             {
                 return i;
             }

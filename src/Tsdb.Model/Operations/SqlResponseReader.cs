@@ -55,7 +55,7 @@ internal sealed class SqlResponseReader(Stream body)
             $"{column.GetProperty("name")}",
             new ResultColumnType($"{column.GetProperty("type")}")
             {
-                RepeatedName = column.TryGetProperty("repeats", out JsonElement repeated) ? repeated.GetString() : null,
+                PlainName = column.TryGetProperty("plain", out JsonElement plain) ? plain.GetString() : null,
                 Scale = column.TryGetProperty("scale", out JsonElement scale) ? Math.Clamp(scale.GetInt32(), 0, ResultColumnType.AnyScale) : null,
                 HasZone = column.TryGetProperty("zone", out _),
             },

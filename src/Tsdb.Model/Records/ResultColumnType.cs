@@ -7,8 +7,8 @@ internal sealed record ResultColumnType(string Name)
     /// <summary>The <see cref="Scale"/> of a decimal whose places are not known. No <see cref="decimal"/> has more.</summary>
     public const int AnyScale = 28;
 
-    /// <summary>The name of the column as the query has it, if that repeats an earlier one.</summary>
-    public string? RepeatedName { get; init; }
+    /// <summary>The name that a mapper expects, if the column has another: <c>time</c> for a join's second one, and <c>price</c> for its cast.</summary>
+    public string? PlainName { get; init; }
 
     /// <summary>The decimal places of a float that the query casts to <c>decimal</c>; null for any other column.</summary>
     public int? Scale { get; init; }

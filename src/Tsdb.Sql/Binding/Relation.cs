@@ -29,6 +29,9 @@ internal sealed record NamedValue(string? Table, string Name, Expr Value)
     /// <inheritdoc cref="SqlColumn.Scale"/>
     public int? Scale { get; init; }
 
+    /// <summary>For a cast of a column without an alias, the name of that column.</summary>
+    public string? CastColumn { get; init; }
+
     /// <inheritdoc cref="SqlColumn.Key"/>
     public KeyRole Key { get; init; }
 

@@ -93,7 +93,13 @@ internal sealed class SelectBinder
         NamedValue named = item is { Alias: null, Value: NameNode name }
             ? new NamedValue(binder.Input.Find(name)?.Table, name.Name, value)
             : new NamedValue(null, item.Alias?.Text ?? new ExpressionNames(binder.Input).Of(item.Value), value);
-        return value.Type == SqlType.Float64 ? named with { Scale = DecimalScales.Of(item.Value, binder.Input) } : named;
+        return named with
+        {
+            Scale = value.Type == SqlType.Float64 ? DecimalScales.Of(item.Value, binder.Input) : null,
+            CastColumn = item is { Alias: null, Value: CastNode cast } ? ColumnOf(cast) : null,
+        };
+
+        static string? ColumnOf(CastNode cast) => cast.Operand is CastNode inner ? ColumnOf(inner) : (cast.Operand as NameNode)?.Name;
     }
 
     // Only text can show both 840 and 'unavailable'. A subquery must not do this, or max(value) above it would compare the numbers as text.

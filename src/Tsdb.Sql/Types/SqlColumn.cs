@@ -37,8 +37,8 @@ internal sealed record SqlColumn(string Name, SqlType Type, ColumnRole Role = Co
     /// <summary>Known only with <see cref="SqlRequest.FindsKeys"/>.</summary>
     public KeyRole Key { get; init; }
 
-    /// <summary>The name as the query has it, if that repeats an earlier one.</summary>
-    public string? RepeatedName { get; init; }
+    /// <inheritdoc cref="Model.Records.ResultColumnType.PlainName"/>
+    public string? PlainName { get; init; }
 
     /// <inheritdoc cref="Model.Records.ResultColumnType.Scale"/>
     public int? Scale { get; init; }

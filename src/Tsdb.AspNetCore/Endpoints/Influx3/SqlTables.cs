@@ -76,7 +76,7 @@ internal sealed class SqlTables(SqlEngine engine, SqlRequest request, Cancellati
         foreach (SqlColumn column in columns)
         {
             ResultColumn plain = column.IsSelector ? SelectorOf(column, index) : new ResultColumn(column.Name, column.Type, column.Role, index);
-            layout.Add(plain with { RepeatedName = column.RepeatedName, Scale = column.Scale });
+            layout.Add(plain with { PlainName = column.PlainName, Scale = column.Scale });
             index += column.IsSelector ? 2 : 1;
         }
 

@@ -82,6 +82,16 @@ public sealed class DapperTests(string implementation) : AdoFixture(implementati
         Assert.That(second, Is.EqualTo(new Converted { Serial = 2, Time = Time, Level = 2 }));
     }
 
+    [Test]
+    public void Query_CastWithoutAlias_FillsThePropertyOfItsColumn()
+    {
+        using DbConnection connection = Open();
+
+        Converted row = connection.QuerySingle<Converted>("SELECT serial, level::decimal, time, time::date FROM meter WHERE serial = 1");
+
+        Assert.That(row, Is.EqualTo(new Converted { Serial = 1, Time = Time, Level = 1.5m }));
+    }
+
     [TestCase("CAST(level + 18.49 AS DECIMAL(10, 2)) FROM meter WHERE serial = 1", "19.99")]
     [TestCase("19.99::numeric", "19.99")]
     [TestCase("sum(p) FROM (SELECT 0.1::decimal(5, 1) AS p FROM meter) prices", "0.3")]

@@ -14,8 +14,8 @@ internal sealed record ResultColumn(string Name, SqlType Type, ColumnRole Role, 
 
     public bool IsStruct => Members.Count > 0;
 
-    /// <inheritdoc cref="SqlColumn.RepeatedName"/>
-    public string? RepeatedName { get; init; }
+    /// <inheritdoc cref="SqlColumn.PlainName"/>
+    public string? PlainName { get; init; }
 
     /// <inheritdoc cref="SqlColumn.Scale"/>
     public int? Scale { get; init; }

@@ -78,10 +78,10 @@ internal sealed class TypedTableWriter : ITableWriter
             output.Items(column.Members, WriteColumn);
         }
 
-        if (column.RepeatedName is { } repeated)
+        if (column.PlainName is { } plain)
         {
-            output.Raw(",\"repeats\":"u8);
-            output.Text(repeated);
+            output.Raw(",\"plain\":"u8);
+            output.Text(plain);
         }
 
         if (column.Scale is { } scale)
