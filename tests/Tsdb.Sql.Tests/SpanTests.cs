@@ -84,6 +84,8 @@ public sealed class SpanTests
     [TestCase("549 550 0 551 552", 3)]
     [TestCase("100 0 110", 10)]
     [TestCase("100 0 111", 111)]
+    [TestCase("12000 12001 0 12000 12003", 3)]
+    [TestCase("100 0 98", 98)]
     [TestCase("100 0 101 0 102 3", 5)]
     [TestCase("100 \"unavailable\" 0 \"unknown\" 104", 4)]
     [TestCase("-10 -30 -25", -15)]
@@ -98,6 +100,14 @@ public sealed class SpanTests
                 $"UNION ALL SELECT increase(v) FROM m WHERE time >= to_timestamp_nanos({middleNs}))";
             Assert.That(test.Query(query).Rows[0][0], Is.EqualTo(expected).Within(1e-9), query);
         }
+    }
+
+    [Test]
+    public async Task LowReading_AfterAGapBeyondTheLimit_IsStillSkipped()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(LinesOf("m v", (-99, "12000"), (1, "0"), (2, "12001"), (3, "12003")));
+
+        AssertInAllModes(test, "SELECT increase(v, INTERVAL '2 hours') FROM m WHERE time >= '2026-01-01'", "2");
     }
 
     [TestCase("2", "0", "v", "2 1")]

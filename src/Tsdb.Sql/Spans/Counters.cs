@@ -11,9 +11,9 @@ internal static class Counters
     public static bool IsLow(Point earlier, Point later, SqlKind type) =>
         NumberOf(earlier, type) is > 0 and var before && 10 * NumberOf(later, type) < 9 * before;
 
-    /// <summary>Returns true if a reading is at most 10 % above an earlier one, so that a low one between them was a glitch.</summary>
+    /// <summary>Returns true if a reading is from 1 % below an earlier one, which is jitter, to 10 % above. A low one between was a glitch.</summary>
     public static bool IsBack(Point earlier, Point later, SqlKind type) =>
-        NumberOf(later, type) >= NumberOf(earlier, type) && 10 * NumberOf(later, type) <= 11 * NumberOf(earlier, type);
+        100 * NumberOf(later, type) >= 99 * NumberOf(earlier, type) && 10 * NumberOf(later, type) <= 11 * NumberOf(earlier, type);
 
     /// <summary>Returns the difference, or after a reset the later reading.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -51,19 +51,19 @@ internal sealed class NeighborSearch
 
     public Neighbors this[int tagSet] => tagSet < _foundCount ? _found[tagSet] : default;
 
-    // With a limit, no point beyond this has an effect within the range.
-    private long NearNs => Timestamps.AddSaturating(_measure.HoldNs, _measure is { LimitNs: { } limitNs, NeighborCount: > 1 } ? limitNs : 0);
+    // With a limit, a farther point has no effect within the range. But a counter's low reading is judged by its neighbors, however far they are.
+    private bool NeedsFarPoints => _measure.LimitNs is null || _measure.Kind == SpanKind.Increase;
 
     /// <summary>Searches after the range, and adds the tag sets that it meets.</summary>
     public static NeighborSearch After(SpanPlan plan, SpanMeasure measure, TagSetTable tagSets, BatchMemory memory, StatementContext context)
     {
         var search = new NeighborSearch(plan, measure, tagSets, isBefore: false, memory, context);
         long lastNs = plan.Range.Rows.MaxTimeNs;
-        long nearNs = Timestamps.AddSaturating(lastNs, search.NearNs);
+        long nearNs = Timestamps.AddSaturating(lastNs, measure.HoldNs);
         search.Search(Later(lastNs).Intersect(new TimeRange(long.MinValue, nearNs)), isNear: true);
 
         // In the future, a value holds only if there is a later row, however late.
-        if (measure.LimitNs is null || plan.Range.EndNs > context.NowNs)
+        if (search.NeedsFarPoints || plan.Range.EndNs > context.NowNs)
         {
             search.Search(Later(nearNs), isNear: false);
         }
@@ -82,11 +82,11 @@ internal sealed class NeighborSearch
         SpanPlan plan, SpanMeasure measure, TagSetTable tagSets, Func<int, bool> continues, BatchMemory memory, StatementContext context)
     {
         var search = new NeighborSearch(plan, measure, tagSets, isBefore: true, memory, context);
-        long nearNs = Timestamps.AddSaturating(plan.Range.FromNs, -search.NearNs);
+        long nearNs = Timestamps.AddSaturating(plan.Range.FromNs, -measure.HoldNs);
         long monthNs = Timestamps.AddSaturating(nearNs, -MonthNs);
         search.Search(Earlier(plan.Range.Rows.MinTimeNs).Intersect(new TimeRange(nearNs, long.MaxValue)), isNear: true);
         TimeRange[] farther = [Earlier(nearNs).Intersect(new TimeRange(monthNs, long.MaxValue)), Earlier(monthNs)];
-        foreach (TimeRange window in farther.Where(window => measure.LimitNs is null && !window.IsEmpty))
+        foreach (TimeRange window in farther.Where(window => search.NeedsFarPoints && !window.IsEmpty))
         {
             int[] lacking = [.. Enumerable.Range(0, tagSets.Count).Where(tagSet => continues(tagSet) && search.CountLacking(tagSet, window) > 0)];
             if (lacking is not [])

@@ -122,31 +122,32 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
             throw new UnreachableException("The rows of a tag set are not in the order of time.");
         }
 
-        if (end.Low.Exists && !IsTooFar(end.Low, next) && Counters.IsBack(end.Last, next, _type))
-        {
-            Cut(part, end.Last, next);
-            end = new ChainEnd { Last = next };
-            return;
-        }
-
-        Point last = AcceptLow(part, end);
-        end = new ChainEnd { Last = next };
-        if (last.Kind != PointKind.Value)
-        {
-            return;
-        }
-
-        if (next.Kind == PointKind.Gap || IsTooFar(last, next))
-        {
-            Hold(part, last, IsTooFar(last, next) ? EndOfHold(last) : next.TimeNs);
-        }
-        else if (_isCounter && Counters.IsLow(last, next, _type))
+        bool skipsLow = end.Low.Exists && Counters.IsBack(end.Last, next, _type);
+        Point last = skipsLow ? end.Last : AcceptLow(part, end);
+        if (_isCounter && last.Exists && Counters.IsLow(last, next, _type))
         {
             end = new ChainEnd { Last = last, Low = next };
+            return;
+        }
+
+        AddSpan(part, last, next);
+        end = new ChainEnd { Last = next };
+    }
+
+    private void AddSpan(Part part, Point start, Point end)
+    {
+        if (start.Kind != PointKind.Value)
+        {
+            return;
+        }
+
+        if (end.Kind == PointKind.Gap || IsTooFar(start, end))
+        {
+            Hold(part, start, IsTooFar(start, end) ? EndOfHold(start) : end.TimeNs);
         }
         else
         {
-            Cut(part, last, next);
+            Cut(part, start, end);
         }
     }
 
@@ -167,7 +168,7 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
             return end.Last;
         }
 
-        Cut(part, end.Last, end.Low);
+        AddSpan(part, end.Last, end.Low);
         return end.Low;
     }
 

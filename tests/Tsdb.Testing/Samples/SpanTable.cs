@@ -204,37 +204,29 @@ public sealed class SpanTable
         }
     }
 
-    private IEnumerable<(Row Start, long End, double First, double Last)> SpansOf(Row[] rows, Func<Row, double?> valueOf, bool isCounter)
+    private IEnumerable<(Row Start, long End, double First, double Last)> SpansOf(List<Row> rows, Func<Row, double?> valueOf, bool isCounter)
     {
-        for (int i = 0; i < rows.Length; i++)
+        for (int i = 1; isCounter && i + 1 < rows.Count; i++)
         {
-            if (valueOf(rows[i]) is not { } value)
+            (double? earlier, double? low, double? later) = (valueOf(rows[i - 1]), valueOf(rows[i]), valueOf(rows[i + 1]));
+            if (low * 10 < earlier * 9 && later * 100 >= earlier * 99 && later * 10 <= earlier * 11)
+            {
+                rows.RemoveAt(i);
+            }
+        }
+
+        foreach ((Row row, Row? next) in rows.Zip(rows.Skip(1).Append<Row?>(null)))
+        {
+            if (valueOf(row) is not { } value)
             {
                 continue;
             }
 
-            long heldUntil = rows[i].Second + (_limitSeconds ?? DaySeconds);
-            if (i + 1 == rows.Length)
-            {
-                yield return (rows[i], _range is (null, null) ? rows[i].Second : Math.Min(heldUntil, NowSeconds), value, value);
-            }
-            else if (!IsLinked(i))
-            {
-                yield return (rows[i], heldUntil, value, value);
-            }
-            else if (isCounter && valueOf(rows[i + 1]) * 10 < value * 9 && IsLinked(i + 1) && valueOf(rows[i + 2]) is { } back && IsBack(value, back))
-            {
-                yield return (rows[i], rows[++i + 1].Second, value, back);
-            }
-            else
-            {
-                yield return (rows[i], rows[i + 1].Second, value, valueOf(rows[i + 1]) ?? value);
-            }
+            long heldUntil = row.Second + (_limitSeconds ?? DaySeconds);
+            yield return next is null ? (row, _range is (null, null) ? row.Second : Math.Min(heldUntil, NowSeconds), value, value)
+                : next.Second - row.Second > _limitSeconds ? (row, heldUntil, value, value)
+                : (row, next.Second, value, valueOf(next) ?? value);
         }
-
-        bool IsLinked(int row) => row + 1 < rows.Length && !(rows[row + 1].Second - rows[row].Second > _limitSeconds);
-
-        static bool IsBack(double earlier, double later) => later >= earlier && later * 10 <= earlier * 11;
     }
 
     private string KeyOf(Row row, long second)
