@@ -46,7 +46,7 @@ public sealed class HostSettingsTests
     [TestCase("Tsdb:Storage:RetentionRules:0:Selector", "up", "misspelled")]
     [TestCase("Tsdb:Listen", "http://127.0.0.1:1", "of the server")]
     [TestCase("Tsdb:Query:QueueLength", "1", "MapTsdb")]
-    [TestCase("Tsdb:Storage:RetentionBytes", "1MiB", "without a grace period")]
+    [TestCase("Tsdb:Storage:RetentionBytes", "1MiB", "may be meant for a server")]
     [TestCase("Tsdb:DataDirectory", "other", "overrides it")]
     public async Task Configuration_KeyWithoutEffect_IsReported(string key, string value, string reason)
     {
