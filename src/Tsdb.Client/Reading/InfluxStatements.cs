@@ -54,11 +54,12 @@ internal static partial class InfluxStatements
         return (new RecordPart([.. tables], warnings) { Hints = Hints(statements), ColumnWarnings = ofColumns }, statements[^1].ContainsKey("partial"));
     }
 
-    [GeneratedRegex(@"\b(DELETE\s+(FROM|WHERE)|DROP\s+(SERIES|MEASUREMENT|DATABASE|RETENTION))\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    [GeneratedRegex(
+        @"\b(DELETE\s+(ONLY|FROM|WHERE)|DROP\s+(SERIES|MEASUREMENT|DATABASE|RETENTION))\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Deletion();
 
     [GeneratedRegex(
-        @"^\s*(DELETE\s+FROM|DROP\s+SERIES\s+FROM|DROP\s+MEASUREMENT)\s+((?<name>\w+)|""(?<name>[^""\\]+)"")(\s+WHERE\s[^;]*)?;?\s*$",
+        @"^\s*(DELETE\s+(ONLY\s+)?FROM|DROP\s+SERIES\s+FROM|DROP\s+MEASUREMENT)\s+((?<name>\w+)|""(?<name>[^""\\]+)"")(\s+WHERE\s[^;]*)?;?\s*$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex PlainDeletion();
 
