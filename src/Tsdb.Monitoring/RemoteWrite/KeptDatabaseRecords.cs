@@ -4,7 +4,7 @@ using Tsdb.Storage.State;
 
 namespace Tsdb.Monitoring.RemoteWrite;
 
-/// <summary>The databases that remote write goes on sending after an upgrade (docs/formats/state-records.md#kept-databases).</summary>
+/// <summary>The databases that remote write keeps sending after an upgrade (docs/formats/state-records.md#kept-databases).</summary>
 internal static class KeptDatabaseRecords
 {
     private const byte Version = 1;

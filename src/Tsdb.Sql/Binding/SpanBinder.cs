@@ -108,7 +108,7 @@ internal sealed class SpanBinder(Token at, Plan table)
                 + "CASE WHEN condition THEN value END skips those rows, so that the value before them holds");
         }
 
-        // A counter goes on counting while its sensor is unavailable.
+        // A counter keeps counting while its sensor is unavailable.
         long? limitNs = SpanFunctions.LimitOf(call);
         _measures.TryAdd((kind, value, limitNs), new SpanMeasure(kind, value, limitNs) { IsGap = kind == SpanKind.Increase ? null : gaps.IsGapIn(value) });
         return _measures[(kind, value, limitNs)];

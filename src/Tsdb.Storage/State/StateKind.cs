@@ -58,7 +58,7 @@ internal enum StateKind : byte
     /// <summary>The number of the last request of a forwarding site that the data includes.</summary>
     Receipt = 25,
 
-    /// <summary>A database whose tables remote write goes on sending, because an earlier release did.</summary>
+    /// <summary>A database whose tables remote write keeps sending, because an earlier release did.</summary>
     KeptDatabase = 26,
 
     /// <summary>The duration of a retention policy that applies by default.</summary>
