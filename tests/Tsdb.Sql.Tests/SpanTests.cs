@@ -88,6 +88,11 @@ public sealed class SpanTests
     [TestCase("100 0 98", 98)]
     [TestCase("100 0 101 0 102 3", 5)]
     [TestCase("100 \"unavailable\" 0 \"unknown\" 104", 4)]
+    [TestCase("12000 12001 0 0 12002", 2)]
+    [TestCase("12000 0 0 0 0 0 0 0 0 12000 0 0 0 12003 12004", 4)]
+    [TestCase("12000 0 0 0 0 300 12000", 12000)]
+    [TestCase("0 0 0 0 500 501", 501)]
+    [TestCase("1 0 0 0 1 1 0 0 1", 2)]
     [TestCase("-10 -30 -25", -15)]
     public async Task Counter_InAnyTwoPartsOfItsTime_HasCountedTheSame(string readings, int expected)
     {
@@ -123,6 +128,42 @@ public sealed class SpanTests
         AssertInAllModes(test, $"SELECT integral({value}, INTERVAL '1 hour'), time_weighted_avg({value}) FROM m", expected);
         string during = $"SELECT time_weighted_avg({value}) FROM m WHERE time >= '2026-01-02' AND time < '2026-01-03'";
         AssertInAllModes(test, during, value.StartsWith("coalesce", StringComparison.Ordinal) ? "1" : "null");
+    }
+
+    [Test]
+    public async Task Row_WithoutTheFieldOfACase_IsSkipped()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(LinesOf("m state", (0, "\"on\""), (4, "\"off\"")) + LinesOf("m kw", (1, "2"), (5, "0")));
+
+        AssertInAllModes(test, "SELECT integral(CASE WHEN state = 'on' THEN 1 ELSE 0 END, '1 hour') FROM m", "4");
+        AssertInAllModes(test, "SELECT integral(CASE WHEN coalesce(state, 'off') = 'on' THEN 1 ELSE 0 END, '1 hour') FROM m", "1");
+    }
+
+    [Test]
+    public async Task Condition_OnFieldsInSeparateRows_IsRefused(
+        [Values("CASE WHEN state = 'on' THEN kw ELSE 0 END", "state = 'on' AND kw > 1")] string value,
+        [Values("true", "time >= '2026-01-01T02:00:00Z' AND time < '2026-01-01T03:00:00Z'")] string where)
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(LinesOf("m state", (0, "\"on\""), (4, "\"off\"")) + LinesOf("m kw", (1, "2"), (5, "0")));
+
+        Assert.That(
+            () => test.Query($"SELECT integral({value}, '1 hour') FROM m WHERE {where}"),
+            Throws.InstanceOf<TsdbException>().With.Message.Contains("has only some of the fields"));
+        AssertInAllModes(
+            test,
+            "SELECT sum(kwh * share) FROM (SELECT integral(kw, INTERVAL '1 hour') AS kwh, time_weighted_avg(state = 'on') AS share FROM m "
+            + "GROUP BY date_bin(INTERVAL '15 minutes', time))",
+            "6");
+    }
+
+    [Test]
+    public async Task Condition_ThatARowDecidesWithoutSomeFieldsOrTags_IsAccepted()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(
+            LinesOf("m state", (0, "\"on\",kw=2"), (1, "\"off\""), (3, "\"on\",kw=3"), (4, "\"on\""), (5, "\"off\"")) + LinesOf("m,site=a x", (0, "1")));
+
+        AssertInAllModes(test, "SELECT integral(CASE WHEN state = 'on' THEN kw ELSE 0 END, '1 hour') FROM m", "8");
+        AssertInAllModes(test, "SELECT integral(CASE WHEN site = 'a' THEN 0 ELSE kw END, '1 hour') FROM m", "6");
     }
 
     [Test]

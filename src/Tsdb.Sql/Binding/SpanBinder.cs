@@ -94,7 +94,8 @@ internal sealed class SpanBinder(Token at, Plan table)
     private SpanMeasure MeasureOf(AggregateCall call, SpanConditions where, SpanGaps gaps)
     {
         Expr value = call.Arguments[0];
-        if (!value.Columns().Any(column => column.Role == ColumnRole.Field))
+        string[] fields = SpanValues.FieldsOf(value);
+        if (fields is [])
         {
             throw at.Error($"the value of {call.Name} must be a field of the table, or be computed from its fields");
         }
@@ -109,8 +110,9 @@ internal sealed class SpanBinder(Token at, Plan table)
         }
 
         // A counter keeps counting while its sensor is unavailable.
+        Expr kindOfNull = SpanValues.KindOfNull(value, isGap: kind == SpanKind.Increase ? null : gaps.IsGapIn(value));
         long? limitNs = SpanFunctions.LimitOf(call);
-        _measures.TryAdd((kind, value, limitNs), new SpanMeasure(kind, value, limitNs) { IsGap = kind == SpanKind.Increase ? null : gaps.IsGapIn(value) });
+        _measures.TryAdd((kind, value, limitNs), new SpanMeasure(kind, SpanValues.WithoutGuesses(value), limitNs) { KindOfNull = kindOfNull, Fields = fields });
         return _measures[(kind, value, limitNs)];
     }
 

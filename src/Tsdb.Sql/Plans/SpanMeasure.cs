@@ -23,8 +23,11 @@ internal enum SpanKind
 /// <param name="LimitNs">The longest span, and how long the last value holds; null if the query states none.</param>
 internal sealed record SpanMeasure(SpanKind Kind, Expr Value, long? LimitNs)
 {
-    /// <summary>True if a row without a value ends the span, as "unavailable" does; null if all such rows are skipped.</summary>
-    public Expr? IsGap { get; init; }
+    /// <summary>What a row without a value is, as the number of a <c>PointKind</c>.</summary>
+    public required Expr KindOfNull { get; init; }
+
+    /// <summary>The fields that the value reads.</summary>
+    public required IReadOnlyList<string> Fields { get; init; }
 
     /// <summary>The contribution of a piece.</summary>
     public ColumnRef Amount { get; } = new("amount", SqlType.Float64);

@@ -15,6 +15,9 @@ internal enum PointKind : byte
 
     /// <summary>Ends a span, and begins none.</summary>
     Gap,
+
+    /// <summary>The row has only some of the fields that decide the value. No result can be right.</summary>
+    Undecided,
 }
 
 /// <summary>A row as one measure sees it.</summary>
@@ -26,21 +29,22 @@ internal readonly record struct Point(long TimeNs, long Bits, PointKind Kind)
 }
 
 /// <summary>The points of a batch, valid as long as it is.</summary>
-internal readonly record struct Points(ColumnVector Times, ColumnVector Values, ColumnVector Gaps)
+internal readonly record struct Points(ColumnVector Times, ColumnVector Values, ColumnVector KindsOfNulls)
 {
     public int Count => Times.Count;
 
     public Point this[int row]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        get => new(Times.Bits[row], Values.Bits[row], !Values.IsNull(row) ? PointKind.Value : Gaps.Bits[row] != 0 ? PointKind.Gap : PointKind.None);
+        get => new(Times.Bits[row], Values.Bits[row], Values.IsNull(row) ? (PointKind)KindsOfNulls.Bits[row] : PointKind.Value);
     }
 }
 
 /// <summary>Evaluates a measure for batches of rows. Not thread-safe.</summary>
-internal sealed class PointReader(ColumnRef time, Expr value, Expr? isGap, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context)
+internal sealed class PointReader(
+    ColumnRef time, Expr value, Expr kindOfNull, IReadOnlyList<ColumnRef> input, BatchMemory memory, StatementContext context)
 {
-    private readonly Projector _columns = new([time, value, isGap ?? Constant.Of(false)], input, memory, context);
+    private readonly Projector _columns = new([time, value, kindOfNull], input, memory, context);
 
     public Points Read(RowBatch rows)
     {

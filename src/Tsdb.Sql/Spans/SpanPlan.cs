@@ -36,7 +36,7 @@ internal sealed record SpanPlan(Plan Input, ColumnRef Time, IReadOnlyList<Column
 
     /// <summary>What it evaluates for the rows of its input.</summary>
     public IEnumerable<Expr> Expressions =>
-        [Time, .. Tags, .. Measures.SelectMany(measure => new[] { measure.Value, measure.IsGap }).Append(IsMarker).OfType<Expr>()];
+        [Time, .. Tags, .. Measures.SelectMany(measure => new[] { measure.Value, measure.KindOfNull }).Append(IsMarker).OfType<Expr>()];
 
     public override IReadOnlyList<ColumnRef> Output => [.. Input.Output, IsRow, .. Measures.SelectMany(measure => new[] { measure.Amount, measure.Length })];
 

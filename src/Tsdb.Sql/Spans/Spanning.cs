@@ -39,7 +39,7 @@ internal sealed class Spanning
         [
             .. from measure in plan.Measures
                let cutter = new SpanCutter(measure, plan.Bins, memory, context)
-               let points = new PointReader(plan.Time, measure.Value, measure.IsGap, input, memory, context)
+               let points = new PointReader(plan.Time, measure.Value, measure.KindOfNull, input, memory, context)
                select new Measuring(measure, points, new SpanTracker(measure, plan.Range, cutter, memory, context), cutter),
         ];
         (_rowPicker, _tagPicker, _pieces) = (new Picker(memory), new Picker(memory), new BatchBuffer(columnCount: 3, memory));
@@ -92,11 +92,15 @@ internal sealed class Spanning
         var before = NeighborSearch.Before(
             _plan, measuring.Measure, _tagSets, continues: tagSet => measuring.Tracker.HasPoints(tagSet) || after[tagSet].Nearest.Exists, memory, _context);
         measuring.Tracker.Grow(_tagSets.Count);
+        int[] jumping = measuring.Measure.Kind == SpanKind.Increase
+            ? [.. Enumerable.Range(0, _tagSets.Count).Where(tagSet => measuring.Tracker.JumpsFromEarlyZeros(tagSet, before[tagSet], after[tagSet]))]
+            : [];
+        NeighborSearch? nonzero = jumping is [] ? null : NeighborSearch.NonzeroBefore(_plan, measuring.Measure, _tagSets, jumping, memory, _context);
         for (int tagSet = 0; tagSet < _tagSets.Count;)
         {
             for (; tagSet < _tagSets.Count && measuring.Cutter.Count < _context.BatchRows; tagSet++)
             {
-                measuring.Tracker.Finish(tagSet, before[tagSet], after[tagSet]);
+                measuring.Tracker.Finish(tagSet, before[tagSet], after[tagSet], nonzero?[tagSet].Nearest ?? default);
             }
 
             foreach (RowBatch pieces in TakePieces(measuring))
