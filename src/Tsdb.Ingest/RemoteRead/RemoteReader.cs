@@ -33,6 +33,9 @@ internal sealed class RemoteReader
     /// <summary>Turns stored labels into those of the response, before they are sorted and counted.</summary>
     internal Func<LabelSet, LabelSet> Relabel { get; init; } = static labels => labels;
 
+    /// <summary>The moment that all queries read; null for the start of each.</summary>
+    internal IReadPoint? ReadPoint { get; init; }
+
     /// <summary>Called between series. It may block to let other work run.</summary>
     internal Action<CancellationToken>? GiveWay { get; init; }
 
@@ -45,7 +48,7 @@ internal sealed class RemoteReader
     {
         ArgumentNullException.ThrowIfNull(query);
         var series = new List<RemoteReadSeries>();
-        var selection = new SeriesSelection(query.Matchers, query.Range) { Memory = _budget.Memory, Notes = Notes, AsWritten = true };
+        var selection = new SeriesSelection(query.Matchers, query.Range) { Memory = _budget.Memory, Notes = Notes, AsWritten = true, ReadPoint = ReadPoint };
         using ISeriesCursor cursor = _source.Select(selection, cancellationToken);
         while (cursor.MoveNext())
         {

@@ -92,7 +92,7 @@ internal sealed class FederateEndpoint(IDatabaseHost host, QueryGate gate, Endpo
         var latest = new SortedDictionary<LabelSet, FederatedSample>();
         long[] times = [];
         double[] values = [];
-        using IReadPoint? point = selections.Length > 1 ? source.TakeReadPoint(hidesLaterWrites: false) : null;
+        using IReadPoint? point = SharedReadPoint.Take(source, selections.Length);
         foreach (SeriesSelection selection in selections)
         {
             using ISeriesCursor cursor = source.Select(selection with { Memory = running.Memory, ReadPoint = point }, running.Stop);

@@ -80,7 +80,12 @@ internal sealed class LabelLookup
         ISeriesSource source = host.ReadableFor(_context).SeriesSource;
         return gate.RunAsync(
             Description,
-            running => MetadataRange.Union(Selections(running, requiresSelector: false), selection => list(source, selection, running.Stop)),
+            running =>
+            {
+                IReadOnlyList<SeriesSelection> selections = Selections(running, requiresSelector: false);
+                using IReadPoint? point = SharedReadPoint.Take(source, selections.Count);
+                return MetadataRange.Union(selections, selection => list(source, selection with { ReadPoint = point }, running.Stop));
+            },
             (strings, running) => Envelope.WriteItemsAsync(_context, strings, static (output, text) => output.Text(text), Limit, Notes, running.Stop),
             timeout: null,
             _context.RequestAborted);

@@ -62,11 +62,13 @@ internal sealed class RemoteReadEndpoint(IDatabaseHost host, QueryGate gate, End
     private List<IReadOnlyList<RemoteReadSeries>> Read(
         ISeriesSource source, RemoteReadRequest request, ExternalLabels external, DatabaseScope? scope, ReadingNotes notes, RunningQuery running)
     {
+        using IReadPoint? point = SharedReadPoint.Take(source, request.Queries.Count);
         var reader = new RemoteReader(source, request.Form, Budget(request.Form) with { Memory = running.Memory })
         {
             Relabel = series => external.AddTo(scope?.ToSent(series) ?? series),
             GiveWay = running.CreateGiveWay(),
             Notes = notes,
+            ReadPoint = point,
         };
         IEnumerable<RemoteReadQuery> queries =
             from query in request.Queries

@@ -47,9 +47,10 @@ internal sealed class SeriesEndpoint(IDatabaseHost host, QueryGate gate) : IEndp
     private static List<LabelSet> Collect(ISeriesSource source, IReadOnlyList<SeriesSelection> selections, RunningQuery running)
     {
         var found = new HashSet<LabelSet>();
+        using IReadPoint? point = SharedReadPoint.Take(source, selections.Count);
         foreach (SeriesSelection selection in selections)
         {
-            using ISeriesCursor cursor = source.Select(selection with { LabelsOnly = true }, running.Stop);
+            using ISeriesCursor cursor = source.Select(selection with { LabelsOnly = true, ReadPoint = point }, running.Stop);
             while (cursor.MoveNext())
             {
                 running.Stop.ThrowIfCancellationRequested();
