@@ -61,7 +61,8 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
             var sample = new TemplateSample(row?.Columns ?? series, (object?)point.Histogram ?? point.Value);
             LabelSet labels = ExpandLabels(series, sample);
             LabelSet? keys = keyed?.KeysOf(labels);
-            TrackedAlert? known = (row is { SharesKeys: false } ? keyed!.Take(keys!, labels) : null) ?? tracked.GetValueOrDefault(labels);
+            TrackedAlert? known = row is { SharesKeys: false } ? keyed!.Take(keys!, labels) : null;
+            known ??= tracked.GetValueOrDefault(labels);
             if (findsOnlyCandidates ? known is not { IsCandidate: true } : known is null && !memory.TryTake(AlertInstance.BytesOf(labels) + _reservedBytes))
             {
                 omitted++;
@@ -70,7 +71,7 @@ internal sealed class AlertExpander(Rule rule, EvaluationRun run, QuerySlot slot
 
             // The labels follow the row until the alert fires. From then on, receivers know it by them.
             bool isRelabeled = known is { FiredAtMs: null } && !findsOnlyCandidates && known.Instance.Labels != labels;
-            labels = isRelabeled ? labels : known?.Instance.Labels ?? labels;
+            labels = isRelabeled || known is null ? labels : known.Instance.Labels;
             if (!_samples.TryAdd(labels, sample))
             {
                 throw new QueryExecutionException("vector contains metrics with the same labelset after applying alert labels");

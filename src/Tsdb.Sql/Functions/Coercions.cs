@@ -62,10 +62,7 @@ internal static class Coercions
         // An open bound, such as the year 9999, is later than every time. Null still compares as null.
         if (IsTemporal(left) && right is Constant { Value.Type: FieldType.Text } text && TimeText.SideOfRange(text.Value.AsString()) is not 0 and int side)
         {
-            bool holds = comparator == Comparator.NotEqual || (comparator != Comparator.Equal && (comparator >= Comparator.Greater) == (side < 0));
-            return side < 0
-                ? new Compare(holds ? Comparator.GreaterOrEqual : Comparator.Less, left, new Constant(FieldValue.From(long.MinValue), left.Type))
-                : new Compare(holds ? Comparator.LessOrEqual : Comparator.Greater, left, new Constant(FieldValue.From(long.MaxValue), left.Type));
+            return WithOpenBound(comparator, left, isEarliest: side < 0);
         }
 
         // A constant takes the other side's type where it can, so that a scan can use the condition.
@@ -89,6 +86,15 @@ internal static class Coercions
     /// <summary>Returns the type in which a function reads several times: a date or a string among them is in the zone of the others.</summary>
     public static SqlType CommonTime(IEnumerable<Expr> values) =>
         values.Select(value => value.Type).Where(type => type.Kind == SqlKind.Timestamp).Aggregate(SqlType.Timestamp, Common);
+
+    private static Compare WithOpenBound(Comparator comparator, Expr time, bool isEarliest)
+    {
+        bool holds = comparator == Comparator.NotEqual || (comparator != Comparator.Equal && (comparator >= Comparator.Greater) == isEarliest);
+        (Comparator always, Comparator never, long boundNs) = isEarliest
+            ? (Comparator.GreaterOrEqual, Comparator.Less, long.MinValue)
+            : (Comparator.LessOrEqual, Comparator.Greater, long.MaxValue);
+        return new Compare(holds ? always : never, time, new Constant(FieldValue.From(boundNs), time.Type));
+    }
 
     private static bool IsTemporal(Expr value) => value.Type.Kind is SqlKind.Timestamp or SqlKind.Date;
 

@@ -49,7 +49,7 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
 
     /// <inheritdoc/>
     public AccessRights RightsOf(HttpContext context) =>
-        !IsEnforced ? (context.Features.Get<IngestOnlyFeature>() is null ? AccessRights.All : AccessRights.Ingest)
+        !IsEnforced ? RightsWithoutAuthentication(context)
         : context.User.Identity is KnownIdentity known ? known.Rights
         : SecretOf(context.Request) is null ? AnonymousRights
         : AccessRights.None; // invalid credentials do not fall back to anonymous access
@@ -101,6 +101,9 @@ internal sealed class AccessPolicy(ServerOptions options, RegistryStore registry
 
     /// <summary>Returns the token for a secret, even if it has expired; null if the secret is unknown.</summary>
     public AccessToken? FindToken(string secret) => HasTokens ? FindByHash(TokenSecret.HashOf(secret)) : null;
+
+    private static AccessRights RightsWithoutAuthentication(HttpContext context) =>
+        context.Features.Get<IngestOnlyFeature>() is null ? AccessRights.All : AccessRights.Ingest;
 
     private bool CoversAllTenants(HttpContext context) =>
         !IsEnforced || ScopeOf(context).IsAll || (!tenants.AreInUse && ScopeOf(context).Includes(tenants.Default.Name));
