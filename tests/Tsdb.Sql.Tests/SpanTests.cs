@@ -91,8 +91,9 @@ public sealed class SpanTests
     [TestCase("12000 12001 0 0 12002", 2)]
     [TestCase("12000 0 0 0 0 0 0 0 0 12000 0 0 0 12003 12004", 4)]
     [TestCase("12000 0 0 0 0 300 12000", 12000)]
-    [TestCase("0 0 0 0 500 501", 501)]
-    [TestCase("1 0 0 0 1 1 0 0 1", 2)]
+    [TestCase("0 0 0 0 5000 5001", 5001)]
+    [TestCase("120 0 0 0 120 120 0 0 125", 245)]
+    [TestCase("0 1000 1500 0 0 0 1550 9000", 10500)]
     [TestCase("-10 -30 -25", -15)]
     public async Task Counter_InAnyTwoPartsOfItsTime_HasCountedTheSame(string readings, int expected)
     {
@@ -141,7 +142,7 @@ public sealed class SpanTests
 
     [Test]
     public async Task Condition_OnFieldsInSeparateRows_IsRefused(
-        [Values("CASE WHEN state = 'on' THEN kw ELSE 0 END", "state = 'on' AND kw > 1")] string value,
+        [Values("CASE WHEN state = 'on' THEN kw ELSE 0 END", "state = 'on' AND kw > 1", "kw * (state = 'on')::int")] string value,
         [Values("true", "time >= '2026-01-01T02:00:00Z' AND time < '2026-01-01T03:00:00Z'")] string where)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(LinesOf("m state", (0, "\"on\""), (4, "\"off\"")) + LinesOf("m kw", (1, "2"), (5, "0")));
@@ -160,10 +161,20 @@ public sealed class SpanTests
     public async Task Condition_ThatARowDecidesWithoutSomeFieldsOrTags_IsAccepted()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(
-            LinesOf("m state", (0, "\"on\",kw=2"), (1, "\"off\""), (3, "\"on\",kw=3"), (4, "\"on\""), (5, "\"off\"")) + LinesOf("m,site=a x", (0, "1")));
+            LinesOf("m state", (0, "\"on\",kw=2"), (1, "\"off\""), (3, "\"on\",kw=3"), (5, "\"off\"")) + LinesOf("m,site=a x", (0, "1")));
 
         AssertInAllModes(test, "SELECT integral(CASE WHEN state = 'on' THEN kw ELSE 0 END, '1 hour') FROM m", "8");
         AssertInAllModes(test, "SELECT integral(CASE WHEN site = 'a' THEN 0 ELSE kw END, '1 hour') FROM m", "6");
+    }
+
+    [Test]
+    public async Task State_ThatBeginsWithoutItsValue_IsRefusedUnlessSuchRowsAreSkipped()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync(LinesOf("m state", (0, "\"off\",kw=3"), (1, "\"on\""), (2, "\"off\",kw=3")));
+        const string Value = "CASE WHEN state = 'on' THEN kw ELSE 0 END";
+
+        Assert.That(() => test.Query($"SELECT integral({Value}, '1 hour') FROM m"), Throws.InstanceOf<TsdbException>().With.Message.Contains("kw IS NOT NULL"));
+        AssertInAllModes(test, $"SELECT integral(CASE WHEN state IS NOT NULL AND kw IS NOT NULL THEN {Value} END, '1 hour') FROM m", "0");
     }
 
     [Test]

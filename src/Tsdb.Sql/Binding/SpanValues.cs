@@ -37,8 +37,9 @@ internal static class SpanValues
         if (FieldsOf(value).Length > 1)
         {
             // Skipping these rows would leave the spans to the others, such as those in which the state is off.
-            Expr hasField = new Not(Expr.And([.. ColumnsOfFields(value).Select(column => new IsNull(column))])!);
-            Expr isUndecided = CombinesConditions(value) ? hasField : new Logical(IsAnd: true, [hasField, new Not(new IsNull(value))]);
+            Expr[] absent = [.. ColumnsOfFields(value).GroupBy(column => column.Name, column => new IsNull(column)).Select(types => Expr.And(types)!)];
+            Expr[] isPartial = [new Logical(IsAnd: false, [.. absent]), new Not(Expr.And(absent)!)];
+            Expr isUndecided = Expr.And(HasCondition(value) ? isPartial : [.. isPartial, new Not(new IsNull(value))])!;
             kind = new Case([isUndecided], [NumberOf(PointKind.Undecided), kind]);
         }
 
@@ -51,9 +52,10 @@ internal static class SpanValues
     private static Expr IsUnknown(Expr condition) =>
         new Logical(IsAnd: true, [new IsNull(condition), new Not(Expr.And([.. ColumnsOfFields(condition).Select(column => new Not(new IsNull(column)))])!)]);
 
-    // With AND or OR, one field decides some rows alone. A CASE is left out: without ELSE, it asks to skip the others.
-    private static bool CombinesConditions(Expr value) =>
-        value is Logical ? FieldsOf(value).Length > 1 : value is not Case && value.Children.Any(CombinesConditions);
+    // A CASE that can be null asks to skip rows.
+    private static bool HasCondition(Expr value) => value is Case choice
+        ? !choice.Results.Any(result => result is Constant { Value.IsNull: true })
+        : (value.Type == SqlType.Boolean && ColumnsOfFields(value).Any()) || value.Children.Any(HasCondition);
 
     private static Constant NumberOf(PointKind kind) => Constant.Of(FieldValue.From((long)kind));
 }

@@ -18,12 +18,13 @@ internal static class Counters
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsZero(Point point, SqlKind type) => point.Exists && NumberOf(point, type) == 0;
 
-    /// <summary>Returns true if a reading is too large for a first step from 0. A count of today's washes reaches yesterday's total in one.</summary>
-    public static bool IsLarge(Point point, SqlKind type) => point.Exists && NumberOf(point, type) >= 100;
+    /// <summary>Returns true if a reading is too large for a first step from 0. Today's washes or liters can reach yesterday's total in one.</summary>
+    public static bool IsLarge(Point point, SqlKind type) => point.Exists && NumberOf(point, type) >= 1000;
 
-    /// <summary>Returns where a span starts: at its earlier point, which has the reading from before some zeros if the later one is back.</summary>
+    /// <summary>Returns where a span starts: at its earlier point, which has the reading from before some zeros if the later one is within 1 % of it.</summary>
     public static Point StartOf(Point earlier, Point later, Point lastNonzero, SqlKind type) =>
-        IsZero(earlier, type) && IsLarge(later, type) && lastNonzero.Exists && IsBack(lastNonzero, later, type)
+        IsZero(earlier, type) && IsLarge(later, type) && lastNonzero.Exists
+            && 100 * Math.Abs(NumberOf(later, type) - NumberOf(lastNonzero, type)) <= NumberOf(lastNonzero, type)
             ? earlier with { Bits = lastNonzero.Bits }
             : earlier;
 

@@ -178,9 +178,10 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
     }
 
     private StatementException Undecided(Point point) => new(
-        $"the row at {Timestamps.ToText(point.TimeNs)} has only some of the fields {string.Join(", ", measure.Fields)}, and a condition in the value of a "
-        + "time-weighted aggregate needs one that it lacks. Say what a missing field means, as in coalesce(state, 'off') = 'on'. If the fields arrive in "
-        + "separate rows, weigh each by itself in short bins, and combine them outside that subquery");
+        $"the row at {Timestamps.ToText(point.TimeNs)} has only some of the fields {string.Join(", ", measure.Fields)}, too few for a time-weighted value "
+        + "with a condition. If the fields arrive in separate rows, weigh each by itself in short bins: SELECT sum(kwh * share) FROM (SELECT "
+        + "integral(kw, INTERVAL '1 hour') AS kwh, time_weighted_avg(state = 'on') AS share FROM … GROUP BY device, date_bin(INTERVAL '1 minute', time)). "
+        + $"To skip a few such rows, write CASE WHEN {string.Join(" AND ", measure.Fields.Select(field => $"{field} IS NOT NULL"))} THEN … END");
 
     private bool StartsOrEndsZeros(Point earlier, Point later) => Counters.IsZero(earlier, _type) != Counters.IsZero(later, _type);
 

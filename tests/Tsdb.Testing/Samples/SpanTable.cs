@@ -139,12 +139,10 @@ public sealed class SpanTable
 
     private static double? NumberOf(string? cell) => cell is null or Word ? null : double.Parse(cell.TrimEnd('i'), CultureInfo.InvariantCulture);
 
-    private static bool IsBack(double? earlier, double? later) => later * 100 >= earlier * 99 && later * 10 <= earlier * 11;
-
     // Some devices end early or start late, and some have a row many weeks from the others.
     private void AddDevice(Random random, int device, long start)
     {
-        (long counter, int step, int wordsInTen) = (random.Next(1000), random.GetItems<int>([1, 600, 1800], 1)[0], random.Next(2) * 2);
+        (long counter, int step, int wordsInTen) = (random.Next(9000), random.GetItems<int>([1, 600, 1800], 1)[0], random.Next(2) * 2);
         int zerosInSix = random.Next(1, 5);
         (long first, long length) = (Draw(random, start) - DaySeconds, random.NextInt64(1, 5 * DaySeconds));
         IEnumerable<long> seconds = Enumerable.Range(0, random.Next(1, random.Next(2) == 0 ? 5 : 40))
@@ -212,7 +210,7 @@ public sealed class SpanTable
         for (int i = 1; isCounter && i + 1 < rows.Count; i++)
         {
             (double? earlier, double? low, double? later) = (valueOf(rows[i - 1]), valueOf(rows[i]), valueOf(rows[i + 1]));
-            if (low * 10 < earlier * 9 && IsBack(earlier, later))
+            if (low * 10 < earlier * 9 && later * 100 >= earlier * 99 && later * 10 <= earlier * 11)
             {
                 rows.RemoveAt(i);
             }
@@ -227,7 +225,8 @@ public sealed class SpanTable
             }
 
             nonzero = value == 0 ? nonzero : value;
-            bool endsZeros = isCounter && value == 0 && next is not null && valueOf(next) >= 100 && IsBack(nonzero, valueOf(next));
+            bool endsZeros = isCounter && value == 0 && next is not null && valueOf(next) is >= 1000 and double back
+                && nonzero is { } earlier && Math.Abs(back - earlier) * 100 <= earlier;
             long heldUntil = row.Second + (_limitSeconds ?? DaySeconds);
             yield return next is null ? (row, _range is (null, null) ? row.Second : Math.Min(heldUntil, NowSeconds), value, value)
                 : next.Second - row.Second > _limitSeconds ? (row, heldUntil, value, value)
