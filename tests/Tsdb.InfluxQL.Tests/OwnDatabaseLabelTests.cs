@@ -47,6 +47,17 @@ public sealed class OwnDatabaseLabelTests
     }
 
     [Test]
+    public async Task Delete_ByDatabase_BetweenTheSamplesOfAnExportersMetric_Succeeds()
+    {
+        var size = LabelSet.OfMetric("pgsize", ("db", "d"));
+        await using TestDatabase test = await OpenWithAsync(size);
+        test.Database.Write(size, DateTimeOffset.UnixEpoch, 1);
+        await test.Database.CompactAsync();
+
+        Assert.That(await test.RunAsync("DELETE WHERE time > 1h AND time < 2h"), Is.Empty);
+    }
+
+    [Test]
     public async Task DropDatabase_ThatOnlyAnExportersLabelNames_KeepsTheMetric()
     {
         await using TestDatabase test = await OpenWithAsync(LabelSet.OfMetric("pgsize", ("db", "shop")));

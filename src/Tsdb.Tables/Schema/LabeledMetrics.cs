@@ -37,6 +37,7 @@ internal sealed class LabeledMetrics(ISchemaCatalog catalog, ISeriesSource serie
         var selection = new SeriesSelection([.. selector, WithoutField, new(MatchType.Equal, SchemaNames.DatabaseLabel, database)], range)
         {
             IncludesRetained = true,
+            LabelsOnly = true, // or a metric with samples on both sides of the range would count
             Notes = new ReadingNotes(),
         };
         IReadOnlyList<string> names = series.LabelValues(LabelNames.MetricName, selection, cancellationToken);
