@@ -1,9 +1,9 @@
 # The test projects, and runs of them. A run is a line with tabs between a project, a mode (vector, scalar, or the name of a part), and NUnit's selection or "all".
 
 # Slow projects come first, so that short ones keep all CPUs busy at the end.
-slow_projects=$(printf 'Tsdb.%s.Tests\n' EndToEnd Cluster Browser Storage Server Tool Differential)
+slow_projects=$(printf 'Tsdb.%s.Tests\n' EndToEnd Cluster Browser Storage Server Tool Differential Metamorphic)
 all_projects=$(echo "$slow_projects"; basename -a tests/Tsdb.*.Tests | grep -vxF -e "$slow_projects")
-process_projects=$(grep -E '\.(EndToEnd|Cluster|Browser|Server|Tool|Differential|Monitoring|LoadGenerator)\.' <<< "$all_projects")
+process_projects=$(grep -E '\.(EndToEnd|Cluster|Browser|Server|Tool|Differential|Metamorphic|Monitoring|LoadGenerator)\.' <<< "$all_projects")
 unit_projects=$(grep -vxF -e "$process_projects" <<< "$all_projects")
 
 is_listed() { grep -qxF -- "$1" <<< "$2"; }
@@ -20,20 +20,20 @@ runs_of() {
     for project; do run_of "$project"; done
 }
 
-# The one test of a server process that every run has.
-kill_test=CrashTests.Kill_AtAnyMoment_KeepsAcknowledgedWritesAndDeletions
+# A first run answers in minutes. The metamorphic test stands in for the tests of storage, servers and clusters, and recorded cases for those of SQL.
+first_projects=$(printf 'Tsdb.%s.Tests\n' Metamorphic InfluxQL Conformance Query Ingest Rules Model Codecs Comparison)
+sql_cases=RecordedCaseTests
 
 usual_runs() {
-    runs_of Tsdb.Server.Tests
-    run_of Tsdb.EndToEnd.Tests "$kill_test" kill
-    runs_of $unit_projects
+    runs_of $first_projects
+    run_of Tsdb.Sql.Tests "$sql_cases" cases
 }
 
 other_runs() {
-    printf "Tsdb.EndToEnd.Tests\tothers\ttest !~ '%s'\n" "$kill_test"
-    local projects
-    projects=$(grep -vE '\.(EndToEnd|Server)\.' <<< "$process_projects")
-    runs_of $projects
+    local project
+    for project in $(grep -vxF -e "$first_projects" <<< "$all_projects"); do
+        if [ "$project" = Tsdb.Sql.Tests ]; then printf "%s\tothers\ttest !~ '%s'\n" "$project" "$sql_cases"; else run_of "$project"; fi
+    done
     scalar_runs
 }
 

@@ -8,12 +8,15 @@ namespace Tsdb.Testing.Forwarding;
 public static class Exports
 {
     /// <summary>Returns the sorted lines of the lossless export, each after its database and policy.</summary>
-    public static async Task<List<string>> OfAsync(ITestServer server)
+    public static async Task<List<string>> OfAsync(ITestServer server) =>
+        RowsOf((await server.Client.GetStringAsync("/api/v1/export?format=lp")).TrimEnd('\n').Split('\n'));
+
+    /// <summary>Like <see cref="OfAsync"/>, for the lines of an export.</summary>
+    public static List<string> RowsOf(IEnumerable<string> export)
     {
         var lines = new List<string>();
         (string database, string policy) = ("", "");
-        using var text = new StreamReader(await server.Client.GetStreamAsync("/api/v1/export?format=lp"));
-        while (await text.ReadLineAsync() is { } line)
+        foreach (string line in export)
         {
             switch (line.Split(':', 2))
             {

@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Tsdb.Metamorphic.Tests.Deployments;
+using Tsdb.Metamorphic.Tests.Drawing;
+using Tsdb.Metamorphic.Tests.Steps;
+using Tsdb.Testing.Files;
+using Tsdb.Testing.Samples;
+
+namespace Tsdb.Metamorphic.Tests;
+
+public sealed class HistoryTests
+{
+    private const int Length = 120;
+    private const int AtOnce = 5; // a cluster mostly waits for its timers
+
+    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(TestSize.Of(quick: 120, full: 120, "TSDB_HISTORY_MINUTES"));
+    private static readonly TimeSpan ShrinkLimit = TimeSpan.FromSeconds(TestSize.Of(quick: 120, full: 900, "TSDB_SHRINK_SECONDS"));
+
+    [Test]
+    public async Task Histories_InAnyDeployment_HaveTheAnswersOfAPlainServer()
+    {
+        long start = Stopwatch.GetTimestamp();
+        ConcurrentQueue<Failure> failures = [];
+        IEnumerable<int> seeds = Enumerable.Range(TestSize.Seed, TestSize.Of(quick: Enum.GetValues<Layout>().Length, full: 1_000_000, "TSDB_HISTORIES"))
+            .TakeWhile(_ => failures.IsEmpty && Stopwatch.GetElapsedTime(start) < Duration);
+        await Parallel.ForEachAsync(seeds, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (seed, _) =>
+        {
+            var history = History.Of(seed, Length);
+            if (await history.RunAsync() is { } failure)
+            {
+                failures.Enqueue(failure);
+                return;
+            }
+
+            Coverage.Add(history);
+        });
+
+        await TestContext.Out.WriteLineAsync($"From TSDB_SEED={TestSize.Seed} on:\n{Coverage.Report()}");
+        if (failures.MinBy(failure => failure.History.Steps.Count) is { } shortest)
+        {
+            Failure shrunk = await new Shrinker(shortest, history => history.RunAsync(), ShrinkLimit).ShrinkAsync();
+            Assert.Fail($"Repeat with TSDB_HISTORIES=1 {shrunk}\nAll failed seeds: {string.Join(", ", failures.Select(failure => failure.History.Seed))}");
+        }
+
+        Assert.That(Coverage.ShareWithRows, Is.GreaterThan(0.5), "equal refusals and empty answers show little");
+    }
+
+    [Test]
+    public void StatedLimits_AreInTheManual()
+    {
+        Assert.That(StatedLimit.All.Where(limit => !TextOf(limit.Page).Contains(limit.Sentence, StringComparison.Ordinal)), Is.Empty);
+
+        static string TextOf(string page) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", page)).ReplaceLineEndings(" ");
+    }
+
+    [Test]
+    public void History_OfASeed_IsAlwaysTheSame() => Assert.That($"{History.Of(7, Length)}", Is.EqualTo($"{History.Of(7, Length)}"));
+
+    [Test]
+    public async Task Shrinker_KeepsOnlyTheStepsAndRowsThatAFailureNeeds()
+    {
+        var draw = new Draw(new Random(1), "a");
+        Step[] steps = [.. Enumerable.Range(0, 100).Select(index => index % 9 == 0 ? Upkeeps.Flush(draw) : (Step)Writes.Numbers(draw))];
+        string needed = $"{draw.Rows[200]}";
+        var history = new History(1, Layout.Tier, Tuning.Draw(draw.Random), StartsFromRelease: true, [.. steps, OtherQuestions.Everything]);
+
+        Failure shrunk = await new Shrinker(Run(history)!, own => Task.FromResult(Run(own)), TimeSpan.MaxValue).ShrinkAsync();
+
+        Assert.That((shrunk.History.Layout, shrunk.History.Tuning, shrunk.History.StartsFromRelease), Is.EqualTo((Layout.Server, Tuning.Plain, false)));
+        Assert.That(shrunk.History.Steps.Select(step => step.GetType()), Is.EqualTo([typeof(Change), typeof(Upkeep), typeof(Question)]));
+        Assert.That(shrunk.History.Steps[0].Text.Split('\n')[1..], Has.One.Items.And.One.EndWith(needed));
+
+        Failure? Run(History own) => own.Steps.SkipWhile(step => !step.Text.Contains(needed, StringComparison.Ordinal)).OfType<Upkeep>().Any()
+            ? new Failure(own, "the row was flushed", IsException: false)
+            : null;
+    }
+}

@@ -1,0 +1,49 @@
+using Tsdb.Metamorphic.Tests.Deployments;
+
+namespace Tsdb.Metamorphic.Tests.Steps;
+
+/// <summary>Asks a question again and again during a change. Each row of an answer must be as before the change, or as after it.</summary>
+/// <remarks>A deletion must also be seen whole or not at all.</remarks>
+internal sealed record Race(Change Change, Question Question) : Step($"{Question}\n    during {Change}")
+{
+    public override IEnumerable<Step> Smaller => Change.Smaller.Select(part => new Race((Change)part, Question) { Features = Features });
+
+    public override async Task<IReadOnlyList<Difference>> RunAsync(Deployment plain, Deployment drawn)
+    {
+        if (await Question.RunAsync(plain, drawn) is [_, ..] earlier)
+        {
+            return [.. earlier, .. await Change.RunAsync(plain, drawn)];
+        }
+
+        string[] before = await Question.AskAsync(plain);
+        string outcome = await Change.ApplyAsync(plain);
+        string[] after = await Question.AskAsync(plain);
+        Task<string> changing = Task.Run(() => Change.ApplyAsync(drawn));
+        List<string[]> answers = [];
+        while (!changing.IsCompleted)
+        {
+            answers.Add(await Question.AskAsync(drawn));
+            await Task.WhenAny(changing, Task.Delay(answers.Count / 8 * answers.Count)); // a change may wait seconds for a failover or a move
+        }
+
+        IReadOnlyList<Difference> ofChange = Difference.Between(Change, [outcome], [await changing], isComputed: false);
+        return [.. ofChange, .. answers.SelectMany(answer => Judge(answer, before, after)), .. await Question.RunAsync(plain, drawn)];
+    }
+
+    // A table or database that does not exist yet is an error in SQL, and has no rows.
+    private static HashSet<string> RowsOf(string[] answer) => [.. answer.Where(row => !row.StartsWith("error: ", StringComparison.Ordinal))];
+
+    private IEnumerable<Difference> Judge(string[] answer, string[] before, string[] after)
+    {
+        (HashSet<string> seen, HashSet<string> old, HashSet<string> changed) = (RowsOf(answer), RowsOf(before), RowsOf(after));
+        string[] missing = [.. old.Intersect(changed).Except(seen)];
+        string[] extra = [.. answer.Except(before).Except(after)];
+        if (missing is not [] || extra is not [])
+        {
+            return [new Difference(this, missing, extra)];
+        }
+
+        bool isWhole = Change.OnlyWrites || seen.SetEquals(old) || seen.SetEquals(changed);
+        return isWhole ? [] : [new Difference(this, [.. old.Except(seen)], [.. seen.Except(changed)]) { IsPartOfDeletion = true }];
+    }
+}
