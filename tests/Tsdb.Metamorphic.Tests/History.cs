@@ -14,14 +14,16 @@ internal sealed record History(int Seed, Layout Layout, Tuning Tuning, bool Star
 
     /// <summary>The names of its layout, settings and operations.</summary>
     public IEnumerable<string> Features => Steps.SelectMany(step => step.Features).Append($"{Layout}")
-        .Concat(StartsFromRelease ? [Release] : []).Concat(Tuning.PacksAll ? [Packs] : []).Distinct();
+        .Concat(StartsFromRelease ? [Release] : []).Concat(Tuning.PackRows > 0 ? [Packs] : []).Distinct();
 
-    /// <summary>Draws a history. Consecutive seeds take the layouts in turn.</summary>
+    public static Layout LayoutOf(int seed) => (Layout)(seed % Enum.GetValues<Layout>().Length);
+
+    /// <summary>Draws a history.</summary>
     /// <remarks>Each history lacks some operations, since one such as a drop or a compaction hides the faults that need it not to happen.</remarks>
     public static History Of(int seed, int length)
     {
         var random = new Random(seed);
-        var layout = (Layout)(seed % Enum.GetValues<Layout>().Length);
+        Layout layout = LayoutOf(seed);
         var draw = new Draw(random, "a")
         {
             Databases = random.Next(2) == 0 ? ["home"] : ["home", "home", "tsdb", Draw.Undeclared],

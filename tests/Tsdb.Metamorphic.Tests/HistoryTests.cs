@@ -13,6 +13,7 @@ public sealed class HistoryTests
     private const int Length = 120;
     private const int AtOnce = 5; // a cluster mostly waits for its timers
 
+    private static readonly string? OnlyLayout = Environment.GetEnvironmentVariable("TSDB_LAYOUT");
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(TestSize.Of(quick: 120, full: 120, "TSDB_HISTORY_MINUTES"));
     private static readonly TimeSpan ShrinkLimit = TimeSpan.FromSeconds(TestSize.Of(quick: 120, full: 900, "TSDB_SHRINK_SECONDS"));
 
@@ -22,6 +23,7 @@ public sealed class HistoryTests
         long start = Stopwatch.GetTimestamp();
         ConcurrentQueue<Failure> failures = [];
         IEnumerable<int> seeds = Enumerable.Range(TestSize.Seed, TestSize.Of(quick: Enum.GetValues<Layout>().Length, full: 1_000_000, "TSDB_HISTORIES"))
+            .Where(seed => OnlyLayout is null || History.LayoutOf(seed) == Enum.Parse<Layout>(OnlyLayout))
             .TakeWhile(_ => failures.IsEmpty && Stopwatch.GetElapsedTime(start) < Duration);
         await Parallel.ForEachAsync(seeds, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (seed, _) =>
         {
@@ -54,7 +56,8 @@ public sealed class HistoryTests
     }
 
     [Test]
-    public void History_OfASeed_IsAlwaysTheSame() => Assert.That($"{History.Of(7, Length)}", Is.EqualTo($"{History.Of(7, Length)}"));
+    public void History_OfASeed_IsAlwaysTheSame() =>
+        Assert.That(((int[])[7, 7, 16]).Select(seed => string.Join('\n', History.Of(seed, Length).Steps)).Distinct(), Has.Exactly(2).Items);
 
     [Test]
     public async Task Shrinker_KeepsOnlyTheStepsAndRowsThatAFailureNeeds()

@@ -10,7 +10,7 @@ namespace Tsdb.Metamorphic.Tests;
 /// <param name="limit">After this time, it returns the smallest failure so far.</param>
 internal sealed class Shrinker(Failure failure, Func<History, Task<Failure?>> run, TimeSpan limit)
 {
-    private const int RaceAttempts = 3;
+    private const int RaceAttempts = 6;
 
     private readonly long _start = Stopwatch.GetTimestamp();
     private Failure _smallest = failure;
@@ -19,6 +19,19 @@ internal sealed class Shrinker(Failure failure, Func<History, Task<Failure?>> ru
 
     public async Task<Failure> ShrinkAsync()
     {
+        // Where threads decide, a failure may not repeat at once.
+        for (int count = int.MaxValue; Smallest.Steps.Count < count;)
+        {
+            count = Smallest.Steps.Count;
+            await ShrinkOnceAsync();
+        }
+
+        return _smallest;
+    }
+
+    private async Task ShrinkOnceAsync()
+    {
+        await TryAsync(Without(step => step is Question or Race));
         await TryAsync(Without(step => step is Question));
         await TryAsync(Smallest with { StartsFromRelease = false });
         if (Smallest.Steps is [.., var last] && FitsServer(last))
@@ -36,12 +49,11 @@ internal sealed class Shrinker(Failure failure, Func<History, Task<Failure?>> ru
         {
             index += await ShrinkStepAsync(index) ? 0 : 1;
         }
-
-        await OmitStepsAsync(size: 1);
-        return _smallest;
     }
 
     private static bool FitsServer(Step step) => Operation.All.All(own => own.Fits(Layout.Server) || !step.Features.Contains(own.Name));
+
+    private bool IsSmallest(History history) => history.Steps.SequenceEqual(Smallest.Steps) && history with { Steps = Smallest.Steps } == Smallest;
 
     // The last step shows the failure, and so it stays.
     private History Without(Func<Step, bool> isOmitted) =>
@@ -72,7 +84,7 @@ internal sealed class Shrinker(Failure failure, Func<History, Task<Failure?>> ru
     private async Task<bool> TryAsync(History candidate)
     {
         int attempts = candidate.Steps is [.., Race] ? RaceAttempts : 1;
-        for (int attempt = 0; attempt < attempts && candidate != Smallest && Stopwatch.GetElapsedTime(_start) < limit; attempt++)
+        for (int attempt = 0; attempt < attempts && !IsSmallest(candidate) && Stopwatch.GetElapsedTime(_start) < limit; attempt++)
         {
             if (await run(candidate) is { } found && found.IsException == _smallest.IsException)
             {

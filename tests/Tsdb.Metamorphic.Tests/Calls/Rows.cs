@@ -33,7 +33,8 @@ internal static partial class Rows
         from line in Exports.RowsOf(LinesOf(reply))
         let point = Point().Match(line)
         group point.Groups["field"].Captures by point.Success ? (point.Groups["key"].Value, point.Groups["time"].Value) : (line, "") into row
-        select $"{row.Key.Item1} {string.Join(',', row.SelectMany(fields => fields).Select(field => field.Value).Order(StringComparer.Ordinal))} {row.Key.Item2}";
+        let fields = row.SelectMany(captures => captures).Select(field => field.Value).Order(StringComparer.Ordinal)
+        select $"{row.Key.Item1} {string.Join(',', fields)} {row.Key.Item2}";
 
     public static IEnumerable<string> OfJsonLines(Reply reply) => LinesOf(reply).Select(line => JsonElement.Parse(line)).SelectMany(line =>
         line.TryGetProperty("typed", out _) || line.TryGetProperty("schema", out _) ? [line.GetRawText()] :

@@ -30,13 +30,12 @@ internal static class PromQuestions
     {
         (string, string?)[] selectors = draw.Some(2, () => ("match[]", (string?)Selector(draw)));
         (long fromNs, long toNs) = draw.Range();
-        return Question.Of(
-            draw.Pick(
-                Request.Get("/api/v1/series", selectors),
-                Request.Get("/api/v1/series", [.. selectors, ("start", Draw.TextOf(fromNs)), ("end", Draw.TextOf(toNs))]),
-                Request.Get("/api/v1/labels", draw.OneIn(2) ? selectors : []),
-                Request.Get($"/api/v1/label/{draw.Pick("__name__", "id", "zone", "db", "site")}/values", draw.OneIn(2) ? selectors : [])),
-            Rows.OfList) with { IsOrdered = true };
+        Request request = draw.Pick(
+            Request.Get("/api/v1/series", selectors),
+            Request.Get("/api/v1/series", [.. selectors, ("start", Draw.TextOf(fromNs)), ("end", Draw.TextOf(toNs))]),
+            Request.Get("/api/v1/labels", draw.OneIn(2) ? selectors : []),
+            Request.Get($"/api/v1/label/{draw.Pick("__name__", "id", "zone", "db", "site")}/values", draw.OneIn(2) ? selectors : []));
+        return Question.Of(request, Rows.OfList) with { IsOrdered = true };
     }
 
     public static Question RemoteRead(Draw draw) => RemoteRead(draw.Some(3, () => Metric(draw)), draw.OneIn(2) ? draw.Range() : (0, draw.NowNs + Draw.Day));

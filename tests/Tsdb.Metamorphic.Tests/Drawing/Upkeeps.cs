@@ -40,7 +40,8 @@ internal static class Upkeeps
         return new($"export and import {(isJson ? "JSON lines" : "line protocol")}", async deployment =>
         {
             Reply file = await (await deployment.ReaderAsync()).RequireAsync(export);
-            IEnumerable<string> lines = file.Text.Split('\n').Where(line => isJson || !Writes.Metrics.Any(name => line.Contains(name, StringComparison.Ordinal)));
+            IEnumerable<string> lines = file.Text.Split('\n')
+                .Where(line => isJson || !Writes.Metrics.Any(name => line.Contains(name, StringComparison.Ordinal)));
             foreach (Request request in (Request[])[Request.Post("/api/v1/admin/tsdb/delete_series", rows), import.With(string.Join('\n', lines))])
             {
                 await deployment.ChangeAsync(async caller => (await caller.RequireAsync(request)).Text, onlyWrites: false);

@@ -25,7 +25,8 @@ internal static class Writes
     public static Change Late(Draw draw) => Lines(draw, "meter", () => (draw.LateTime(), draw.OneIn(2) ? Numeric(draw) : Whole(draw)));
 
     public static Change Wide(Draw draw) => Lines(draw, "wide", () => (draw.NextTime(), Whole(draw) + string.Concat(
-        Enumerable.Range(0, draw.Pick(3, 70, 70, 70, 300)).Where(_ => !draw.OneIn(9)).Select(i => $",f{i}={i + draw.Random.Next(3)}{(i % 2 == 0 ? "" : "i")}"))));
+        Enumerable.Range(0, draw.Pick(3, 70, 70, 70, 300)).Where(_ => !draw.OneIn(9))
+            .Select(i => $",f{i}={i + draw.Random.Next(3)}{(i % 2 == 0 ? "" : "i")}"))));
 
     public static Change ChangingTypes(Draw draw)
     {

@@ -1,3 +1,4 @@
+using Tsdb.Metamorphic.Tests.Calls;
 using Tsdb.Metamorphic.Tests.Deployments;
 
 namespace Tsdb.Metamorphic.Tests.Steps;
@@ -6,6 +7,8 @@ namespace Tsdb.Metamorphic.Tests.Steps;
 /// <remarks>A deletion must also be seen whole or not at all.</remarks>
 internal sealed record Race(Change Change, Question Question) : Step($"{Question}\n    during {Change}")
 {
+    private const int Readers = 3;
+
     public override IEnumerable<Step> Smaller => Change.Smaller.Select(part => new Race((Change)part, Question) { Features = Features });
 
     public override async Task<IReadOnlyList<Difference>> RunAsync(Deployment plain, Deployment drawn)
@@ -18,12 +21,13 @@ internal sealed record Race(Change Change, Question Question) : Step($"{Question
         string[] before = await Question.AskAsync(plain);
         string outcome = await Change.ApplyAsync(plain);
         string[] after = await Question.AskAsync(plain);
+        Task<string[][]> asking = AskAtOnce(await drawn.ReaderAsync());
         Task<string> changing = Task.Run(() => Change.ApplyAsync(drawn));
-        List<string[]> answers = [];
-        while (!changing.IsCompleted)
+        List<string[]> answers = [.. await asking];
+        for (int round = 0; !changing.IsCompleted; round++)
         {
-            answers.Add(await Question.AskAsync(drawn));
-            await Task.WhenAny(changing, Task.Delay(answers.Count / 8 * answers.Count)); // a change may wait seconds for a failover or a move
+            answers.AddRange(await AskAtOnce(await drawn.ReaderAsync()));
+            await Task.Delay(Math.Min(round / 4 * round * round, 500)); // a change may wait seconds for a failover or a move
         }
 
         IReadOnlyList<Difference> ofChange = Difference.Between(Change, [outcome], [await changing], isComputed: false);
@@ -32,6 +36,9 @@ internal sealed record Race(Change Change, Question Question) : Step($"{Question
 
     // A table or database that does not exist yet is an error in SQL, and has no rows.
     private static HashSet<string> RowsOf(string[] answer) => [.. answer.Where(row => !row.StartsWith("error: ", StringComparison.Ordinal))];
+
+    // Readers that compete for the CPUs are interrupted at any point.
+    private Task<string[][]> AskAtOnce(Caller reader) => Task.WhenAll(Enumerable.Range(0, Readers).Select(_ => Task.Run(() => Question.Ask(reader))));
 
     private IEnumerable<Difference> Judge(string[] answer, string[] before, string[] after)
     {

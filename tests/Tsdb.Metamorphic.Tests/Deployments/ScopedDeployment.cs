@@ -3,31 +3,6 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Metamorphic.Tests.Deployments;
 
-/// <summary>A server whose user shares it with another.</summary>
-internal abstract class SharedDeployment(TemporaryDirectory directory) : Deployment(directory)
-{
-    /// <summary>The user whose changes must not be seen.</summary>
-    public abstract Caller Neighbor { get; }
-}
-
-/// <summary>A tenant, beside the default one.</summary>
-internal sealed class TenantDeployment(TemporaryDirectory directory) : SharedDeployment(directory)
-{
-    public override Caller Neighbor => Nodes[0].Caller;
-
-    private Caller User => Nodes[0].Caller with { Tenant = "shop" };
-
-    public override async Task StartAsync()
-    {
-        await base.StartAsync();
-        await Neighbor.RequireAsync(Request.Post("/api/v1/admin/tenants", ("name", User.Tenant)));
-    }
-
-    public override Task<string> ChangeAsync(Func<Caller, Task<string>> change, bool onlyWrites) => change(User);
-
-    public override Task<Caller> ReaderAsync() => Task.FromResult(User);
-}
-
 /// <summary>A token for site a, beside one for site b. The administrator deletes, since a token with a scope may not.</summary>
 internal sealed class ScopedDeployment(TemporaryDirectory directory) : SharedDeployment(directory)
 {
