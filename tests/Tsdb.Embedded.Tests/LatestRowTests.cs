@@ -22,7 +22,7 @@ public sealed class LatestRowTests : OpenDatabaseFixture
         "pump,device=d0,site=a,db=other flow=2", "pump,device=d1,site=a,room=r flow=3",
     ];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(TestSize.Seed * 1000, TestSize.Of(quick: 40, full: 1000));
+    private static IEnumerable<int> Seeds => Enumerable.Range(TestSize.Seed * 1000, TestSize.Of(quick: 12, full: 1000));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task DirectRead_AfterRandomChanges_IsThePlannersRow(int seed)

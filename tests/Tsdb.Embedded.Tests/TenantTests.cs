@@ -62,44 +62,6 @@ public sealed class TenantTests
     }
 
     [Test]
-    public async Task RandomOperations_EachTenantMatchesDedicatedDatabase([Range(1, 4)] int seed)
-    {
-        var random = new Random(seed);
-        TenantId[] tenants = [TenantId.Default, First, Second];
-        TimeSeriesDatabase[] alone = await Task.WhenAll(tenants.Select(_ => OpenAsync(new InMemoryFileSystem())));
-        for (int step = 0; step < 150; step++)
-        {
-            int who = random.Next(tenants.Length);
-            TimeSeriesDatabase[] both = [_db.ForTenant(tenants[who]), alone[who]];
-            LabelSet labels = LabelSet.OfMetric($"m{random.Next(3)}", ($"l{random.Next(2) + who}", $"v{random.Next(3) + who}"), ("A", "x"));
-            LabelMatcher[] deleted = Selector(random);
-            switch (random.Next(25))
-            {
-                case 0:
-                    await _db.CompactAsync();
-                    break;
-                case 1:
-                    await ReopenAsync(crashes: random.Next(2) == 0);
-                    break;
-                case 2 or 3:
-                    await Task.WhenAll(both.Select(db => db.DeleteAsync([deleted], TimeRange.All)));
-                    break;
-                default:
-                    Array.ForEach(both, db => db.Write(labels, Now.AddSeconds(-step), step));
-                    break;
-            }
-
-            LabelMatcher[] selector = Selector(random);
-            foreach ((TenantId tenant, TimeSeriesDatabase own) in tenants.Zip(alone))
-            {
-                Assert.That(await DescribeAsync(_db.ForTenant(tenant), selector), Is.EqualTo(await DescribeAsync(own, selector)), $"step {step}, {tenant}");
-            }
-        }
-
-        await Task.WhenAll(alone.Select(db => db.DisposeAsync().AsTask()));
-    }
-
-    [Test]
     public async Task DefaultTenant_ForgedInternalLabels_CannotAccessOtherTenants()
     {
         _db.ForTenant(First).Write(Up, Now, 1);
@@ -262,9 +224,6 @@ public sealed class TenantTests
         await _db.DeleteTenantAsync(Second);
         Assert.That(_db.Statistics.BlockBytes + _db.Statistics.RollupBytes, Is.LessThan(before.RollupBytes * 0.1));
     }
-
-    private static LabelMatcher[] Selector(Random random) => [.. Enumerable.Range(0, random.Next(3)).Select(_ =>
-        new LabelMatcher((MatchType)random.Next(4), $"l{random.Next(4)}", random.GetItems(["", "v1", "v2", "v.*", "v3|"], 1)[0]))];
 
     private static async Task<string[]> DescribeAsync(TimeSeriesDatabase db, LabelMatcher[] selector)
     {

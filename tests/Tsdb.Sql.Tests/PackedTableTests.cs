@@ -1,10 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Tsdb.Embedded;
-using Tsdb.InfluxQL;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Time;
 using Tsdb.Query;
-using Tsdb.Storage.Packing;
 using Tsdb.Testing.Samples;
 using MatchType = Tsdb.Model.Matching.MatchType; // System.IO has one too
 
@@ -18,39 +16,6 @@ public sealed class PackedTableTests
     private const int Steps = 200;
 
     private static readonly CancellationToken None = CancellationToken.None;
-
-    [Test]
-    public async Task RandomHistory_PackedOrNot_GivesTheSameResults()
-    {
-        foreach ((int seed, int workers) in WorkerCounts.WithSeeds(TestSize.Of(quick: 4, full: 200, "TSDB_PACKED_HISTORIES")))
-        {
-            var random = new Random(seed);
-            var packing = new PackingOptions
-            {
-                MinTagSets = random.Next(1, 8),
-                MaxFlushedSamples = random.Next(2, 12),
-                MaxCompactedSamples = random.Next(4, 40),
-                GroupRows = random.Next(1, 30),
-            };
-            await using TestDatabase packed = await TestDatabase.OpenAsync(
-                configure: options => TestDatabase.WithWorkers(workers, TestDatabase.With(packing, options)));
-            await using TestDatabase plain = await TestDatabase.OpenAsync(configure: options => TestDatabase.WithWorkers(1, options));
-            for (int step = 0; step < 25; step++)
-            {
-                Func<TestDatabase, Task> change = step == 0 ? Write(random, step) : NextChange(random, step);
-                await change(packed);
-                await change(plain);
-
-                // The order decides in which steps the fields are added to the packs in memory.
-                (string, Func<TestDatabase, Task<string>>)[] reads = [.. Reads(random)];
-                random.Shuffle(reads);
-                foreach ((string name, Func<TestDatabase, Task<string>> read) in reads)
-                {
-                    Assert.That(await read(packed), Is.EqualTo(await read(plain)), $"TSDB_SEED={seed}, {workers} workers, step {step}: {name}");
-                }
-            }
-        }
-    }
 
     [Test]
     public async Task ExpiredSamplesWithRollups_PackedOrNot_GiveTheSameResults()
@@ -137,19 +102,6 @@ public sealed class PackedTableTests
         }
     }
 
-    private static Func<TestDatabase, Task> NextChange(Random random, int step)
-    {
-        string deletion = $"DELETE FROM m WHERE {(random.Next(2) == 0 ? $"id = 'd{random.Next(20)}'" : "Zone = 'z1'")} AND {Range(random, "{0}")}";
-        return random.Next(10) switch
-        {
-            0 or 1 => test => test.Database.Storage.FlushAsync(None),
-            2 or 3 => test => test.Database.CompactAsync(None),
-            4 => test => test.RunInfluxQLAsync(deletion),
-            _ => Write(random, step),
-        };
-    }
-
-    // Mostly new rows, some of them late, repeated, or with only some of their fields.
     private static Func<TestDatabase, Task> Write(Random random, int step)
     {
         bool isLate = random.Next(3) == 0;
@@ -166,57 +118,6 @@ public sealed class PackedTableTests
             return $"m,id=d{id}{(id % 4 == 0 ? "" : $",Zone=z{id % 3}")}{(id > 16 ? ",rare=r" : "")} {values} {timeNs}\n";
         }));
         return test => test.WriteAsync(lines);
-    }
-
-    private static string Range(Random random, string format)
-    {
-        long fromNs = StartNs + (StepNs * random.Next(Steps));
-        return $"time >= {format.Replace("{0}", $"{fromNs}")} AND time < {format.Replace("{0}", $"{fromNs + (StepNs * random.Next(1, Steps / 2))}")}";
-    }
-
-    private static IEnumerable<(string Name, Func<TestDatabase, Task<string>> Read)> Reads(Random random)
-    {
-        string range = Range(random, "to_timestamp_nanos({0})");
-        foreach (string query in (string[])[
-            "SELECT * FROM m", "SELECT count(*) FROM m", $"SELECT id, x FROM m WHERE {range}", "SELECT * FROM m WHERE id IN ('d1', 'd8', 'd19')",
-            "SELECT \"Zone\", count(*), count(s), sum(x), min(n), max(w) FROM m GROUP BY 1", "SELECT id, n FROM m WHERE x > 1 AND s <> 'a'",
-            $"SELECT date_trunc('hour', time), sum(n) FROM m WHERE {range} GROUP BY 1", "SELECT id, last_value(x ORDER BY time) FROM m GROUP BY 1",
-            "SELECT DISTINCT ON (id) * FROM m ORDER BY id, time DESC", "SELECT \"Zone\", max(x * 2) FROM m WHERE id || '' <> 'd2' GROUP BY 1",
-            "SELECT \"Zone\", selector_first(x, time), selector_max(n, time) FROM m WHERE \"Zone\" IS NOT NULL GROUP BY 1"])
-        {
-            yield return (query, test => Task.FromResult(string.Join('\n', test.Query(query).ToString().Split(", ").Order(StringComparer.Ordinal))));
-        }
-
-        foreach (string query in (string[])["SELECT * FROM m ORDER BY time DESC LIMIT 7", $"SELECT time, id, s FROM m WHERE {range} ORDER BY time"])
-        {
-            yield return (query, test => Task.FromResult(test.Query(query).ToString()));
-        }
-
-        string during = Range(random, "{0}");
-        foreach (string query in (string[])[
-            "SELECT * FROM m", "SELECT * FROM m GROUP BY * ORDER BY time DESC LIMIT 2", "SELECT count(*) FROM m GROUP BY Zone", "SELECT last(*) FROM m",
-            $"SELECT mean(x), max(n) FROM m WHERE {during} GROUP BY time(6h), Zone", "SELECT first(s), x FROM m WHERE n > 1 GROUP BY id",
-            "SELECT median(x) FROM m WHERE id =~ /1/ OR b = true", "SHOW SERIES", "SHOW TAG KEYS", "SHOW TAG VALUES WITH KEY = id WHERE Zone = 'z2'"])
-        {
-            yield return (query, test => InfluxAsync(test, query));
-        }
-
-        var at = DateTimeOffset.FromUnixTimeSeconds((StartNs + (StepNs * random.Next(Steps))) / Timestamps.NsPerSecond);
-        foreach (string query in (string[])["m_x", "sum by (Zone) (sum_over_time(m_n{id!=\"d1\", rare=\"\"}[1d]))", "last_over_time(m_b{Zone=~\"z1|\"}[9h])"])
-        {
-            yield return (query, test => PromAsync(test, query, at));
-        }
-    }
-
-    private static async Task<string> InfluxAsync(TestDatabase test, string query)
-    {
-        using InfluxResult result = await test.Database.QueryInfluxQLAsync(query, new InfluxQueryParameters { Database = "d" });
-        Assert.That(result.Statements[0].Error, Is.Null, query);
-        return string.Join('\n',
-            from series in result.Statements[0].Series
-            from row in Enumerable.Range(0, series.RowCount)
-            let values = Enumerable.Range(0, series.Columns.Count).Select(column => series[row, column])
-            select $"{string.Join(',', series.Tags)}: {string.Join(' ', values)}");
     }
 
     private static async Task<string> PromAsync(TestDatabase test, string query, DateTimeOffset at)

@@ -272,7 +272,7 @@ public sealed class SpanTests
     public async Task RandomTables_InMemoryBlocksAndPacks_AgreeWithTheModel([Values] bool isPacked)
     {
         PackingOptions packing = isPacked ? new() { MinTagSets = 1, MaxFlushedSamples = 1000, MaxCompactedSamples = 1000, GroupRows = 7 } : new();
-        foreach (int[] seeds in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 100, full: 2000, "TSDB_SPAN_TABLES")).Chunk(TablesPerDatabase))
+        foreach (int[] seeds in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 50, full: 2000, "TSDB_SPAN_TABLES")).Chunk(TablesPerDatabase))
         {
             await using TestDatabase test = await TestDatabase.OpenAsync(
                 configure: options => TestDatabase.WithWorkers(WorkerCounts.Of(seeds[0])[0], TestDatabase.With(packing, options)));

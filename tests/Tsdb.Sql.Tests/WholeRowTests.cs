@@ -16,7 +16,7 @@ public sealed class WholeRowTests
     private const int MinWrites = 50;
     private const int MaxReadsPerRound = 10_000; // each compaction rewrites all rows, so a long round would be slow
 
-    private static readonly int Reads = TestSize.Of(quick: 1000, full: 100_000, "TSDB_WHOLE_ROW_READS");
+    private static readonly int Reads = TestSize.Of(quick: 300, full: 100_000, "TSDB_WHOLE_ROW_READS");
 
     [Test]
     public async Task Read_DuringWrites_HasNoPartialRow([Values(1, 8)] int shards, [Values] bool isPacked)

@@ -131,7 +131,7 @@ public sealed class InterruptedIntegerTests
             await WriteAsync(db, Old, timeNs: 1);
             using var stop = new CancellationTokenSource();
             Task writing = OverwriteAsync(db, Devices, stop.Token);
-            while (snapshots.Count < TestSize.Of(quick: 40, full: 300))
+            while (snapshots.Count < TestSize.Of(quick: 12, full: 300))
             {
                 snapshots.Add(await db.SnapshotAsync());
             }

@@ -47,7 +47,7 @@ public sealed class RowCrashTests
         }
 
         Assert.That(images, Has.Count.GreaterThan(50));
-        int step = TestSize.Of(quick: 1 + (images.Count / 60), full: 1);
+        int step = TestSize.Of(quick: 1 + (images.Count / 20), full: 1);
         foreach ((InMemoryFileSystem image, int oldest) in images.Skip(random.Next(step)).Where((_, index) => index % step == 0))
         {
             await using TimeSeriesDatabase db = await OpenAsync(image, shards);

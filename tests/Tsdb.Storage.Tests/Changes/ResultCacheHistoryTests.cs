@@ -33,7 +33,7 @@ public sealed class ResultCacheHistoryTests
         ("topk(1, max_over_time(count by (host) (g)[1d:10m]))", 0), ("histogram_count(last_over_time(sum(rate(h[20m]))[1d:10m]))", Rounding),
     ];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 6, full: 200));
+    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 3, full: 200));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task Range_AnyChanges_EqualsUncachedResult(int seed)

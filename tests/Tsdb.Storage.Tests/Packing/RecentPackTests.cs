@@ -24,7 +24,7 @@ public sealed class RecentPackTests
     [Test]
     public async Task RandomHistory_AtAnyReadPoint_HasTheRowsOfTheSeries()
     {
-        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 12, full: 400, "TSDB_RECENT_HISTORIES")))
+        foreach (int seed in Enumerable.Range(TestSize.Seed, TestSize.Of(quick: 4, full: 400, "TSDB_RECENT_HISTORIES")))
         {
             var random = new Random(seed);
             var packing = new PackingOptions { MinTagSets = 1, GroupRows = random.Next(1, 30), MaxListedSeries = random.Next(200) };

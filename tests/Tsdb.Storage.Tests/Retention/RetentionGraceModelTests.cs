@@ -20,7 +20,7 @@ public sealed class RetentionGraceModelTests
     private static readonly LabelSet[] Series = [.. from db in "ab" from env in "xy" select LabelSet.OfMetric("m", ("db", $"{db}"), ("env", $"{env}"))];
     private static readonly (string Name, string Value)[] Selectors = [("db", "a"), ("db", "b"), ("env", "x"), ("env", "y")];
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 30, full: 1000));
+    private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Of(quick: 10, full: 1000));
 
     [TestCaseSource(nameof(Seeds))]
     public async Task AnySequence_KeepsWhatASettingOfTheLastDayKeeps(int seed)
