@@ -31,16 +31,6 @@ step() {
 
 once() { has_passed "$1" || step "$@"; }
 
-# Outside the checkout, whose build keeps its assertions.
-publish() (
-    copy=$(mktemp -d)
-    trap 'rm -rf "$copy"' EXIT
-    rm -rf "$state/server"
-    git ls-files -z --cached --others --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$copy" \
-        && dotnet publish "$copy/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" \
-            --output "$state/server"
-)
-
 # A part has the tests that its pattern matches, and that no earlier part of its project has.
 selection() {
     awk -v part="$1" -v q="'" '
@@ -91,7 +81,7 @@ done
 
 [ -z "${CI:-}" ] || once programs sh -c 'tests/get-tools.sh && tests/get-clients.sh' || exit 1
 once build dotnet build TsdbServer.sln --configuration Release -p:Assertions=true || exit 1
-[ -n "${TSDB_SERVER_DIR:-}" ] || once native publish || exit 1
+[ -n "${TSDB_SERVER_DIR:-}" ] || once native tests/publish-native.sh "$state/server" || exit 1
 export TSDB_SERVER_DIR=${TSDB_SERVER_DIR:-$state/server}
 [ ! -e "$TSDB_SERVER_DIR/Tsdb.Server.dll" ] || { echo "The server in $TSDB_SERVER_DIR is not native: install clang or gcc." >&2; exit 1; }
 

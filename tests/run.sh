@@ -7,7 +7,7 @@ export DOTNET_TieredPGO=0 # tests are too short to benefit from PGO; disabling i
 export DOTNET_EnableWriteXorExecute=0 # speeds up JIT compilation, which dominates the hundreds of short-lived processes
 export DOTNET_TC_CallCountThreshold=0x800 # by default, methods are optimized after 30 calls, which for most of them costs more than it saves
 
-usage="Usage: tests/run.sh        the unit tests, the tests of a server in the test process, and one server that is killed
+usage="Usage: tests/run.sh        the quick unit tests, and one random history in each kind of deployment
   all                      also the linters, the analyzers, and the short form of all other tests
   rest                     only what \"all\" adds
   PROJECT [PATTERN]        one project, such as Sql; only the tests whose full names match a regular expression
@@ -68,5 +68,5 @@ elif [ -n "$runs" ]; then
 fi
 
 report
-[ "$form" != usual ] || echo "tests/run.sh all adds the linters, the analyzers, and the tests of clusters, server processes, the tool and the web UI."
+[ "$form" != usual ] || echo "tests/run.sh all adds the linters, the analyzers, and the tests of storage, SQL, servers, clusters, the tool and the web UI."
 exit "$status"

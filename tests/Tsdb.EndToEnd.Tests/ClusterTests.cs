@@ -93,22 +93,19 @@ public sealed class ClusterTests
     [Test]
     public async Task Start_StandaloneServer_LoadsNoClusterOrMonitoringAssemblies()
     {
-        if (ServerProcess.IsNative)
-        {
-            throw new IgnoreException("The native executable loads no assemblies.");
-        }
-
-        await using ServerProcess standalone = await ServerProcess.StartAsync(_directory["alone"]);
+        await using ServerProcess standalone = await ServerProcess.StartAsync(WithAssemblies("alone"), _directory["alone"]);
         await standalone.WriteAsync("m value=1 1700000000000000000");
         Assert.That(await standalone.QueryNumberAsync("m", 1_700_000_000), Is.EqualTo(1));
         Assert.That(await standalone.Client.GetStringAsync("/api/v1/rules") + await standalone.Client.GetStringAsync("/api/v1/targets"), Does.Contain("[]"));
-        await using ServerProcess node = await ServerProcess.StartAsync(_directory["node"], "--cluster-listen", AnyPort, "--rules-api");
+        await using ServerProcess node = await ServerProcess.StartAsync(WithAssemblies("node"), _directory["node"], "--cluster-listen", AnyPort, "--rules-api");
 
         string[] cluster =
             ["Tsdb.Cluster.dll", "Grpc.AspNetCore.Server.dll", "Tsdb.Monitoring.dll", "Tsdb.Rules.dll", "Grpc.Net.Client.dll", "Google.Protobuf.dll"];
         Assert.That(HostOs.LoadedFiles(node.Id), Is.SupersetOf(cluster[..4])); // proves that the check below can detect them
         Assert.That(HostOs.LoadedFiles(standalone.Id).Intersect([.. cluster, "Tsdb.ObjectStorage.dll", "AWSSDK.Core.dll", "Tsdb.Sql.dll"]), Is.Empty);
         Assert.That(Directory.Exists(Path.Combine(_directory["alone"], "cluster")), Is.False);
+
+        ServerEnvironment WithAssemblies(string name) => new([], _directory[$"{name}.http"]) { ProgramDirectory = ServerProcess.BuiltDirectory };
     }
 
     private static async Task<JsonElement[]> StatusAsync(ServerProcess server)

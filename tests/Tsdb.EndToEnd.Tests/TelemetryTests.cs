@@ -11,7 +11,8 @@ public sealed class TelemetryTests
     public async Task Export_ToAnotherServer_DeliversMetricsLogsRejectionsAndLoadsExporterOnlyInSender()
     {
         using var directory = new TemporaryDirectory();
-        await using ServerProcess receiver = await ServerProcess.StartAsync(directory["receiver"], "--otlp-listen", "none");
+        var withAssemblies = new ServerEnvironment([], directory["receiver.http"]) { ProgramDirectory = ServerProcess.BuiltDirectory };
+        await using ServerProcess receiver = await ServerProcess.StartAsync(withAssemblies, directory["receiver"], "--otlp-listen", "none");
         var environment = new ServerEnvironment(
             ["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], directory["http"]);
         await using ServerProcess sender = await ServerProcess.StartAsync(
@@ -24,10 +25,7 @@ public sealed class TelemetryTests
                 && sender.Output.Contains("Telemetry export failed", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
             Eventually.MaxWait,
             () => sender.Output);
-        if (!ServerProcess.IsNative)
-        {
-            Assert.That(HostOs.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
-            Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
-        }
+        Assert.That(HostOs.LoadedFiles(receiver.Id), Does.Contain("OpenTelemetry.dll")); // proves that the next check can detect assemblies
+        Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
     }
 }

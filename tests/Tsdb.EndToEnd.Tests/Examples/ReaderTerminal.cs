@@ -21,7 +21,7 @@ internal sealed class ReaderTerminal : IAsyncDisposable
         string home = Directory.CreateDirectory(_directory["home"]).FullName;
         Directory.CreateSymbolicLink(Path.Combine(home, "data-samples"), Path.Combine(RepositoryPaths.Root, "data-samples"));
         Install("bin/tsdb", $"dotnet '{RepositoryPaths.ProgramOf("tools/Tsdb.Tool", "tsdb.dll")}'");
-        Install("home/server/Tsdb.Server", $"dotnet '{RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll")}'");
+        Install("home/server/Tsdb.Server", string.Join(' ', ServerProcess.CommandOf(ServerProcess.ServerDirectory).Select(word => $"'{word}'")));
         Install("bin/curl", $"'{ClientProgram.PathOf("curl")}' --no-progress-meter"); // as in a terminal
         foreach (string peer in peers)
         {

@@ -27,8 +27,7 @@ public sealed partial class ServerProcess : ITestServer
             (machine, _machine) = PrepareMachine(dataDirectory, [.. environment?.Command ?? [], .. arguments]);
         }
 
-        string directory = environment?.ProgramDirectory ?? ServerDirectory;
-        string[] program = IsNativeIn(directory) ? [Path.Combine(directory, "Tsdb.Server")] : ["dotnet", Path.Combine(directory, "Tsdb.Server.dll")];
+        string[] program = CommandOf(environment?.ProgramDirectory ?? ServerDirectory);
         string[] command = [.. environment?.Command ?? [], .. machine, .. program, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment.Remove("TSDB_LONG"); // the server would warn of these as misspelled settings
@@ -72,7 +71,14 @@ public sealed partial class ServerProcess : ITestServer
     /// <summary>The server built with the tests, unless TSDB_SERVER_DIR names a published one.</summary>
     public static string ServerDirectory => Environment.GetEnvironmentVariable("TSDB_SERVER_DIR") is { Length: > 0 } published
         ? published
-        : Path.GetDirectoryName(RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll"))!;
+        : BuiltDirectory;
+
+    /// <summary>The server built with the tests, which is never native.</summary>
+    public static string BuiltDirectory => Path.GetDirectoryName(RepositoryPaths.ProgramOf("src/Tsdb.Server", "Tsdb.Server.dll"))!;
+
+    /// <summary>Returns the command that starts the server in a directory.</summary>
+    public static string[] CommandOf(string directory) =>
+        IsNativeIn(directory) ? [Path.Combine(directory, "Tsdb.Server")] : ["dotnet", Path.Combine(directory, "Tsdb.Server.dll")];
 
     /// <summary>Starts a server and waits until it is ready.</summary>
     public static Task<ServerProcess> StartAsync(string dataDirectory, params string[] arguments) => StartAsync(null, dataDirectory, arguments);
