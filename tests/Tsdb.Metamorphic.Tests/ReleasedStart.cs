@@ -32,7 +32,11 @@ public sealed class ReleasedStart
             for (int round = 0; round < 2; round++)
             {
                 await caller.RequireAsync(Request.Post("/api/v1/admin/tsdb/compact"));
-                Step[] changes = [.. Operation.OfWrites.Select(write => write.Draw(draw)), Deletions.Rows(draw, draw.Tables[0])];
+                Step[] changes =
+                [
+                    .. Operation.OfWrites.Select(write => write.Draw(draw)),
+                    Deletions.Statement(new Place("home", null), $"DELETE FROM meter, fleet WHERE id = 'm{round}' AND time <= {draw.Bound()}"),
+                ];
                 foreach (Request request in changes.Cast<Change>().Select(change => change.Request).OfType<Request>())
                 {
                     await caller.RequireAsync(request);
@@ -55,7 +59,7 @@ public sealed class ReleasedStart
         await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
         foreach (Request request in JsonSerializer.Deserialize<Request[]>(await File.ReadAllTextAsync(Path.Combine(directory, Requests)))!)
         {
-            await running.Nodes[0].Caller.RequireAsync(request);
+            Assert.That(await Change.Of(request, onlyWrites: false).ApplyAsync(running), Is.EqualTo(Change.Accepted), $"{request}");
         }
     }
 }

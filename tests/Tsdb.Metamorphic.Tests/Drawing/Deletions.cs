@@ -47,8 +47,8 @@ internal static class Deletions
     public static Change DefaultPolicy(Draw draw) =>
         Statement(new Place("home", null), $"ALTER RETENTION POLICY {draw.Pick("years", "autogen")} ON home DEFAULT");
 
+    public static Change Statement(Place place, string text) => Change.Of(Request.Post("/query", ("db", place.Database), ("q", text)), onlyWrites: false);
+
     private static string DeclarationOf(string database) =>
         $"CREATE DATABASE {database}; CREATE RETENTION POLICY years ON {database} DURATION INF REPLICATION 1";
-
-    private static Change Statement(Place place, string text) => Change.Of(Request.Post("/query", ("db", place.Database), ("q", text)), onlyWrites: false);
 }

@@ -10,7 +10,7 @@ namespace Tsdb.Metamorphic.Tests.Steps;
 /// <param name="OnlyWrites">False if it deletes or defines something.</param>
 internal sealed record Change(string Text, Func<Caller, Task<string>> Send, bool OnlyWrites) : Step(Text)
 {
-    private const string Accepted = "accepted";
+    public const string Accepted = "accepted";
 
     /// <summary>Its request, unless it uses the API for .NET.</summary>
     public Request? Request { get; private init; }
