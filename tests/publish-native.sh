@@ -6,7 +6,4 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 rm -rf "$1"
 git ls-files -z --cached --others --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$copy"
-
-# As in runner/build.sh, since both builds share a compiler server.
-DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 dotnet publish "$copy/src/Tsdb.Server" \
-    --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" --output "$1" "${@:2}"
+dotnet publish "$copy/src/Tsdb.Server" --runtime "$(dotnet msbuild src/Tsdb.Model -getProperty:NETCoreSdkPortableRuntimeIdentifier)" --output "$1" "${@:2}"
