@@ -15,19 +15,6 @@ internal static class Counters
     public static bool IsBack(Point earlier, Point later, SqlKind type) =>
         100 * NumberOf(later, type) >= 99 * NumberOf(earlier, type) && 10 * NumberOf(later, type) <= 11 * NumberOf(earlier, type);
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool IsZero(Point point, SqlKind type) => point.Exists && NumberOf(point, type) == 0;
-
-    /// <summary>Returns true if a reading is too large for a first step from 0. Today's washes or liters can reach yesterday's total in one.</summary>
-    public static bool IsLarge(Point point, SqlKind type) => point.Exists && NumberOf(point, type) >= 1000;
-
-    /// <summary>Returns where a span starts: at its earlier point, which has the reading from before some zeros if the later one is within 1 % of it.</summary>
-    public static Point StartOf(Point earlier, Point later, Point lastNonzero, SqlKind type) =>
-        IsZero(earlier, type) && IsLarge(later, type) && lastNonzero.Exists
-            && 100 * Math.Abs(NumberOf(later, type) - NumberOf(lastNonzero, type)) <= NumberOf(lastNonzero, type)
-            ? earlier with { Bits = lastNonzero.Bits }
-            : earlier;
-
     /// <summary>Returns the difference, or after a reset the later reading.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static double IncreaseOf(Point earlier, Point later, SqlKind type)

@@ -2,7 +2,6 @@ using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 using Tsdb.Sql.Expressions;
-using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
 using Tsdb.Sql.Time;
@@ -88,44 +87,24 @@ internal sealed class NeighborSearch
     {
         var search = new NeighborSearch(plan, measure, tagSets, isBefore: true, memory, context);
         long nearNs = Timestamps.AddSaturating(plan.Range.FromNs, -measure.HoldNs);
+        long monthNs = Timestamps.AddSaturating(nearNs, -MonthNs);
         search.Search(Earlier(plan.Range.Rows.MinTimeNs).Intersect(new TimeRange(nearNs, long.MaxValue)), isNear: true);
-        if (search.NeedsFarPoints)
+        TimeRange[] farther = [Earlier(nearNs).Intersect(new TimeRange(monthNs, long.MaxValue)), Earlier(monthNs)];
+        foreach (TimeRange window in farther.Where(window => search.NeedsFarPoints && !window.IsEmpty))
         {
-            search.SearchBack(Earlier(nearNs), Enumerable.Range(0, tagSets.Count).Where(continues));
+            int[] lacking = [.. Enumerable.Range(0, tagSets.Count).Where(tagSet => continues(tagSet) && search.CountLacking(tagSet, window) > 0)];
+            if (lacking is not [])
+            {
+                search.Search(window, isNear: false, only: lacking);
+            }
         }
 
-        return search;
-    }
-
-    /// <summary>Searches before the range for the readings of some counters that are not 0. The list of their tag sets is sorted.</summary>
-    public static NeighborSearch NonzeroBefore(
-        SpanPlan plan, SpanMeasure measure, TagSetTable tagSets, int[] only, BatchMemory memory, StatementContext context)
-    {
-        Expr isZero = Coercions.Comparison(Comparator.Equal, measure.Value, Constant.Of(FieldValue.From(0L)));
-        SpanMeasure nonzero = measure with { Value = new Case([isZero], [Constant.Null(measure.Value.Type), measure.Value]) };
-        var search = new NeighborSearch(plan, nonzero, tagSets, isBefore: true, memory, context);
-        search.SearchBack(Earlier(plan.Range.Rows.MinTimeNs), only);
         return search;
     }
 
     private static TimeRange Later(long timeNs) => timeNs == long.MaxValue ? TimeRange.None : new TimeRange(timeNs + 1, long.MaxValue);
 
     private static TimeRange Earlier(long timeNs) => timeNs == long.MinValue ? TimeRange.None : new TimeRange(long.MinValue, timeNs - 1);
-
-    // Most tag sets have their points in the last month, which spares opening the older blocks.
-    private void SearchBack(TimeRange past, IEnumerable<int> tagSets)
-    {
-        long monthNs = Timestamps.AddSaturating(past.MaxTimeNs, -MonthNs);
-        TimeRange[] windows = past.IsEmpty ? [] : [new TimeRange(monthNs, past.MaxTimeNs), Earlier(monthNs)];
-        foreach (TimeRange window in windows.Where(window => !window.IsEmpty))
-        {
-            int[] lacking = [.. tagSets.Where(tagSet => CountLacking(tagSet, window) > 0)];
-            if (lacking is not [])
-            {
-                Search(window, isNear: false, only: lacking);
-            }
-        }
-    }
 
     // A point within the window does not count, since another part of the table may have a nearer one.
     private int CountLacking(int tagSet, TimeRange window) => _measure.NeighborCount - this[tagSet].CountOutside(window);

@@ -12,8 +12,7 @@ namespace Tsdb.Sql.Spans;
 /// <summary>Decides which spans the points of one measure form, and gives them to a cutter. It keeps a few points of each tag set. Not thread-safe.</summary>
 /// <remarks>
 /// The points before the range are looked up last, when it is known which tag sets need them. So the time of a tag set is divided at a <em>seam</em>: its
-/// first point, or for a counter its second. Spans from the seam on are cut as their rows arrive. Those before it wait for <see cref="Finish"/>, and so
-/// does a counter's rise from zeros at its start.
+/// first point, or for a counter its second. Spans from the seam on are cut as their rows arrive. Those before it wait for <see cref="Finish"/>.
 /// </remarks>
 internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutter cutter, BatchMemory memory, StatementContext context)
 {
@@ -50,28 +49,13 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
         return row;
     }
 
-    /// <summary>Returns true if a counter jumps from zeros that may have begun before the range, so that the reading before them matters.</summary>
-    public bool JumpsFromEarlyZeros(int tagSet, Neighbors before, Neighbors after)
-    {
-        ref Track track = ref _tracks[tagSet];
-        Point first = track.HeadCount > 0 ? track.Head[0] : after.Nearest;
-        Point afterZeros = track.End.FirstRise.End.Exists ? track.End.FirstRise.End : after.Nearest;
-        return Counters.IsZero(first, _type)
-            ? Counters.IsLarge(afterZeros, _type)
-            : Counters.IsZero(before.Nearest, _type) && Counters.IsLarge(first, _type);
-    }
-
     /// <summary>Adds the remaining spans of a tag set, given its points around the range.</summary>
-    /// <param name="tagSet">The tag set.</param>
-    /// <param name="before">Its points before the range.</param>
-    /// <param name="after">Its points after the range.</param>
-    /// <param name="lastNonzero">If it <see cref="JumpsFromEarlyZeros"/>, its last other reading before the range.</param>
-    public void Finish(int tagSet, Neighbors before, Neighbors after, Point lastNonzero)
+    public void Finish(int tagSet, Neighbors before, Neighbors after)
     {
         ref Track track = ref _tracks[tagSet];
         Add(tagSet, ref track, after.Nearest);
         Add(tagSet, ref track, after.Next);
-        Close(FromSeam(tagSet, track), track.End, lastNonzero);
+        Close(FromSeam(tagSet, track), track.End);
 
         var upToSeam = new Part(tagSet, range.FromNs, Math.Min(range.EndNs, SeamOf(track)));
         ChainEnd end = default;
@@ -80,7 +64,7 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
             Link(upToSeam, ref end, point);
         }
 
-        Close(upToSeam, end, lastNonzero);
+        Close(upToSeam, end);
     }
 
     private long SeamOf(in Track track) => track.HeadCount > _seam ? track.Head[_seam].TimeNs : long.MaxValue;
@@ -108,7 +92,7 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
         for (; row < timesNs.Length && tagSets[row] == tagSet && timesNs[row] > start.TimeNs && timesNs[row] <= endNs; row++)
         {
             var end = new Point(timesNs[row], bits[row], PointKind.Value);
-            if (IsTooFar(start, end) || (_isCounter && (Counters.IsLow(start, end, _type) || StartsOrEndsZeros(start, end))))
+            if (IsTooFar(start, end) || (_isCounter && Counters.IsLow(start, end, _type)))
             {
                 break;
             }
@@ -144,37 +128,16 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
             throw Undecided(next);
         }
 
-        if (_isCounter && end.Last.Exists)
-        {
-            LinkReading(part, ref end, next);
-            return;
-        }
-
-        AddSpan(part, end.Last, next);
-        end.Last = next;
-    }
-
-    private void LinkReading(Part part, ref ChainEnd end, Point next)
-    {
         bool skipsLow = end.Low.Exists && Counters.IsBack(end.Last, next, _type);
         Point last = skipsLow ? end.Last : AcceptLow(part, end);
-        end.LastNonzero = Counters.IsZero(last, _type) ? end.LastNonzero : last;
-        if (Counters.IsLow(last, next, _type))
+        if (_isCounter && last.Exists && Counters.IsLow(last, next, _type))
         {
-            (end.Last, end.Low) = (last, next);
+            end = new ChainEnd { Last = last, Low = next };
             return;
         }
 
-        if (end.LastNonzero.Exists || Counters.IsZero(next, _type))
-        {
-            AddSpan(part, Counters.StartOf(last, next, end.LastNonzero, _type), next);
-        }
-        else
-        {
-            end.FirstRise = (last, next);
-        }
-
-        (end.Last, end.Low) = (next, default);
+        AddSpan(part, last, next);
+        end = new ChainEnd { Last = next };
     }
 
     private StatementException Undecided(Point point) => new(
@@ -182,8 +145,6 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
         + "with a condition. If the fields arrive in separate rows, weigh each by itself in short bins: SELECT sum(kwh * share) FROM (SELECT "
         + "integral(kw, INTERVAL '1 hour') AS kwh, time_weighted_avg(state = 'on') AS share FROM … GROUP BY device, date_bin(INTERVAL '1 minute', time)). "
         + $"To skip a few such rows, write CASE WHEN {string.Join(" AND ", measure.Fields.Select(field => $"{field} IS NOT NULL"))} THEN … END");
-
-    private bool StartsOrEndsZeros(Point earlier, Point later) => Counters.IsZero(earlier, _type) != Counters.IsZero(later, _type);
 
     private void AddSpan(Part part, Point start, Point end)
     {
@@ -202,10 +163,9 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
         }
     }
 
-    // Adds the span that has waited, and what follows the last point. Without a condition on time, there is no time to hold the value until.
-    private void Close(Part part, in ChainEnd end, Point lastNonzero)
+    // Adds what follows the last point. Without a condition on time, there is no time to hold the value until.
+    private void Close(Part part, ChainEnd end)
     {
-        AddSpan(part, Counters.StartOf(end.FirstRise.Start, end.FirstRise.End, lastNonzero, _type), end.FirstRise.End);
         if (AcceptLow(part, end) is { Kind: PointKind.Value } last && range != SpanRange.All)
         {
             Hold(part, last, Math.Min(EndOfHold(last), context.NowNs));
@@ -213,7 +173,7 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
     }
 
     // Takes a low reading for a reset, and returns the last point.
-    private Point AcceptLow(Part part, in ChainEnd end)
+    private Point AcceptLow(Part part, ChainEnd end)
     {
         if (!end.Low.Exists)
         {
@@ -243,12 +203,6 @@ internal sealed class SpanTracker(SpanMeasure measure, SpanRange range, SpanCutt
 
         /// <summary>A later reading of a counter, which is a reset unless the next one is back.</summary>
         public Point Low;
-
-        /// <summary>If <see cref="Last"/> is a counter's 0, the reading before its zeros; none if the points begin with them.</summary>
-        public Point LastNonzero;
-
-        /// <summary>The span from the last of the zeros with which a counter's points begin.</summary>
-        public (Point Start, Point End) FirstRise;
     }
 
     [InlineArray(3)]

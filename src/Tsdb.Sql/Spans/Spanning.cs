@@ -92,15 +92,11 @@ internal sealed class Spanning
         var before = NeighborSearch.Before(
             _plan, measuring.Measure, _tagSets, continues: tagSet => measuring.Tracker.HasPoints(tagSet) || after[tagSet].Nearest.Exists, memory, _context);
         measuring.Tracker.Grow(_tagSets.Count);
-        int[] jumping = measuring.Measure.Kind == SpanKind.Increase
-            ? [.. Enumerable.Range(0, _tagSets.Count).Where(tagSet => measuring.Tracker.JumpsFromEarlyZeros(tagSet, before[tagSet], after[tagSet]))]
-            : [];
-        NeighborSearch? nonzero = jumping is [] ? null : NeighborSearch.NonzeroBefore(_plan, measuring.Measure, _tagSets, jumping, memory, _context);
         for (int tagSet = 0; tagSet < _tagSets.Count;)
         {
             for (; tagSet < _tagSets.Count && measuring.Cutter.Count < _context.BatchRows; tagSet++)
             {
-                measuring.Tracker.Finish(tagSet, before[tagSet], after[tagSet], nonzero?[tagSet].Nearest ?? default);
+                measuring.Tracker.Finish(tagSet, before[tagSet], after[tagSet]);
             }
 
             foreach (RowBatch pieces in TakePieces(measuring))

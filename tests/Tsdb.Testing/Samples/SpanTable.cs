@@ -112,7 +112,7 @@ public sealed class SpanTable
                 ? "NULL::double AS a, NULL::double AS b, NULL::double AS c, NULL::double AS d"
                 : $"time_weighted_avg({level}{limit}) AS a, time_weighted_avg({level}, 'linear'{limit}) AS b, " +
                     $"integral({level}, INTERVAL '1 hour'{limit}) AS c, integral({level}, INTERVAL '1 minute', 'linear'{limit}) AS d";
-            return $"{levels}, increase(counter{limit}) AS e, increase(counter::double{limit}) AS f";
+            return $"{levels}, increase(counter{limit}) AS e, increase(counter / 2.0{limit}) AS f";
         }
     }
 
@@ -142,8 +142,7 @@ public sealed class SpanTable
     // Some devices end early or start late, and some have a row many weeks from the others.
     private void AddDevice(Random random, int device, long start)
     {
-        (long counter, int step, int wordsInTen) = (random.Next(9000), random.GetItems<int>([1, 600, 1800], 1)[0], random.Next(2) * 2);
-        int zerosInSix = random.Next(1, 5);
+        (long counter, int step, int wordsInTen) = (random.Next(1000), random.GetItems<int>([1, 600, 1800], 1)[0], random.Next(2) * 2);
         (long first, long length) = (Draw(random, start) - DaySeconds, random.NextInt64(1, 5 * DaySeconds));
         IEnumerable<long> seconds = Enumerable.Range(0, random.Next(1, random.Next(2) == 0 ? 5 : 40))
             .Select(_ => (first + (random.Next(30) == 0 ? random.Next(-40, 40) * DaySeconds : random.NextInt64(length))) / step * step);
@@ -151,7 +150,7 @@ public sealed class SpanTable
         {
             counter = random.Next(8) switch { 0 => random.Next(5), 1 => counter - random.NextInt64((counter / 6) + 1), _ => counter + random.Next(50) };
             string? level = Cell((random.Next(-200, 200) / 4.0).ToString(CultureInfo.InvariantCulture));
-            _rows.Add(new Row($"d{device}", device % 3 == 2 ? null : $"s{device % 2}", second, level, Cell($"{(random.Next(6) < zerosInSix ? 0 : counter)}i")));
+            _rows.Add(new Row($"d{device}", device % 3 == 2 ? null : $"s{device % 2}", second, level, Cell($"{(random.Next(6) == 0 ? 0 : counter)}i")));
         }
 
         string? Cell(string number) => random.Next(5) == 0 ? null : random.Next(10) < wordsInTen ? Word : number;
@@ -184,7 +183,7 @@ public sealed class SpanTable
             (double? held, double? linear) = (Sum(levels[key], share => share.Held), Sum(levels[key], share => share.Linear));
             double? increase = Sum(counters[key], share => share.Increase);
             int count = groups[key].Count(row => _countsRows || row.Level is not null);
-            return new[] { held / seconds, linear / seconds, held / 3600, linear / 60, increase, increase, count };
+            return new[] { held / seconds, linear / seconds, held / 3600, linear / 60, increase, increase / 2, count };
         });
 
         static double? Sum(IEnumerable<Share> shares, Func<Share, double> amount) => shares.Any() ? shares.Sum(amount) : null;
@@ -216,7 +215,6 @@ public sealed class SpanTable
             }
         }
 
-        double? nonzero = null;
         foreach ((Row row, Row? next) in rows.Zip(rows.Skip(1).Append<Row?>(null)))
         {
             if (valueOf(row) is not { } value)
@@ -224,13 +222,10 @@ public sealed class SpanTable
                 continue;
             }
 
-            nonzero = value == 0 ? nonzero : value;
-            bool endsZeros = isCounter && value == 0 && next is not null && valueOf(next) is >= 1000 and double back
-                && nonzero is { } earlier && Math.Abs(back - earlier) * 100 <= earlier;
             long heldUntil = row.Second + (_limitSeconds ?? DaySeconds);
             yield return next is null ? (row, _range is (null, null) ? row.Second : Math.Min(heldUntil, NowSeconds), value, value)
                 : next.Second - row.Second > _limitSeconds ? (row, heldUntil, value, value)
-                : (row, next.Second, endsZeros ? nonzero!.Value : value, valueOf(next) ?? value);
+                : (row, next.Second, value, valueOf(next) ?? value);
         }
     }
 
