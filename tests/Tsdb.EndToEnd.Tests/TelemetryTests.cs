@@ -13,8 +13,11 @@ public sealed class TelemetryTests
         using var directory = new TemporaryDirectory();
         var withAssemblies = new ServerEnvironment([], directory["receiver.http"]) { ProgramDirectory = ServerProcess.BuiltDirectory };
         await using ServerProcess receiver = await ServerProcess.StartAsync(withAssemblies, directory["receiver"], "--otlp-listen", "none");
-        var environment = new ServerEnvironment(
-            ["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"], directory["http"]);
+        ServerEnvironment environment = withAssemblies with
+        {
+            Command = ["env", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_RESOURCE_ATTRIBUTES=service.instance.id=watched"],
+            SocketPath = directory["http"],
+        };
         await using ServerProcess sender = await ServerProcess.StartAsync(
             environment, directory["sender"], "--otlp-listen", "none", "--telemetry-endpoint", receiver.Client.BaseAddress!.ToString());
         await sender.WriteAsync("room a=1,b=2,c=3");
@@ -25,7 +28,7 @@ public sealed class TelemetryTests
                 && sender.Output.Contains("Telemetry export failed", StringComparison.Ordinal), // the receiver accepts neither traces nor logs
             Eventually.MaxWait,
             () => sender.Output);
-        Assert.That(HostOs.LoadedFiles(receiver.Id), Does.Contain("OpenTelemetry.dll")); // proves that the next check can detect assemblies
+        Assert.That(HostOs.LoadedFiles(sender.Id), Is.SupersetOf(Exporting)); // proves that the check below can detect them
         Assert.That(HostOs.LoadedFiles(receiver.Id).Intersect(Exporting), Is.Empty);
     }
 }
