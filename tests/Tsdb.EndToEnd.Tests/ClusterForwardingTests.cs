@@ -58,7 +58,7 @@ public sealed class ClusterForwardingTests
         using HttpResponseMessage response = await second.Client.SendAsync(request);
 
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NoContent));
-        await Eventually.HoldsAsync(() => Task.FromResult(first.Output.Contains(Trace, StringComparison.Ordinal)), Eventually.MaxWait, () => first.Output);
+        await first.WaitForLogAsync(Trace);
     }
 
     private static async Task<(HttpStatusCode Status, string Text)> PushAsync(ServerProcess server, string target)

@@ -19,8 +19,7 @@ public sealed class ClusterSettingsTests
         ServerProcess second = await cluster.StartAsync(2, "--storage-retention", "30d", "--storage-memtable-age", "2h");
         Assert.That(await FlagAsync(second, Retention), Is.EqualTo("90d"));
         Assert.That(await FlagAsync(second, "storage-memtable-age"), Is.EqualTo("2h"));
-        Assert.That(
-            second.Output, Does.Contain("Storage:Retention (--storage-retention) is 30d on this server, but the cluster-wide value 90d takes precedence"));
+        await second.WaitForLogAsync("Storage:Retention (--storage-retention) is 30d on this server, but the cluster-wide value 90d takes precedence");
         Assert.That(first.Output, Does.Not.Contain("takes precedence"));
 
         Assert.That(

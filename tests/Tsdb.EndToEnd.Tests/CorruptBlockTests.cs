@@ -28,7 +28,7 @@ public sealed class CorruptBlockTests
         Assert.That(body.GetProperty("data").GetProperty("result").GetArrayLength(), Is.EqualTo(3));
         Assert.That(
             body.GetProperty("warnings")[0].GetString(), Does.Match(" samples are missing: up to 5 samples of kept{i=\"0\"} from .* is corrupt$"));
-        Assert.That(server.Output, Does.Contain($"{Path.Combine(block, "chunks.dat")} is corrupt at byte "));
+        await server.WaitForLogAsync($"{Path.Combine(block, "chunks.dat")} is corrupt at byte ");
         Assert.That(
             await server.Client.GetStringAsync("/metrics"), Does.Match($"(?m)^storage_damaged_samples{{.*block=\"{Path.GetFileName(block)}\".*}} 5$"));
 
@@ -83,7 +83,7 @@ public sealed class CorruptBlockTests
 
         await using ServerProcess again = await ServerProcess.StartAsync(_directory["data"]);
         Assert.That(await again.QueryNumberAsync("sum(count_over_time(kept[1m]))", 10), Is.EqualTo(15));
-        Assert.That(again.Output, Does.Contain($"{tombstones} is corrupt at byte 16"));
+        await again.WaitForLogAsync($"{tombstones} is corrupt at byte 16");
         Assert.That(await again.Client.GetStringAsync("/metrics"), Does.Match("(?m)^storage_tombstone_repairs(_total)?({.*})? 1( |$)"));
     }
 

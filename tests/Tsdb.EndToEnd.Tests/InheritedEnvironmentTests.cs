@@ -51,8 +51,8 @@ public sealed class InheritedEnvironmentTests
             ["env", "DOTNET_SYSTEM_NET_DISABLEIPV6=1"],
             ["--data-dir", directory["data"], "--listen", "http://[::]:0", "--otlp-listen", "[::]:0", "--anonymous", "none"]);
 
-        await Eventually.HoldsAsync(
-            () => Task.FromResult(server.Output.Contains("listens", StringComparison.Ordinal)), Eventually.MaxWait, () => server.Output);
+        await server.WaitForLogAsync("listens on ");
+        await server.WaitForLogAsync("OTLP/gRPC metrics on ");
         Assert.That(server.Output, Does.Contain("listens on http://0.0.0.0:").And.Contain("OTLP/gRPC metrics on http://0.0.0.0:"));
     }
 

@@ -33,6 +33,7 @@ internal static class OtlpClient
     {
         byte[] envelope = [0, 0, 0, 0, 0, .. message];
         BinaryPrimitives.WriteInt32BigEndian(envelope.AsSpan(1), message.Length);
+        await server.WaitForLogAsync("OTLP/gRPC metrics on ");
         string address = Regex.Match(server.Output, "OTLP/gRPC metrics on (http://[0-9.:]+)").Groups[1].Value;
         using var client = new HttpClient();
         using var request = new HttpRequestMessage(HttpMethod.Post, address + GrpcPath)

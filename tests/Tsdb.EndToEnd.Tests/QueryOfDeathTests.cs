@@ -79,7 +79,8 @@ public sealed class QueryOfDeathTests
         }
 
         await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
-        Assert.That(server.Output, Does.Contain("was running when the server shut down uncleanly").And.Contain(LongQuery));
+        await server.WaitForLogAsync(LongQuery);
+        Assert.That(server.Output, Does.Contain("was running when the server shut down uncleanly"));
     }
 
     [Test]

@@ -77,8 +77,7 @@ public sealed class StartAndStopTests
         await File.WriteAllTextAsync(_directory["settings.json"], """{ "Logging": { "Console": { "FormatterName": "json" } } }""");
         await using var server = ServerProcess.Launch(_directory["data"], "--config", _directory["settings.json"]);
 
-        await Eventually.HoldsAsync(
-            () => Task.FromResult(server.Output.Contains("Ready: ", StringComparison.Ordinal)), Eventually.MaxWait, () => server.Output);
+        await server.WaitForLogAsync("Ready: ");
 
         Assert.That(server.Output, Does.Contain("\"Message\":\"Ready: "));
     }

@@ -59,7 +59,7 @@ public sealed class PrometheusDeploymentTests
         Assert.That(await StatusAsync(client, "POST /api/v1/admin/tsdb/snapshot"), Is.EqualTo(401));
         client.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
         Assert.That(await StatusAsync(client, "POST /-/reload"), Is.EqualTo(401));
-        Assert.That(server.Output, Does.Contain("--web.console.templates is ignored"));
+        await server.WaitForLogAsync("--web.console.templates is ignored");
 
         await server.KillAsync();
         await using ServerProcess restarted = await ServerProcess.StartAsync(command[^1], "--prometheus-config", directory["p.yml"]);

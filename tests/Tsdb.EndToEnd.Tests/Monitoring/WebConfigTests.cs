@@ -32,7 +32,7 @@ public sealed class WebConfigTests
         Assert.That(statuses, Is.EqualTo([200, 401, 401, 200, existAtStartup ? 204 : 403, 403]));
 
         Configure("ann: plain");
-        await UntilAsync(() => Task.FromResult(server.Output.Contains("expected a bcrypt hash", StringComparison.Ordinal)));
+        await server.WaitForLogAsync("expected a bcrypt hash");
         Assert.That(await PostAsync(Query, First), Is.EqualTo(200));
 
         Configure($"ann: {SecondHash}");
@@ -40,7 +40,7 @@ public sealed class WebConfigTests
         Assert.That(await PostAsync(Query, Second), Is.EqualTo(200));
 
         Configure("");
-        await UntilAsync(() => Task.FromResult(server.Output.Contains(existAtStartup ? "Reloaded 0 users" : "needs a restart", StringComparison.Ordinal)));
+        await server.WaitForLogAsync(existAtStartup ? "Reloaded 0 users" : "needs a restart");
         Assert.That(await PostAsync(Query, null), Is.EqualTo(401));
 
         void Configure(string users)
