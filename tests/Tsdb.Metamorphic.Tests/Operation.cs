@@ -62,6 +62,7 @@ internal sealed record Operation(string Name, int Weight, Func<Draw, Step> Draw,
         new("labels", 6, PromQuestions.Labels),
         new("remote read", 3, PromQuestions.RemoteRead),
         new("exports", 6, OtherQuestions.Export),
+        new("copies", 2, OtherQuestions.Copy),
         new("reads of records", 5, OtherQuestions.Records),
         new("repeated questions", 14, draw => draw.Questions is [] ? OtherQuestions.Everything : draw.Pick(draw.Questions)), // for the caches
         new("reads during a write", 3, OtherQuestions.DuringWrite),

@@ -1,3 +1,4 @@
+using Tsdb.Metamorphic.Tests.Calls;
 using Tsdb.Metamorphic.Tests.Deployments;
 using Tsdb.Metamorphic.Tests.Steps;
 
@@ -15,9 +16,9 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
         new("using/data-model.md", "Its strings, and fields with the label `__field__`, are stored in other shard groups and appear separately.",
             own => own.Is(Layout.ShardGroups) && own.Difference.Step is Race && own.IsExtra && !own.IsError),
         new("using/export.md", "Only line protocol keeps the exact large integers of a field that has several types",
-            own => own.Follows("export and import JSON") && own.IsOfMixedTypes),
+            own => own.IsImported("JSON") && own.IsOfMixedTypes),
         new("using/influxql.md", "If it had two of these in one hour, that whole hour counts as having both.",
-            own => own.Follows("export and import") && own.IsOfMixedTypes),
+            own => own.IsImported("") && own.IsOfMixedTypes),
         new("operating/forwarding.md", "If a field has several numeric types within one hour, the target may read them as floats.",
             own => own.Is(Layout.Forwarded) && own.IsOfMixedTypes),
         new("operating/sites.md", "Sites that write the same table share the types and roles of its columns.",
@@ -63,15 +64,17 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
 
         public bool IsOfNames => Has(Query, "SHOW ") || Has(Row, "tsdb_schema");
 
-        public bool IsOfSeriesInRange => IsExtra && Has(Query, "/api/v1/series") && Has(Query, "&start=");
+        public bool IsOfSeriesInRange => IsExtra && (Has(Query, "/api/v1/series") || Has(Row, "tsdb_schema")) && Has(Query, "&start=");
 
-        public bool IsDeclaration => Has(Row, " CREATE ");
+        public bool IsDeclaration => Rows.IsDeclaration(Row);
 
         private string Query => Difference.Step.Text.Split('\n')[0];
 
         public bool Is(Layout layout) => History.Layout == layout;
 
         public bool Follows(string startOfStep) => History.Steps.Any(step => step.Text.StartsWith(startOfStep, StringComparison.Ordinal));
+
+        public bool IsImported(string format) => Follows($"export and import {format}") || Has(Query, $"copy as {format}");
 
         public bool ExtraHas(string text) => Difference.Extra is [var only] && Has(only, text);
 

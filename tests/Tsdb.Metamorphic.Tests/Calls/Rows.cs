@@ -36,6 +36,9 @@ internal static partial class Rows
         let fields = row.SelectMany(captures => captures).Select(field => field.Value).Order(StringComparer.Ordinal)
         select $"{row.Key.Item1} {string.Join(',', fields)} {row.Key.Item2}";
 
+    /// <summary>Returns true for a row of <see cref="OfLineProtocol"/> that creates a database or a policy.</summary>
+    public static bool IsDeclaration(string row) => row.Contains(" CREATE ", StringComparison.Ordinal);
+
     public static IEnumerable<string> OfJsonLines(Reply reply) => LinesOf(reply).Select(line => JsonElement.Parse(line)).SelectMany(line =>
         line.TryGetProperty("typed", out _) || line.TryGetProperty("schema", out _) ? [line.GetRawText()] :
         from sample in Items(line, "timestamps").Zip(Items(line, "values").Concat(Items(line, "histograms"))).Index()

@@ -6,7 +6,9 @@ namespace Tsdb.Metamorphic.Tests.Drawing;
 /// <summary>Draws exports, reads of records, and the questions that run during a change.</summary>
 internal static class OtherQuestions
 {
-    public static Question Everything { get; } = Question.Of(Request.Get("/api/v1/export", ("format", "lp")), Rows.OfLineProtocol);
+    private static readonly Request AllLines = Request.Get("/api/v1/export", ("format", "lp"));
+
+    public static Question Everything { get; } = Question.Of(AllLines, Rows.OfLineProtocol);
 
     public static Question Export(Draw draw)
     {
@@ -21,6 +23,14 @@ internal static class OtherQuestions
 
         static (string, string?)[] Range(string start, string end) => [("start", start), ("end", end)];
     }
+
+    public static Copy Copy(Draw draw) => draw.OneIn(2)
+        ? new("line protocol", AllLines, Request.Post("/write", ("precision", "ns")), Everything)
+        : new(
+            "JSON lines",
+            Request.Get("/api/v1/export", ("match[]", "{site=\"a\"}"), ("lossless", "true"), ("typed", "true")),
+            Request.Post("/api/v1/import"),
+            Question.Of(AllLines, reply => Rows.OfLineProtocol(reply).Where(row => !Rows.IsDeclaration(row)))); // it has only the policies of its series
 
     public static (TsdbFilter Filter, string Text) Filter(Draw draw, int? limit)
     {
