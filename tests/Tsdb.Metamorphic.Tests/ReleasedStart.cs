@@ -59,7 +59,7 @@ public sealed class ReleasedStart
         await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
         foreach (Request request in JsonSerializer.Deserialize<Request[]>(await File.ReadAllTextAsync(Path.Combine(directory, Requests)))!)
         {
-            Assert.That(await Change.Of(request, onlyWrites: false).ApplyAsync(running), Is.EqualTo(Change.Accepted), $"{request}");
+            Assert.That(await Change.Of(request, onlyWrites: false).ApplyAsync(running), Is.EqualTo(Deployment.Accepted), $"{request}");
         }
     }
 }

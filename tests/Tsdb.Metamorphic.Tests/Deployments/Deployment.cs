@@ -8,6 +8,9 @@ namespace Tsdb.Metamorphic.Tests.Deployments;
 /// <summary>The programs that hold one database, and how its user reaches them. Without overrides, that is one node.</summary>
 internal class Deployment(TemporaryDirectory directory) : IAsyncDisposable
 {
+    /// <summary>The outcome of a change that was not refused.</summary>
+    public const string Accepted = "accepted";
+
     private static readonly SemaphoreSlim Tool = new(1); // it has one console
 
     private int _restores;

@@ -32,17 +32,17 @@ internal sealed class ForwardedDeployment : Deployment
 
     public override async Task<string> ChangeAsync(Func<Caller, Task<string>> change, bool onlyWrites)
     {
-        if (onlyWrites)
-        {
-            _earlier = (_earlier?.Snapshot ?? await SnapshotAsync(_center), change);
-        }
-        else
+        if (!onlyWrites)
         {
             (_earlier, _hasDeleted) = (null, true);
             await change(await ReaderAsync());
+            return await change(_site.Caller);
         }
 
-        return await change(_site.Caller);
+        string snapshot = _earlier?.Snapshot ?? await SnapshotAsync(_center);
+        string outcome = await change(_site.Caller);
+        _earlier = outcome == Accepted ? (snapshot, change) : null; // a refused write may store a part, and cannot be relied on to send anything
+        return outcome;
     }
 
     public override async Task<Caller> ReaderAsync()

@@ -10,8 +10,6 @@ namespace Tsdb.Metamorphic.Tests.Steps;
 /// <param name="OnlyWrites">False if it deletes or defines something.</param>
 internal sealed record Change(string Text, Func<Caller, Task<string>> Send, bool OnlyWrites) : Step(Text)
 {
-    public const string Accepted = "accepted";
-
     /// <summary>Its request, unless it uses the API for .NET.</summary>
     public Request? Request { get; private init; }
 
@@ -45,7 +43,7 @@ internal sealed record Change(string Text, Func<Caller, Task<string>> Send, bool
     private static string OutcomeOf(Reply reply) => reply switch
     {
         { Status: >= 500 } => throw new HttpRequestException($"{reply.Status} {reply.Text}"),
-        { IsSuccess: true } when !reply.Text.Contains("\"error\":", StringComparison.Ordinal) => Accepted,
+        { IsSuccess: true } when !reply.Text.Contains("\"error\":", StringComparison.Ordinal) => Deployment.Accepted,
         _ => $"refused: {reply.Status} {reply.Text}",
     };
 
@@ -54,7 +52,7 @@ internal sealed record Change(string Text, Func<Caller, Task<string>> Send, bool
         try
         {
             await change;
-            return Accepted;
+            return Deployment.Accepted;
         }
         catch (TsdbException refusal)
         {
