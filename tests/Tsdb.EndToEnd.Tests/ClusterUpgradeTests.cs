@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Tsdb.EndToEnd.Tests.Sharding;
 using Tsdb.Testing.Processes;
 
@@ -7,6 +8,8 @@ namespace Tsdb.EndToEnd.Tests;
 [Platform("Linux")]
 public sealed class ClusterUpgradeTests
 {
+    private const int Rows = 100;
+
     private static readonly TimeSpan MixedVersionTime = TimeSpan.FromSeconds(3);
 
     private static readonly string[] StatePaths =
@@ -34,6 +37,7 @@ public sealed class ClusterUpgradeTests
             await cluster.MoveAsync(1, "rebalance");
         }
 
+        await cluster.Servers[1].SendAsync("POST /write?db=d&precision=s", ShardedCluster.Lines(Rows, row => $"row,id={row} v=1,s=\"text\" 1"));
         cluster.ProgramDirectory = null;
         var ledger = new ClusterLedger(seriesCount: 64);
         var clients = new ClusterClients(cluster, ledger, remaining.Count);
@@ -52,6 +56,7 @@ public sealed class ClusterUpgradeTests
                 TestContext.Out.WriteLine($"Upgraded server {next} while {primary} was the primary: writes paused {clients.LongestPause.TotalSeconds:0.0} s");
             }
 
+            await Eventually.HoldsAsync(() => Task.FromResult(CountGatherings() == groups * (groups - 1)), Eventually.MaxWait, cluster.Describe);
             await clients.WaitForWritesAsync();
         }
         finally
@@ -66,6 +71,7 @@ public sealed class ClusterUpgradeTests
         foreach ((int number, ServerProcess server) in cluster.Servers)
         {
             Assert.That(await ledger.CompareAsync(server, isFinal: true), Is.Empty, () => $"Server {number}\n{cluster.Describe()}");
+            Assert.That(await server.SendAsync("GET /query?db=d&q=SELECT count(v) FROM row WHERE s = 'text'"), Does.Contain($",{Rows}]"));
             foreach (string path in StatePaths)
             {
                 string state = await server.SendAsync($"GET {path}");
@@ -74,6 +80,8 @@ public sealed class ClusterUpgradeTests
         }
 
         Assert.That(await cluster.AdminAsync(1, "cluster/verify"), Does.Contain("\"isConsistent\":true"), cluster.Describe);
+
+        int CountGatherings() => Regex.Count(cluster.Describe(), "Moved the strings");
     }
 
     [Test]

@@ -52,7 +52,7 @@ public sealed class HistoryTests
     {
         Assert.That(StatedLimit.All.Where(limit => !TextOf(limit.Page).Contains(limit.Sentence, StringComparison.Ordinal)), Is.Empty);
 
-        static string TextOf(string page) => File.ReadAllText(Path.Combine(RepositoryPaths.Root, "docs", page)).ReplaceLineEndings(" ");
+        static string TextOf(string page) => string.Join(' ', File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", page)).Select(line => line.Trim()));
     }
 
     [Test]

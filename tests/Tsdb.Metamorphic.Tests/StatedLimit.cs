@@ -13,8 +13,6 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
     public static IReadOnlyList<StatedLimit> All { get; } =
     [
         new("using/data-model.md", "With shard groups, this holds for each group.", own => own.Is(Layout.ShardGroups) && own.Difference.IsPartOfDeletion),
-        new("using/data-model.md", "Its strings, and fields with the label `__field__`, are stored in other shard groups and appear separately.",
-            own => own.Is(Layout.ShardGroups) && own.Difference.Step is Race && own.IsExtra && !own.IsError),
         new("using/export.md", "Only line protocol keeps the exact large integers of a field that has several types",
             own => own.IsImported("JSON") && own.IsOfMixedTypes),
         new("using/influxql.md", "If it had two of these in one hour, that whole hour counts as having both.",
@@ -27,7 +25,8 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
             own => own.Is(Layout.Scope) && (own.IsUnknownName || (!own.IsExtra && own.IsOfNames) || own.IsDeclaration)),
         new("using/databases.md", "The server cannot tell that metric from one that was written with `db=orders`, so it refuses the deletion.",
             own => own.Is(Layout.Scope) && own.Follows("the neighbor: POST /api/v1/write") && own.ExtraHas("may be an exporter's own")),
-        new("operating/tiering.md", "For them, a tiered series with irregular times may count in a range between two of its samples.",
+        new("operating/tiering.md",
+            "For them and for the schema in an export, a tiered series with irregular times may count in a range between two of its samples.",
             own => own.Is(Layout.Tier) && (own.IsOfSeriesInRange || own.ExtraHas("may be an exporter's own"))),
     ];
 

@@ -52,7 +52,7 @@ internal static class Messages
         Deletion message = ToMessage(selection.Matchers, new TimeRange(long.MaxValue, long.MinValue));
         message.Scope = new ShardScope
         {
-            Shards = ByteString.CopyFrom(shards.Bitmap),
+            Shards = ByteString.CopyFrom(shards.ToBytes()),
             MinTimeNs = selection.Range.MinTimeNs,
             MaxTimeNs = selection.Range.MaxTimeNs,
         };
@@ -84,5 +84,5 @@ internal static class Messages
 
     /// <summary>The virtual shards of a deletion; null for all.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The bitmap has the wrong length.</exception>
-    public static ShardSet? ToShards(Deletion deletion) => deletion.Scope is { } scope ? ShardSet.FromBitmap(scope.Shards.Span) : null;
+    public static ShardSet? ToShards(Deletion deletion) => deletion.Scope is { } scope ? ShardSet.FromBytes(scope.Shards.Span) : null;
 }

@@ -12,7 +12,7 @@ namespace Tsdb.Cluster.Groups;
 /// <remarks>A series is a handle whose shard is 0 for an index of the message's labels, or else 1 + the WAL shard of the receiver's own slot.</remarks>
 internal sealed class SampleEncoder
 {
-    /// <summary>The most floats that may be added to a full message, to complete their row.</summary>
+    /// <summary>The most samples that may be added to a full message, to complete their row.</summary>
     public const int MaxRowSamples = 4096;
 
     private const int MaxBytes = 448 << 10; // of labels and histograms; gRPC pools a buffer of the next power of 2 for each call in flight

@@ -22,6 +22,27 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
     /// <summary>Receives the message about a group that is unavailable, which then is no error; null to fail.</summary>
     public Action<string>? Omit { get; init; }
 
+    /// <summary>The placement that all parts must have, since it decides which series they cover; null if they may differ.</summary>
+    /// <remarks>If the cluster changes to another, the request ends with an exception that <see cref="InOnePlacementAsync"/> handles.</remarks>
+    public RowPlacement? Placement { get; init; }
+
+    /// <summary>Runs a request with the present placement, and starts it again if that changes.</summary>
+    public static async Task InOnePlacementAsync(GroupContext context, Func<RowPlacement, Task> request)
+    {
+        while (true)
+        {
+            try
+            {
+                await request(context.Map.Rows).ConfigureAwait(false);
+                return;
+            }
+            catch (PlacementChangedException)
+            {
+                // The next attempt has the new one.
+            }
+        }
+    }
+
     /// <summary>Runs the attempts concurrently, and completes when all have ended.</summary>
     /// <exception cref="UnavailableException">A group is unavailable. The others may have served their part.</exception>
     public Task RunAsync(ShardSet shards) => RunAsync(shards, attempts: 1);
@@ -29,10 +50,15 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
     private Task RunAsync(ShardSet shards, int attempts)
     {
         ShardMap map = context.Map;
+        if (Placement?.Equals(map.Rows) == false)
+        {
+            throw new PlacementChangedException();
+        }
+
         GroupNumber own = context.GroupIn(map).Number;
         return Task.WhenAll(
             from owner in map.Owners.Parts
-            let part = owner.Shards.Intersect(shards)
+            let part = owner.Shards.Intersect(shards).In(map.Rows)
             where part.Count > 0
             orderby owner.Group == own // last, because it may be served on this thread
             select RunAsync(map.ViewOf(owner.Group), part, attempts));
@@ -63,4 +89,6 @@ internal sealed class ShardFanOut(GroupContext context, Func<GroupView, ShardSet
         cancellationToken.ThrowIfCancellationRequested();
         await RunAsync(shards, attempts + 1).ConfigureAwait(false);
     }
+
+    private sealed class PlacementChangedException : Exception;
 }

@@ -60,7 +60,8 @@ internal sealed partial class LeaderDuties(MemberContext member, IVoter maps)
             _checks[group.Number] = WhileLeaderAsync(CheckAsync(group, group.Primary!, cancellationToken));
         }
 
-        await Task.WhenAll([.. ended, map.IsSettled ? Task.CompletedTask : maps.ProposeAsync(scheduler.Next, cancellationToken)]).ConfigureAwait(false);
+        bool isIdle = map is { IsSettled: true, IsGathering: false } && map.RaiseFormat() == map;
+        await Task.WhenAll([.. ended, isIdle ? Task.CompletedTask : maps.ProposeAsync(scheduler.Next, cancellationToken)]).ConfigureAwait(false);
     }
 
     // If a majority was reverted, Raft has lost maps that gossip still carries, and every node would ignore the newly committed ones as outdated. Each entry

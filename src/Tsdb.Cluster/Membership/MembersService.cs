@@ -133,7 +133,7 @@ internal sealed class MembersService(ClusterMember member, MemberContext memberC
         var group = new GroupRequest(request.Group)
         {
             HasData = request.HasData,
-            Restored = request.Restored.IsEmpty ? null : ShardSet.FromBitmap(request.Restored.Span),
+            Restored = request.Restored.IsEmpty ? null : ShardSet.FromBytes(request.Restored.Span),
             LabelsDatabases = primary?.LabelsDatabases ?? request.LabelsDatabases,
             UnifiesDefault = primary?.UnifiesDefault ?? request.UnifiesDefault,
         };

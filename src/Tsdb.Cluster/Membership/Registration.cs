@@ -173,7 +173,7 @@ internal sealed partial class Registration(MemberContext member, ClusterCommands
             Member = joining,
             Group = group,
             HasData = hasData,
-            Restored = restored is null ? ByteString.Empty : ByteString.CopyFrom(restored.Shards.Bitmap),
+            Restored = restored is null ? ByteString.Empty : ByteString.CopyFrom(restored.Shards.ToBytes()),
             LabelsDatabases = restored?.LabelsDatabases ?? (!hasData || DatabaseFile.AreLabelsIn(files, directory)),
             UnifiesDefault = restored?.UnifiesDefault ?? (!hasData || UnifiedFile.IsIn(files, directory)),
         };

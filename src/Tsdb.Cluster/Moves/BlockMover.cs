@@ -5,6 +5,7 @@ using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
 using Tsdb.Cluster.Transport;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.Deletion;
 using Tsdb.Storage.Repair;
 using Tsdb.Storage.Tiering;
@@ -82,7 +83,8 @@ internal sealed class BlockMover(GroupContext context)
                             continue;
                         }
 
-                        await storage.Repair.Rollups.AttachAsync(ReadBlockAsync(call.ResponseStream, stop), move.Shards, lastPurge, stop).ConfigureAwait(false);
+                        await storage.Repair.Rollups.AttachAsync(ReadBlockAsync(call.ResponseStream, stop), move.Shards.In(context.Map.Rows), lastPurge, stop)
+                            .ConfigureAwait(false);
                     }
 
                     if (tiered.Count > 0)
@@ -117,7 +119,8 @@ internal sealed class BlockMover(GroupContext context)
                 await send(new ExtractPart { Name = Tiered, Content = ByteString.CopyFrom(meta) }).ConfigureAwait(false);
             }
 
-            await foreach (StagedBlock block in storage.Repair.Rollups.ExtractAsync(Require(request.Move).Shards, stop).ConfigureAwait(false))
+            ShardSet series = context.Map.SeriesOf(Require(request.Move));
+            await foreach (StagedBlock block in storage.Repair.Rollups.ExtractAsync(series, stop).ConfigureAwait(false))
             {
                 foreach (BlockFilePart part in block.ReadParts())
                 {

@@ -46,23 +46,15 @@ internal sealed partial class MoveDriver(GroupContext context)
         {
             if (context.Held is null) // a new group, the first one until now, or one of release 0.3.0
             {
-                var others = new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All.Except(group.Expected) };
+                var others = new SeriesSelection([], TimeRange.All) { Shards = ShardSet.All.Except(group.Expected).In(group.Map.Rows) };
                 ShardSet stored = others.Shards.Count > 0 && storage.Stored.Series.HasSamples(others, ended.Token) ? ShardSet.All : group.Owned;
-                stored = stored.Union(group.Map.ShardsOf(move => move.Driver == group.Number));
+                stored = stored.Union(group.Map.ShardsOf(move => move.Driver == group.Number && !move.Gathers));
                 await context.RecordAsync(storage, new HeldShards(group.Owned, stored, group.Map.Version), ended.Token).ConfigureAwait(false);
             }
 
             if (Array.Find(moves, move => !move.IsActive && context.Time.GetElapsedTime(_endedAt[move.Id]) >= DelayOf(move, group.Map)) is { } over)
             {
-                (ShardSet given, ShardSet accepted) = (over.Shards.Except(group.Owned), over.From == default ? over.Shards : ShardSet.Empty);
-                HeldShards held = await PurgeAsync(storage, given, ended.Token).ConfigureAwait(false);
-                if (accepted.Overlaps(group.Owned))
-                {
-                    ReceiptRecords.Join(storage.Stored.State, moved: [], hasOwnShards: true); // the sites then send what was lost
-                }
-
-                held = held with { Complete = held.Complete.Union(accepted).Except(given), Stored = held.Stored.Except(given) };
-                await context.RecordAsync(storage, held, ended.Token).ConfigureAwait(false);
+                await CleanUpAsync(storage, group, over, ended.Token).ConfigureAwait(false);
                 await context.ReportMoveAsync(new MoveReport { Move = over.Id }, ended.Token).ConfigureAwait(false);
             }
             else if (Array.Find(moves, move => move.IsActive) is { } active)
@@ -76,19 +68,41 @@ internal sealed partial class MoveDriver(GroupContext context)
         }
     }
 
-    // The shards are recorded as partial first, which is true throughout the deletion and a following copy.
-    private async Task<HeldShards> PurgeAsync(StorageEngine storage, ShardSet shards, CancellationToken cancellationToken)
+    private async Task CleanUpAsync(StorageEngine storage, GroupView group, ShardMove over, CancellationToken cancellationToken)
     {
-        HeldShards held = context.Held! with { Complete = context.Held.Complete.Except(shards), Stored = context.Held.Stored.Union(shards) };
-        await context.RecordAsync(storage, held, cancellationToken).ConfigureAwait(false);
-        storage.Stored.State.Write(storage.Stored.State.Removals(record => record.IsIn(shards)));
-        await storage.DeleteStoredAsync([[]], TimeRange.All, shards, cancellationToken).ConfigureAwait(false);
+        ShardSet given = (over is { RowShards: { } rows, Phase: MovePhase.Committed } ? rows : over.Shards).Except(group.Owned);
+        HeldShards held = await PurgeAsync(storage, over, given, cancellationToken).ConfigureAwait(false);
+        ShardSet accepted = over.From == default ? over.Shards : ShardSet.Empty;
+        if (accepted.Overlaps(group.Owned))
+        {
+            ReceiptRecords.Join(storage.Stored.State, moved: [], hasOwnShards: true); // the sites then send what was lost
+        }
+
+        if (!over.Gathers)
+        {
+            held = held with { Complete = held.Complete.Union(accepted).Except(given), Stored = held.Stored.Except(given) };
+            await context.RecordAsync(storage, held, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    // The shards are recorded as partial first, which is true throughout the deletion and a following copy. Gathering rows moves no whole shard.
+    private async Task<HeldShards> PurgeAsync(StorageEngine storage, ShardMove move, ShardSet shards, CancellationToken cancellationToken)
+    {
+        HeldShards held = context.Held!;
+        if (!move.Gathers)
+        {
+            held = held with { Complete = held.Complete.Except(shards), Stored = held.Stored.Union(shards) };
+            await context.RecordAsync(storage, held, cancellationToken).ConfigureAwait(false);
+            storage.Stored.State.Write(storage.Stored.State.Removals(record => record.IsIn(shards)));
+        }
+
+        await storage.DeleteStoredAsync([[]], TimeRange.All, shards.In(context.Map.Rows), cancellationToken).ConfigureAwait(false);
         return held;
     }
 
     // An aborted move stays in the map for the backoff, which keeps the plan from retrying it.
     private TimeSpan DelayOf(ShardMove move, ShardMap map) => move.Phase == MovePhase.Committed ? ReadGracePeriod
-        : map.Plan.ShardsOf(move.To).Overlaps(move.Shards) ? Retry.After(_aborts)
+        : move.Gathers || map.Plan.ShardsOf(move.To).Overlaps(move.Shards) ? Retry.After(_aborts)
         : TimeSpan.Zero;
 
     private async Task ReceiveAsync(StorageEngine storage, InSyncReplicas term, ShardMove move, CancellationToken cancellationToken)
@@ -110,17 +124,18 @@ internal sealed partial class MoveDriver(GroupContext context)
         }
 
         long bytes = _progress?.Bytes ?? 0;
-        if (context.Group.Owned.Overlaps(move.Shards))
+        string subject = move.Gathers ? "the strings of this group's rows" : $"the virtual shards {move.Shards}";
+        if (context.Map.HasCommitted(move))
         {
             _aborts = 0;
-            LogCommitted(context.Log, move.Shards, source, bytes);
+            LogCommitted(context.Log, subject, source, bytes);
             return;
         }
 
         error ??= "It was canceled, or a primary changed or was unavailable.";
         _aborts++;
         _progress = new MoveProgress { Move = move.Id, Bytes = bytes, Error = error };
-        LogAborted(context.Log, move.Shards, source, error);
+        LogAborted(context.Log, subject, source, error);
 
         async Task RunAsync()
         {
@@ -130,7 +145,7 @@ internal sealed partial class MoveDriver(GroupContext context)
                 if (move.Phase == MovePhase.Copying) // otherwise its progress was lost with an earlier term
                 {
                     storage.Stored.Incarnations.ThrowIfForeign(); // their purge would take the copies with it
-                    await PurgeAsync(storage, move.Shards, stop.Token).ConfigureAwait(false);
+                    await PurgeAsync(storage, move, move.Shards, stop.Token).ConfigureAwait(false);
                     await new MoveReceiver(context, storage, term, move, progress => _progress = progress).RunAsync(stop.Token).ConfigureAwait(false);
                 }
             }
@@ -141,9 +156,9 @@ internal sealed partial class MoveDriver(GroupContext context)
         }
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Moved the virtual shards {Shards} from shard group {Source} to this one: {Bytes} bytes")]
-    private static partial void LogCommitted(ILogger logger, ShardSet shards, string source, long bytes);
+    [LoggerMessage(1, LogLevel.Information, "Moved {Subject} from shard group {Source} to this one: {Bytes} bytes")]
+    private static partial void LogCommitted(ILogger logger, string subject, string source, long bytes);
 
-    [LoggerMessage(2, LogLevel.Warning, "The move of the virtual shards {Shards} from shard group {Source} was aborted. {Reason}")]
-    private static partial void LogAborted(ILogger logger, ShardSet shards, string source, string reason);
+    [LoggerMessage(2, LogLevel.Warning, "The move of {Subject} from shard group {Source} was aborted. {Reason}")]
+    private static partial void LogAborted(ILogger logger, string subject, string source, string reason);
 }

@@ -44,7 +44,8 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     /// <exception cref="TsdbException">The move cannot continue, and must be aborted.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        MoveSpace.Require(context, await MoveSpace.EstimateAsync(context, move, _source).ConfigureAwait(false));
+        // A group gives away about as many strings as it gathers, and their size is unknown.
+        MoveSpace.Require(context, move.Gathers ? 0 : await MoveSpace.EstimateAsync(context, move, _source).ConfigureAwait(false));
 
         // Replicas must filter their reads before they get any sample of the moving shards.
         await context.PushMapToReplicasAsync(term, context.Map.Version, cancellationToken).ConfigureAwait(false);
@@ -57,13 +58,14 @@ internal sealed class MoveReceiver(GroupContext context, StorageEngine storage, 
     private async Task<bool> TryCommitAsync(CancellationToken cancellationToken)
     {
         await context.Replica.ReplicateAsync(term, cancellationToken).ConfigureAwait(false);
-        await context.RecordAsync(storage, context.Held! with { Complete = context.Held.Complete.Union(move.Shards) }, cancellationToken).ConfigureAwait(false);
+        ShardSet gained = move.Gathers ? ShardSet.Empty : move.Shards;
+        await context.RecordAsync(storage, context.Held! with { Complete = context.Held.Complete.Union(gained) }, cancellationToken).ConfigureAwait(false);
         if (await Fence.TryCommitAsync(cancellationToken).ConfigureAwait(false))
         {
             return true;
         }
 
-        HeldShards partial = context.Held with { Complete = context.Held.Complete.Except(move.Shards) };
+        HeldShards partial = context.Held with { Complete = context.Held.Complete.Except(gained) };
         await context.RecordAsync(storage, partial, cancellationToken).ConfigureAwait(false);
         return false;
     }

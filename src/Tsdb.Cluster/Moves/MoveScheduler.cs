@@ -4,7 +4,7 @@ using Tsdb.Cluster.Protocol;
 
 namespace Tsdb.Cluster.Moves;
 
-/// <summary>The Raft leader's part of the moves: starts those of the plan, lifts fences that time out, and aborts stuck moves. Not thread-safe.</summary>
+/// <summary>The Raft leader's part of the moves: starts them, lifts fences that time out, and aborts stuck moves. Not thread-safe.</summary>
 /// <param name="peers">Probes the primaries of all groups.</param>
 /// <param name="time">The clock.</param>
 internal sealed class MoveScheduler(PeerMonitor peers, TimeProvider time)
@@ -23,7 +23,9 @@ internal sealed class MoveScheduler(PeerMonitor peers, TimeProvider time)
             .ToDictionary(stuck => stuck, stuck => _stuckSince.GetValueOrDefault(stuck, time.GetTimestamp()));
         return _stuckSince.Where(stuck => time.GetElapsedTime(stuck.Value) > (stuck.Key.IsFenced ? FenceTimeout : OutageTimeout))
             .Aggregate(map, (rest, stuck) => stuck.Key.IsFenced ? rest.Unfence(stuck.Key.Move) : rest.Advance(stuck.Key.Move, MovePhase.Aborted))
-            .StartMoves(IsReady);
+            .StartMoves(IsReady)
+            .RaiseFormat()
+            .GatherRows(group => IsReady(group) && peers.StateOf(group.Primary!.Url) is { ShardMismatch: "" });
     }
 
     // A move begins with a purge of its destination, which may have the only copy of what the source lacks.

@@ -26,7 +26,8 @@ internal sealed class MoveSender(
 {
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly ShardSamples _samples = new(move.Shards, storage.Stored.Appender.ShardCount);
+    private readonly ShardSamples _samples = new(context.Map.SeriesOf(move), storage.Stored.Appender.ShardCount);
+    private readonly ShardSet _fenced = move.Shards.In(context.Map.Rows); // at the destination, it selects the copies
     private readonly long _started = context.Time.GetTimestamp();
 
     /// <summary>Sends the stored samples and the WAL, until the move is fenced and the destination has been sent every write that passed the gate.</summary>
@@ -34,7 +35,7 @@ internal sealed class MoveSender(
     {
         await SendAsync(new TransferPart { Resume = from }).ConfigureAwait(false);
         from = await CopyAsync(from, cancellationToken).ConfigureAwait(false);
-        foreach (TransferPart part in PartsOf(storage.Stored.State.List().Where(record => record.IsIn(move.Shards))))
+        foreach (TransferPart part in PartsOf(storage.Stored.State.List().Where(record => !move.Gathers && record.IsIn(move.Shards))))
         {
             await SendAsync(part).ConfigureAwait(false);
         }
@@ -115,7 +116,7 @@ internal sealed class MoveSender(
         }
 
         List<TransferPart> parts = [.. _samples.Read(next).Select(PartOf), .. PartsOf(_samples.State)];
-        if (next.Deletion is { } deletion && (deletion.Shards ?? ShardSet.All).Intersect(move.Shards) is { Count: > 0 } shards)
+        if (next.Deletion is { } deletion && _fenced.Intersect(deletion.Shards ?? ShardSet.All) is { Count: > 0 } shards)
         {
             parts.Add(new TransferPart { Deletion = Messages.ToMessage(deletion.ToSelection() with { Shards = shards }) });
         }

@@ -98,8 +98,8 @@ internal sealed class MoveSource(GroupContext context) : IDisposable
         IEnumerable<Place> places = (await storage.Log.CutAsync(cancellationToken).ConfigureAwait(false)).Select(Messages.ToMessage);
 
         // After the cut, so that every deletion is in the references or in the WAL.
-        TierReferences? references = storage.Tiering is { } tiering && tiering.Tier.Store.Address == tier
-            ? await DedicatedThread.RunAsync(() => tiering.Transfer.Hold(move.Shards)).ConfigureAwait(false)
+        TierReferences? references = !move.Gathers && storage.Tiering is { } tiering && tiering.Tier.Store.Address == tier
+            ? await DedicatedThread.RunAsync(() => tiering.Transfer.Hold(context.Map.SeriesOf(move))).ConfigureAwait(false)
             : null;
         var start = new Start(new TransferRequest { Move = move.Id, Log = log, Places = { places }, CopyFromNs = long.MinValue }, references);
         lock (_gate)

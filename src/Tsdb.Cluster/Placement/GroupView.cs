@@ -26,12 +26,18 @@ internal sealed record GroupView(ShardMap Map, ShardGroup Group)
     /// <summary>The virtual shards that it owns.</summary>
     public ShardSet Owned => Number == default ? ShardSet.Empty : Map.Owners.ShardsOf(Number);
 
+    /// <summary>Selects the series that it owns.</summary>
+    public ShardSet OwnedSeries => Owned.In(Map.Rows);
+
     /// <summary>The virtual shards whose reads and writes it accepts: those that it owns and that are not fenced.</summary>
     public ShardSet Served =>
         Map.Moves.Where(move => move.From == Number && move.Phase == MovePhase.Fenced).Aggregate(Owned, (served, move) => served.Except(move.Shards));
 
     /// <summary>The virtual shards of which it should have samples: those that it owns, and those of its moves.</summary>
     public ShardSet Expected => Owned.Union(Map.ShardsOf(move => move.From == Number || move.To == Number));
+
+    /// <summary>Returns true if it accepts a request for some virtual shards, in their placement.</summary>
+    public bool Serves(ShardSet shards) => shards.Except(Served).Count == 0 && shards.Placement.Equals(Map.Rows);
 
     /// <summary>Returns true if a member holds every write that the group has acknowledged.</summary>
     public bool IsInSync(Member member) => Group.ReplicaSet.IsInSync(member.Number);

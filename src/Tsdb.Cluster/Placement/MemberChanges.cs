@@ -18,6 +18,7 @@ internal static class MemberChanges
     /// <exception cref="PlacementException">The node was removed earlier, another member has its address, or it cannot be a member of the group.</exception>
     public static ShardMap Join(this ShardMap map, Member newcomer, GroupRequest? group = null)
     {
+        map.RequireFormat(newcomer);
         if (map.Find(newcomer.Id) is { } known)
         {
             return map.Rejoin(newcomer with { Number = known.Number, Role = known.Role, IsNonVoter = known.IsNonVoter });
@@ -118,7 +119,16 @@ internal static class MemberChanges
             UnifiesDefault = map.IsSharded ? map.UnifiesDefault : request.UnifiesDefault,
             Owners = map.Owners.With(claimed, group.Number),
         };
+        added = map.IsSharded ? added : added.WithFirstPlacement(request.Restored);
+        added.RequirePlacement(request.Restored is null ? ShardSet.Empty : claimed, request.Name);
         return request.HasData ? added.CleanUp(group.Number) : added;
+    }
+
+    // Until now, one group has had all series, which suits every placement. A restored group has only some.
+    private static ShardMap WithFirstPlacement(this ShardMap map, ShardSet? restored)
+    {
+        ShardMap raised = map.RaiseFormat();
+        return raised.Format < ClusterFormat.RowsInOneGroup ? raised : raised with { Rows = restored?.Placement ?? RowPlacement.ByRow };
     }
 
     private static ShardMap AddToExisting(this ShardMap map, MemberNumber member, ShardGroup group, ShardSet restored)
@@ -131,6 +141,7 @@ internal static class MemberChanges
 
         ShardMap added = map.Replace(group.ReplicaSet.Primary, copies => copies.With(member));
         ShardSet claimed = restored.Intersect(map.Owners.ShardsOf(default));
+        map.RequirePlacement(claimed, group.Name);
 
         // A group that owns nothing has no writes to lose, so its members can resync from the restored node.
         return claimed.Count > 0 && map.Owners.ShardsOf(group.Number).Count == 0

@@ -12,7 +12,8 @@ internal static class MoveChanges
     /// <param name="isReady">Returns true if a group has a serving primary.</param>
     public static ShardMap StartMoves(this ShardMap map, Func<GroupView, bool> isReady)
     {
-        foreach ((GroupNumber from, GroupNumber to, ShardSet planned) in map.ListPlanned())
+        // A move that gathers rows changes the placement, which the other moves rely on.
+        foreach ((GroupNumber from, GroupNumber to, ShardSet planned) in map.Moves.Any(move => move.Gathers) ? [] : map.ListPlanned())
         {
             ShardSet free = map.Moves.Aggregate(planned, (rest, move) => rest.Except(move.Shards));
             if (free.Count > 0 && !map.Moves.Any(move => move.IsActive && (move.From == from || move.To == to))
@@ -25,7 +26,7 @@ internal static class MoveChanges
         return map;
     }
 
-    /// <summary>Advances an active move to its next phase, or aborts it. The commit changes the owner of its virtual shards.</summary>
+    /// <summary>Advances an active move to its next phase, or aborts it. The commit changes the owner of its series.</summary>
     public static ShardMap Advance(this ShardMap map, uint id, MovePhase phase)
     {
         if (map.FindMove(id) is not { IsActive: true } move || (phase != MovePhase.Aborted && phase != move.Phase + 1))
@@ -33,11 +34,13 @@ internal static class MoveChanges
             return map;
         }
 
-        return (map with
+        ShardMap advanced = (phase, move.Gathers) switch
         {
-            Moves = map.Moves.Replace(move, move with { Phase = phase }),
-            Owners = phase == MovePhase.Committed ? map.Owners.With(move.Shards, move.To) : map.Owners,
-        }).WithPlan(map.Plan);
+            (MovePhase.Committed, true) => map with { Rows = map.SeriesOf(move).Placement },
+            (MovePhase.Committed, false) => map with { Owners = map.Owners.With(move.Shards, move.To) },
+            _ => map,
+        };
+        return (advanced with { Moves = map.Moves.Replace(move, move with { Phase = phase }) }).WithPlan(map.Plan);
     }
 
     /// <summary>Lifts the fence of a move, whose destination keeps its copy and follows the source again.</summary>
@@ -64,6 +67,7 @@ internal static class MoveChanges
         ? map.Groups.Aggregate(map, (rest, group) => rest.Add(from: default, group.Number, idle, MovePhase.Aborted))
         : map;
 
-    private static ShardMap Add(this ShardMap map, GroupNumber from, GroupNumber to, ShardSet shards, MovePhase phase) =>
-        map with { Moves = map.Moves.Add(new ShardMove(map.LastMove + 1, from, to, shards, phase)), LastMove = map.LastMove + 1 };
+    /// <summary>Adds a move with the next id.</summary>
+    public static ShardMap Add(this ShardMap map, GroupNumber from, GroupNumber to, ShardSet shards, MovePhase phase, ShardSet? rowShards = null) =>
+        map with { Moves = map.Moves.Add(new ShardMove(map.LastMove + 1, from, to, shards, phase) { RowShards = rowShards }), LastMove = map.LastMove + 1 };
 }

@@ -27,7 +27,8 @@ internal static class PlanChanges
                 : $"The virtual shards {unowned} have no owner. Restore their backup, or add --accept-loss to continue without their samples.");
         }
 
-        ShardAssignment current = map.Moves.Where(move => move.IsActive).Aggregate(map.Owners, (owners, move) => owners.With(move.Shards, move.To));
+        ShardAssignment current = map.Moves.Where(move => move is { IsActive: true, Gathers: false })
+            .Aggregate(map.Owners, (owners, move) => owners.With(move.Shards, move.To));
         ShardAssignment targets = Balancer.Equalize(current, EligibleGroups(map));
         map = acceptsLoss ? map.AcceptLoss() : map;
         return (unowned.Count == 0 ? map : map with { Owners = map.Owners.Select((shard, owner) => owner == default ? targets[shard] : owner) })

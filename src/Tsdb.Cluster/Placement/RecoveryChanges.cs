@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Cluster.Placement;
@@ -34,7 +35,10 @@ internal static class RecoveryChanges
             ? rest.Update(member with { Address = one.Address, IsNonVoter = member.IsNonVoter && member.Number != founder })
             : rest.Leave(member.Number));
         next = next with { Version = (map.Generation + 1) * ShardMap.VersionsPerGeneration };
-        return next.Cancel() with { Moves = [], Owners = map.Owners.Select(OwnerOf) };
+
+        // Nothing else would delete the series that a source has passed to the group of their row.
+        ImmutableArray<ShardMove> kept = next.Moves.RemoveAll(move => move is not { Gathers: true, Phase: MovePhase.Committed });
+        return next.Cancel() with { Moves = kept, Owners = map.Owners.Select(OwnerOf) };
 
         bool Holds(GroupNumber group, VirtualShard shard) => data.GetValueOrDefault(group)?.Held?.Contains(shard) ?? false;
 

@@ -47,6 +47,15 @@ internal sealed record ShardMap
     /// <summary>In a sharded cluster: whether the default database is stored without that label. It overrides the file UNIFIED of a newer group.</summary>
     public bool UnifiesDefault { get; init; }
 
+    /// <summary>What the members of a sharded cluster may send and store.</summary>
+    public ClusterFormat Format { get; init; }
+
+    /// <summary>Which series each virtual shard has.</summary>
+    public RowPlacement Rows { get; init; } = RowPlacement.BySeries;
+
+    /// <summary>True from the upgrade of the last member until each row is in one group.</summary>
+    public bool IsGathering => Format >= ClusterFormat.RowsInOneGroup && !Rows.IsByRow;
+
     /// <summary>The shard groups, ordered by number. Each has at least one member.</summary>
     public ImmutableArray<ShardGroup> Groups { get; init; } = [];
 
@@ -94,6 +103,13 @@ internal sealed record ShardMap
 
     /// <summary>Returns the virtual shards of some moves.</summary>
     public ShardSet ShardsOf(Func<ShardMove, bool> isIncluded) => Moves.Where(isIncluded).Aggregate(ShardSet.Empty, (all, move) => all.Union(move.Shards));
+
+    /// <summary>Selects the series that a move copies, among those of its source.</summary>
+    public ShardSet SeriesOf(ShardMove move) => move.RowShards is { } rows ? rows.In(Rows.Gather(move.Shards, rows)) : move.Shards.In(Rows);
+
+    /// <summary>Returns true if the destination of a move has become the owner of its series.</summary>
+    public bool HasCommitted(ShardMove move) =>
+        move.RowShards is { } rows ? Rows.HasGathered(move.Shards, rows) : Owners.ShardsOf(move.To).Overlaps(move.Shards);
 
     /// <summary>Returns the view of a group, which is empty if there is no such group.</summary>
     public GroupView ViewOf(GroupNumber number) => new(this, Groups.FirstOrDefault(group => group.Number == number) ?? ShardGroup.None);

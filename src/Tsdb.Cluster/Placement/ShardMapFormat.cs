@@ -19,6 +19,7 @@ namespace Tsdb.Cluster.Placement;
 ///                1,024 × u16 owner, 1,024 × u16 target
 ///                u16 count of moves: u32 id, u16 source, u16 destination, 128-byte shard bitmap, u8 phase
 ///     version 4: as version 3, in a cluster whose default database is unified
+///     version 5: as version 3, with a flag for that, and then u16 cluster format, the row placement, and the row shards of each move
 ///     u32 CRC-32C of all preceding bytes
 /// </code>
 /// Authoritative: docs/formats/cluster.md#shard-map.
@@ -29,6 +30,9 @@ internal static class ShardMapFormat
     private const ushort SingleGroupVersion = 2;
     private const ushort ShardedVersion = 3;
     private const ushort UnifiedVersion = 4; // not a flag, which a member of 0.6.0 would clear when it changes the map
+    private const ushort FormatVersion = 5;
+    private const ushort LabelsDatabases = 1;
+    private const ushort UnifiesDefault = 2;
     private const int HeaderBytes = 16;
     private const int ShardBytes = 12;
     private const int ChecksumBytes = 4;
@@ -42,6 +46,7 @@ internal static class ShardMapFormat
     {
         ushort version = map switch
         {
+            { Format: > ClusterFormat.First } => FormatVersion,
             { IsSharded: true, UnifiesDefault: true } => UnifiedVersion,
             { IsSharded: true } => ShardedVersion,
             { Removed.IsEmpty: true, Settings.IsEmpty: true } => PlainVersion,
@@ -52,7 +57,7 @@ internal static class ShardMapFormat
         writer.Write(version);
         writer.Write((ushort)map.Members.Length);
         writer.Write(map.LastNumber.Value);
-        writer.Write((ushort)(map.LabelsDatabases ? 1 : 0));
+        writer.Write((ushort)((map.LabelsDatabases ? LabelsDatabases : 0) | (version == FormatVersion && map.UnifiesDefault ? UnifiesDefault : 0)));
         writer.Write(map.Version);
         ShardGroup only = map.Home.Group;
         for (int shard = 0; version < ShardedVersion && shard < VirtualShard.Count; shard++)
@@ -81,6 +86,13 @@ internal static class ShardMapFormat
             WriteGroups(writer, map);
         }
 
+        if (version == FormatVersion)
+        {
+            writer.Write((ushort)map.Format);
+            WriteList(writer, map.Rows.Bytes.ToArray(), writer.Write);
+            map.Moves.ToList().ForEach(move => WriteList(writer, move.RowShards?.ToBytes() ?? [], writer.Write));
+        }
+
         writer.Write(Castagnoli.Compute(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)));
         return bytes.ToArray();
     }
@@ -95,15 +107,16 @@ internal static class ShardMapFormat
 
         // The checksum was verified, so the lengths are trusted.
         using var reader = new BinaryReader(new MemoryStream(bytes[sizeof(ushort)..].ToArray()));
-        int members = reader.ReadUInt16();
-        var map = new ShardMap { LastNumber = new(reader.ReadUInt16()), LabelsDatabases = reader.ReadUInt16() != 0, Version = reader.ReadInt64() };
+        (int members, ushort lastNumber, ushort flags) = (reader.ReadUInt16(), reader.ReadUInt16(), reader.ReadUInt16());
+        var map = new ShardMap { LastNumber = new(lastNumber), LabelsDatabases = (flags & LabelsDatabases) != 0, Version = reader.ReadInt64() };
         map = (version < ShardedVersion ? ReadOnlyGroup(reader, map) : map) with
         {
             Members = [.. Enumerable.Range(0, members).Select(_ => ReadMember(reader))],
             Removed = version == PlainVersion ? [] : ReadList(reader, () => new Guid(reader.ReadBytes(IdBytes), bigEndian: true)),
             Settings = version == PlainVersion ? [] : ReadList(reader, () => new ClusterSetting(ReadText(reader), ReadList(reader, () => ReadText(reader)))),
         };
-        map = version >= ShardedVersion ? ReadGroups(reader, map) with { UnifiesDefault = version == UnifiedVersion } : map;
+        map = version >= ShardedVersion ? ReadGroups(reader, map) with { UnifiesDefault = version == UnifiedVersion || (flags & UnifiesDefault) != 0 } : map;
+        map = version == FormatVersion ? ReadFormat(reader, map, source) : map;
         return map.Groups.All(group => group.ReplicaSet.IsValid)
             ? map
             : throw new CorruptionException(source, HeaderBytes, "The shard map has an invalid replica set.");
@@ -118,9 +131,9 @@ internal static class ShardMapFormat
         }
 
         ushort version = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        if (version is < PlainVersion or > UnifiedVersion)
+        if (version is < PlainVersion or > FormatVersion)
         {
-            throw new CorruptionException(source, 0, $"The shard map has format version {version}; this program reads versions up to {UnifiedVersion}.");
+            throw new CorruptionException(source, 0, $"The shard map has format version {version}; this program reads versions up to {FormatVersion}.");
         }
 
         int end = bytes.Length - ChecksumBytes;
@@ -160,6 +173,16 @@ internal static class ShardMapFormat
         };
 
         GroupNumber ReadGroup() => new(reader.ReadUInt16());
+    }
+
+    private static ShardMap ReadFormat(BinaryReader reader, ShardMap map, string source)
+    {
+        var format = (ClusterFormat)reader.ReadUInt16();
+        return Enum.IsDefined(format) && RowPlacement.TryRead(ReadBytes(reader), out RowPlacement? rows)
+            ? map with { Format = format, Rows = rows, Moves = [.. map.Moves.Select(WithRowShards)] }
+            : throw new CorruptionException(source, 0, $"The cluster has format {(int)format}, which needs a newer release.");
+
+        ShardMove WithRowShards(ShardMove move) => ShardSet.TryRead(ReadBytes(reader), out ShardSet? shards) ? move with { RowShards = shards } : move;
     }
 
     private static void WriteGroups(BinaryWriter writer, ShardMap map)
@@ -227,7 +250,9 @@ internal static class ShardMapFormat
         }
     }
 
-    private static string ReadText(BinaryReader reader) => TextEncoding.UTF8.GetString(reader.ReadBytes(reader.ReadUInt16()));
+    private static byte[] ReadBytes(BinaryReader reader) => reader.ReadBytes(reader.ReadUInt16());
+
+    private static string ReadText(BinaryReader reader) => TextEncoding.UTF8.GetString(ReadBytes(reader));
 
     private static void WriteText(BinaryWriter writer, string text) => WriteList(writer, TextEncoding.UTF8.GetBytes(text), writer.Write);
 }

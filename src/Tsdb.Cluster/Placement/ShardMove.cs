@@ -10,6 +10,12 @@ namespace Tsdb.Cluster.Placement;
 /// <param name="Phase">Its phase.</param>
 internal sealed record ShardMove(uint Id, GroupNumber From, GroupNumber To, ShardSet Shards, MovePhase Phase)
 {
+    /// <summary>If set, the virtual shards stay, and only the series move whose rows are in these others.</summary>
+    public ShardSet? RowShards { get; init; }
+
+    /// <summary>True if it has <see cref="RowShards"/>.</summary>
+    public bool Gathers => RowShards is not null;
+
     /// <summary>True until it is committed or aborted.</summary>
     public bool IsActive => Phase < MovePhase.Committed;
 

@@ -50,7 +50,7 @@ internal sealed class GroupReader(GroupContext context)
                 ReadMessages.PartsOf(SourceOf(tenant, request).LabelValues(request.LabelValues.LabelName, scope.Of(request.LabelValues), cancellationToken)),
             ShardRead.SubjectOneofCase.Exemplars => ReadMessages.PartsOf(tenant.Exemplars
                 .Select([.. request.Exemplars.Selectors.Select(Messages.ToMatchers)], Messages.ToRange(request.Exemplars.Selectors[0]))
-                .Where(found => ShardFilter.Includes(scope.Filter, tenant.Labels.Stored(found.Series.Canonical, buffer: [])))),
+                .Where(found => ShardFilter.Includes(scope.Filter?.In(RowPlacement.BySeries), tenant.Labels.Stored(found.Series.Canonical, buffer: [])))),
             ShardRead.SubjectOneofCase.Metadata => ReadMessages.PartsOf(tenant.Metadata.List()),
             ShardRead.SubjectOneofCase.Cardinality =>
                 [new ShardReadPart { Cardinality = ReadMessages.ToMessage(tenant.ReadCardinality(request.Cardinality, cancellationToken)) }],
@@ -61,10 +61,10 @@ internal sealed class GroupReader(GroupContext context)
     {
         ShardPurge lastPurge = storage.LastPurge; // before the map, which a purge follows
         GroupView group = context.Group;
-        var shards = ShardSet.FromBitmap(request.Shards.Span);
+        var shards = ShardSet.FromBytes(request.Shards.Span);
         string? lack = context.FindLack(group, shards);
         string? stale = lack ?? context.StaleReason();
-        if (shards.Except(group.Served).Count > 0 || lack is not null || (stale is not null && !request.AcceptsStale))
+        if (!group.Serves(shards) || lack is not null || (stale is not null && !request.AcceptsStale))
         {
             await send(new ShardReadPart
             {
@@ -77,8 +77,8 @@ internal sealed class GroupReader(GroupContext context)
 
         // A filter hashes the labels of every matching series, so it is skipped when the node is known to store exactly these shards. A stream of series
         // could not be retried if that changed.
-        bool isSettled = stale is null && group.Map.IsSettled;
-        bool storesOnlyThese = shards.Equals(group.Owned) && shards.Equals(context.Held?.Stored);
+        bool isSettled = stale is null && group.Map is { IsSettled: true, IsGathering: false };
+        bool storesOnlyThese = shards.Equals(group.OwnedSeries) && group.Owned.Equals(context.Held?.Stored);
         bool hasOnlyThese = isSettled && storesOnlyThese;
         TenantStore tenant = storage.Tenant(new TenantId(request.Tenant));
         using HeldReadPoints.Held? held = request.HoldsPoint

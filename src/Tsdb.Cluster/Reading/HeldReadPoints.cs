@@ -32,7 +32,7 @@ internal sealed class HeldReadPoints
 
     /// <summary>Returns a read point, which the caller disposes; null if there is none, or it is from before some of the shards have moved here.</summary>
     public Held? Find(ByteString id, ShardSet shards) =>
-        !id.IsEmpty && _byId.TryGetValue(id, out Held? held) && shards.Except(held.Shards).Count == 0 && held.TryShare() ? held : null;
+        !id.IsEmpty && _byId.TryGetValue(id, out Held? held) && held.HasAll(shards) && held.TryShare() ? held : null;
 
     /// <param name="point">The read point, which the last user disposes.</param>
     /// <param name="shards">The virtual shards of which it has all samples.</param>
@@ -43,7 +43,7 @@ internal sealed class HeldReadPoints
 
         public IReadPoint? Point => point;
 
-        public ShardSet Shards => shards;
+        public bool HasAll(ShardSet read) => read.Except(shards).Count == 0 && read.Placement.Equals(shards.Placement);
 
         public bool HasOnly(ShardSet read) => hasNoOthers && read.Equals(shards);
 

@@ -42,22 +42,36 @@ internal sealed class ShardReader(GroupContext context, GroupReader local) : IDi
         uint turn = Interlocked.Increment(ref _turn);
         try
         {
-            await new ShardFanOut(context, AttemptAsync, cancellationToken) { Omit = allowsPartial && notes is not null ? notes.Warn : null }
-                .RunAsync(shards).ConfigureAwait(false);
+            await ShardFanOut.InOnePlacementAsync(context, ReadAllAsync).ConfigureAwait(false);
             return [.. responses.OrderBy(response => response.Group.Number.Value)];
         }
         catch
         {
-            responses.ToList().ForEach(response => response.Dispose());
+            Discard();
             throw;
+        }
+
+        Task ReadAllAsync(RowPlacement placement)
+        {
+            Discard();
+            Action<string>? omit = allowsPartial && notes is not null ? notes.Warn : null;
+            return new ShardFanOut(context, AttemptAsync, cancellationToken) { Omit = omit, Placement = placement }.RunAsync(shards);
+        }
+
+        void Discard()
+        {
+            while (responses.TryDequeue(out GroupResponse? response))
+            {
+                response.Dispose();
+            }
         }
 
         async Task AttemptAsync(GroupView group, ShardSet part)
         {
             using Activity? activity = _activities.StartActivity("shard_group", ActivityKind.Client);
             activity?.SetTag("tsdb.group", group.Name).SetTag("tsdb.shards", part.Count).SetStatus(ActivityStatusCode.Error);
-            var read = new ShardRead(request) { Shards = ByteString.CopyFrom(part.Bitmap), MapVersion = group.Map.Version, TakesNotes = notes is not null };
-            read.AllowsPartial = allowsPartial;
+            var read = new ShardRead(request) { Shards = ByteString.CopyFrom(part.ToBytes()), MapVersion = group.Map.Version };
+            (read.TakesNotes, read.AllowsPartial) = (notes is not null, allowsPartial);
             read.OnCorruption = (int)(notes?.OnCorruption ?? default);
             responses.Enqueue(await OpenGroupAsync(group, read, turn, point as ClusterReadPoint, notes, cancellationToken).ConfigureAwait(false));
             activity?.SetStatus(ActivityStatusCode.Unset);

@@ -55,7 +55,14 @@ internal sealed class GroupWriter(GroupContext context)
             if (SeriesNamespace.IsColocated(stored))
             {
                 colocated.Add((uint)handles.Count);
-                handles.Add(ResolveCopy(storage.Stored.Appender, tenant, stored));
+                handles.Add(HasSeries(storage, tenant, ColocatedCopies.FloatOf(labels)) ? storage.Stored.Appender.Resolve(stored) : null);
+                Report(reply, stored, handles[^1]);
+                continue;
+            }
+
+            if (tenant.MaxSeries is not null && tenant.TypedLabels.Contains(stored) && HasFloatOf(storage, tenant, LabelSet.FromTrusted(labels)))
+            {
+                handles.Add(storage.Stored.Appender.Resolve(stored));
                 Report(reply, stored, handles[^1]);
                 continue;
             }
@@ -92,13 +99,16 @@ internal sealed class GroupWriter(GroupContext context)
         }
     }
 
-    // A colocated copy follows its float in a message, and is admitted if that was.
-    private static SeriesHandle? ResolveCopy(EngineAppender appender, TenantStore tenant, ReadOnlySpan<byte> stored) =>
-        appender.Contains(tenant.Labels.Stored(ColocatedCopies.FloatOf(SeriesNamespace.AsWritten(stored)).Canonical, [])) ? appender.Resolve(stored) : null;
+    // A copy follows its float in a message, and is admitted if that was. Otherwise the series limit would leave a wide integer rounded.
+    private static bool HasFloatOf(StorageEngine storage, TenantStore tenant, LabelSet copy) =>
+        HasSeries(storage, tenant, copy) || HasSeries(storage, tenant, SchemaNames.WithField(copy, ""));
+
+    private static bool HasSeries(StorageEngine storage, TenantStore tenant, LabelSet labels) =>
+        storage.Stored.Appender.Contains(tenant.Labels.Stored(labels.Canonical, []));
 
     private async Task ApplyAsync(StorageEngine storage, ShardWrite request, ShardWriteReply reply, CancellationToken cancellationToken)
     {
-        var shards = ShardSet.FromBitmap(request.Shards.Span);
+        var shards = ShardSet.FromBytes(request.Shards.Span);
         if (request.Deletions.Count > 0)
         {
             if (context.Node.Settings.Version < request.MapVersion)
@@ -115,7 +125,7 @@ internal sealed class GroupWriter(GroupContext context)
         {
             GroupView group = context.Group;
             InSyncReplicas? term = context.TermIn(group);
-            if (term is null || shards.Except(group.Served).Count > 0)
+            if (term is null || !group.Serves(shards))
             {
                 string reason = term is null ? "It has no serving primary." : "Some of its virtual shards are being moved.";
                 reply.Failure = ShardFailures.Misrouted(context, request.MapVersion, reason);

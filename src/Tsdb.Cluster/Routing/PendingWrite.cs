@@ -5,11 +5,15 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
 /// <summary>The samples of a request that have been appended but not sent. Not thread-safe, but any number of threads may read it.</summary>
-/// <remarks>Floats are kept in buckets of consecutive virtual shards. Groups own runs of shards, so each reads little more than its own samples.</remarks>
+/// <remarks>
+/// They are kept in buckets of consecutive virtual shards, in which the values of a row are adjacent. Groups own runs of shards, so each reads little more
+/// than its own samples.
+/// </remarks>
 internal sealed class PendingWrite : RoutedWrite
 {
     /// <summary>The number of buckets. Each has the shards of one word of a <see cref="ShardSet"/>.</summary>
@@ -19,12 +23,12 @@ internal sealed class PendingWrite : RoutedWrite
     private const int MinBucketLength = 256;
 
     private readonly List<RouteGeneration> _generations = []; // keeps the labels readable
-    private readonly List<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> _histograms = [];
+    private readonly List<byte[]> _opaque = [];
     private readonly List<(uint Series, Route Route, byte[] Operation)> _operations = [];
     private readonly List<(Route Route, SyntheticSample Sample, double Value, byte[] Histogram)> _synthetic = [];
     private readonly ulong[] _shards = new ulong[BucketCount];
-    private readonly Bucket[] _floats = new Bucket[BucketCount];
-    private Dictionary<(uint Series, long TimestampNs, double Value), (uint Series, Route Route, byte[] Encoded)>? _colocated; // by their floats
+    private readonly Bucket[] _buckets = new Bucket[BucketCount];
+    private ulong _routeBits; // of all routes
 
     /// <summary>The approximate size of what is pending.</summary>
     public long SizeBytes { get; private set; }
@@ -35,19 +39,17 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
 
-    /// <summary>True if it has the exact copy of a wide integer.</summary>
-    public bool HasExactCopies => _histograms.Exists(sample => OpaqueValue.IsInteger(sample.Encoded));
-
-    /// <summary>True if <see cref="ColocatedCopyOf"/> can return a copy.</summary>
-    public bool HasColocatedCopies => _colocated is not null;
-
-    public IReadOnlyList<(uint Series, Route Route, long TimestampNs, byte[] Encoded)> Histograms => _histograms;
+    /// <summary>True if the placement decides the virtual shard of any of its series.</summary>
+    public bool FollowsRows => new Route(_routeBits).FollowsRow;
 
     public IReadOnlyList<(uint Series, Route Route, byte[] Operation)> Operations => _operations;
 
     public IReadOnlyList<(Route Route, SyntheticSample Sample, double Value, byte[] Histogram)> Synthetic => _synthetic;
 
-    public ReadOnlySpan<RoutedSample> FloatsIn(int bucket) => _floats[bucket].Samples.AsSpan(0, _floats[bucket].Count);
+    public ReadOnlySpan<RoutedSample> SamplesIn(int bucket) => _buckets[bucket].Samples.AsSpan(0, _buckets[bucket].Count);
+
+    /// <summary>Returns the value of a sample that is no float.</summary>
+    public byte[] OpaqueOf(in RoutedSample sample) => _opaque[sample.Opaque - 1];
 
     /// <summary>Copies samples whose slots are series of a table.</summary>
     /// <exception cref="Model.Errors.UnavailableException">A series was resolved too long ago.</exception>
@@ -58,23 +60,30 @@ internal sealed class PendingWrite : RoutedWrite
             TakeSynthetic(samples, table);
         }
 
-        ReadOnlySpan<uint> series = samples.Series;
-        ReadOnlySpan<long> timestampsNs = samples.TimestampsNs;
-        ReadOnlySpan<double> values = samples.Values;
+        int added = 0;
         RouteGeneration? generation = null;
-        for (int i = 0; i < series.Length; i++)
+        for (int i = 0; samples.Histograms is { } opaque && i < opaque.Count; i++)
         {
-            Route route = RouteOf(series[i], table, ref generation);
-            _floats[route.Shard.Value / ShardsPerBucket].Add(new RoutedSample(route, timestampsNs[i], values[i], series[i]));
+            added = AddFloats(samples, added, end: i < samples.FloatsBeforeOpaque.Count ? samples.FloatsBeforeOpaque[i] : samples.Count, table);
+            Add(new RoutedSample(RouteOf(opaque.Series[i], table, ref generation), opaque.TimestampsNs[i], 0, opaque.Series[i]), opaque.EncodedAt(i).ToArray());
         }
 
-        SizeBytes += series.Length * RoutedSample.SizeBytes;
-        for (int i = 0; samples.Histograms is { } histograms && i < histograms.Count; i++)
+        AddFloats(samples, added, samples.Count, table);
+    }
+
+    /// <summary>Adds a sample of a series whose labels it has.</summary>
+    /// <param name="sample">The sample.</param>
+    /// <param name="opaque">Its value; null for a float.</param>
+    public void Add(RoutedSample sample, byte[]? opaque)
+    {
+        if (opaque is not null)
         {
-            uint slot = histograms.Series[i];
-            _histograms.Add((slot, RouteOf(slot, table, ref generation), histograms.TimestampsNs[i], histograms.EncodedAt(i).ToArray()));
-            SizeBytes += RoutedSample.SizeBytes + histograms.EncodedAt(i).Length;
+            _opaque.Add(opaque);
         }
+
+        Include(sample.Route);
+        _buckets[sample.Route.Shard.Value / ShardsPerBucket].Add(sample with { Opaque = opaque is null ? 0 : _opaque.Count });
+        SizeBytes += RoutedSample.SizeBytes + (opaque?.Length ?? 0);
     }
 
     /// <summary>Adds a deferred operation.</summary>
@@ -85,30 +94,29 @@ internal sealed class PendingWrite : RoutedWrite
         SizeBytes += operation.Length;
     }
 
-    /// <summary>Gives the floats of wide integers their colocated copies, and moves their other exact copies to a write of their own.</summary>
-    /// <remarks>The strings go with them, since a string and an integer can overwrite each other.</remarks>
-    public PendingWrite TakeExactCopies(RouteTable table)
+    /// <summary>Returns a write that has the same tenants and labels, and no samples.</summary>
+    /// <param name="keepsOthers">True to give it the synthetic samples and the operations.</param>
+    /// <param name="place">Returns the route that their series has there.</param>
+    public PendingWrite WithoutSamples(bool keepsOthers, Func<uint, Route, Route> place)
     {
-        var copies = new PendingWrite();
-        copies.Tenants.UnionWith(Tenants);
-        copies._generations.AddRange(_generations);
-        copies._histograms.AddRange(_histograms.Where(sample => OpaqueValue.IsFieldValue(sample.Encoded)));
-        copies._histograms.ForEach(sample => copies.Include(sample.Route));
-        _histograms.RemoveAll(sample => OpaqueValue.IsFieldValue(sample.Encoded));
-
-        RouteGeneration? generation = null;
-        foreach ((RoutedSample number, byte[] exact) in WideIntegers.Pair(this, copies))
-        {
-            uint series = GenerationOf(number.Series).ColocatedCopyOf(number.Series, table);
-            (_colocated ??= [])[(number.Series, number.TimestampNs, number.Value)] = (series, RouteOf(series, table, ref generation), exact);
-        }
-
-        return copies;
+        var copy = new PendingWrite { IsNeverRetried = IsNeverRetried };
+        copy.Tenants.UnionWith(Tenants);
+        copy._generations.AddRange(_generations);
+        copy._synthetic.AddRange(keepsOthers ? _synthetic.Select(one => one with { Route = place(one.Sample.Slot, one.Route) }) : []);
+        copy._operations.AddRange(keepsOthers ? _operations.Select(one => one with { Route = place(one.Series, one.Route) }) : []);
+        copy._synthetic.ForEach(one => copy.Include(one.Route));
+        copy._operations.ForEach(one => copy.Include(one.Route));
+        return copy;
     }
 
-    /// <summary>Returns the colocated copy of a float; null if it has none.</summary>
-    public (uint Series, Route Route, byte[] Encoded)? ColocatedCopyOf(in RoutedSample number) =>
-        _colocated is not null && _colocated.TryGetValue((number.Series, number.TimestampNs, number.Value), out var copy) ? copy : null;
+    /// <summary>Returns the series of a pending float's colocated copy, whose labels it then has too.</summary>
+    public (uint Series, Route Route) ColocatedCopyOf(uint series, RouteTable table)
+    {
+        uint copy = GenerationOf(series).ColocatedCopyOf(series, table);
+        RouteGeneration generation = table.GenerationOf(copy);
+        Keep(generation);
+        return (copy, generation[copy]);
+    }
 
     /// <summary>Returns the labels of a pending series.</summary>
     /// <param name="series">The series.</param>
@@ -147,12 +155,12 @@ internal sealed class PendingWrite : RoutedWrite
     {
         RejectedFloats += _synthetic.Count(one => !one.Sample.IsHistogram && shards.Contains(one.Route.Shard));
         RejectedHistograms += _synthetic.Count(one => one.Sample.IsHistogram && shards.Contains(one.Route.Shard));
-        RejectedHistograms += _histograms.Count(histogram => shards.Contains(histogram.Route.Shard));
         for (int bucket = 0; bucket < BucketCount; bucket++)
         {
-            foreach (RoutedSample sample in FloatsIn(bucket))
+            foreach (RoutedSample sample in SamplesIn(bucket))
             {
-                RejectedFloats += shards.Contains(sample.Route.Shard) ? 1 : 0;
+                RejectedFloats += sample.IsFloat && shards.Contains(sample.Route.Shard) ? 1 : 0;
+                RejectedHistograms += IsSentOpaque(sample) && shards.Contains(sample.Route.Shard) ? 1 : 0;
             }
         }
     }
@@ -160,18 +168,39 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>Drops what is pending, and keeps what the owners have reported.</summary>
     public void Clear()
     {
-        foreach (ref Bucket bucket in _floats.AsSpan())
+        foreach (ref Bucket bucket in _buckets.AsSpan())
         {
             bucket.Clear();
         }
 
-        (SizeBytes, _colocated) = (0, null);
-        _histograms.Clear();
+        (SizeBytes, _routeBits) = (0, 0);
+        _opaque.Clear();
         _operations.Clear();
         _synthetic.Clear();
         _generations.Clear();
         Tenants.Clear();
         Array.Clear(_shards);
+    }
+
+    // No client has sent a colocated copy.
+    private bool IsSentOpaque(in RoutedSample sample) => !sample.IsFloat
+        && !(OpaqueValue.IsInteger(OpaqueOf(sample)) && SeriesNamespace.IsColocated(LabelsOf(sample.Series, new ArrayBufferWriter<byte>())));
+
+    // Returns the end.
+    private int AddFloats(ShardColumns samples, int start, int end, RouteTable table)
+    {
+        ReadOnlySpan<uint> series = samples.Series[start..end];
+        ReadOnlySpan<long> timestampsNs = samples.TimestampsNs[start..end];
+        ReadOnlySpan<double> values = samples.Values[start..end];
+        RouteGeneration? generation = null;
+        for (int i = 0; i < series.Length; i++)
+        {
+            Route route = RouteOf(series[i], table, ref generation);
+            _buckets[route.Shard.Value / ShardsPerBucket].Add(new RoutedSample(route, timestampsNs[i], values[i], series[i]));
+        }
+
+        SizeBytes += series.Length * RoutedSample.SizeBytes;
+        return end;
     }
 
     private void TakeSynthetic(ShardColumns samples, RouteTable table)
@@ -211,7 +240,11 @@ internal sealed class PendingWrite : RoutedWrite
         return route;
     }
 
-    private void Include(Route route) => _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
+    private void Include(Route route)
+    {
+        _shards[route.Shard.Value / ShardsPerBucket] |= 1UL << route.Shard.Value;
+        _routeBits |= route.Bits;
+    }
 
     private void Keep(RouteGeneration generation)
     {

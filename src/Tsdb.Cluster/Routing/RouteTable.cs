@@ -1,7 +1,6 @@
 using Tsdb.Model.Errors;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
-using Tsdb.Storage.Postings;
 
 namespace Tsdb.Cluster.Routing;
 
@@ -47,7 +46,7 @@ internal sealed class RouteTable(SeriesAdmission? admission, TimeProvider time)
             return series;
         }
 
-        Route route = _old is { } old && old.TryFind(labels, hash, out uint former) ? old[former] : new Route(SeriesPlacement.VirtualShardOf(labels));
+        Route route = _old is { } old && old.TryFind(labels, hash, out uint former) ? old[former] : Route.Of(labels);
         bool isUnderPressure = admission is not null && _young.Count >= MinSeriesUnderPressure && !admission.HasMemoryFor(labels.Length);
         lock (_gate)
         {

@@ -30,16 +30,22 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
 
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
     public Task SendAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken) =>
-        pending.HasExactCopies
-            ? SendCopiesLastAsync(pending, pending.TakeExactCopies(table), durability, cancellationToken)
-            : SendPartsAsync(pending, durability, cancellationToken);
+        pending.FollowsRows && !context.Map.Rows.IsByRow
+            ? SendScatteredAsync(pending, table, durability, cancellationToken)
+            : SendPartsAsync(pending, placement: null, durability, cancellationToken);
 
     /// <summary>Deletes samples in every group.</summary>
     /// <param name="selectors">The selectors, with labels in stored form.</param>
     /// <param name="range">The time range.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public Task DeleteAsync(IEnumerable<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken) => SendAsync(
-        ShardSet.All, _ => new ShardWrite { Deletions = { selectors.Select(selector => Messages.ToMessage(selector, range)) } }, cancellationToken);
+    public Task DeleteAsync(IEnumerable<IReadOnlyList<LabelMatcher>> selectors, TimeRange range, CancellationToken cancellationToken)
+    {
+        Deletion[] deletions = [.. selectors.Select(selector => Messages.ToMessage(selector, range))];
+        return ShardFanOut.InOnePlacementAsync(
+            context, placement => new ShardFanOut(context, AttemptAsync, cancellationToken) { Placement = placement }.RunAsync(ShardSet.All));
+
+        Task AttemptAsync(GroupView group, ShardSet shards) => CallAsync(group, shards, new ShardWrite { Deletions = { deletions } }, cancellationToken);
+    }
 
     /// <summary>Raises a receipt in every group, since each can be restored alone. Returns the lowest if one is behind, and otherwise the highest.</summary>
     /// <inheritdoc cref="ITenantData.RaiseReceiptAsync" path="/returns"/>
@@ -79,27 +85,38 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
         return report;
     }
 
-    // An exact copy may replace the only one of a value that has no colocated copy, so that value's float must have been replaced first.
-    private async Task SendCopiesLastAsync(PendingWrite floats, PendingWrite copies, Durability durability, CancellationToken cancellationToken)
+    // If the placement changes, all samples are sent again, and only that attempt is reported.
+    private async Task SendScatteredAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken)
     {
+        PendingWrite[] parts = [];
         try
         {
-            await SendPartsAsync(floats, durability, cancellationToken).ConfigureAwait(false);
-            await SendPartsAsync(copies, durability, cancellationToken).ConfigureAwait(false);
+            await ShardFanOut.InOnePlacementAsync(context, async placement =>
+            {
+                (PendingWrite first, PendingWrite second) = ScatteredWrite.Of(pending, placement, table);
+                parts = [first, second];
+                await SendPartsAsync(first, placement, durability, cancellationToken).ConfigureAwait(false);
+                await SendPartsAsync(second, placement, durability, cancellationToken).ConfigureAwait(false);
+            }).ConfigureAwait(false);
         }
         finally
         {
-            copies.Reject(copies.Shards);
-            floats.Add(copies);
+            foreach (PendingWrite part in parts)
+            {
+                part.Reject(part.Shards); // what was not sent
+                pending.Add(part);
+            }
+
+            pending.Clear();
         }
     }
 
-    private async Task SendPartsAsync(PendingWrite pending, Durability durability, CancellationToken cancellationToken)
+    private async Task SendPartsAsync(PendingWrite pending, RowPlacement? placement, Durability durability, CancellationToken cancellationToken)
     {
         ShardSet unacknowledged = pending.Shards;
         try
         {
-            await new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(unacknowledged).ConfigureAwait(false);
+            await new ShardFanOut(context, AttemptAsync, cancellationToken) { Placement = placement }.RunAsync(unacknowledged).ConfigureAwait(false);
         }
         catch (TsdbException)
         {
@@ -179,7 +196,7 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
 
     private async Task<ShardWriteReply> CallAsync(GroupView group, ShardSet shards, ShardWrite message, CancellationToken cancellationToken)
     {
-        (message.Shards, message.MapVersion) = (ByteString.CopyFrom(shards.Bitmap), group.Map.Version);
+        (message.Shards, message.MapVersion) = (ByteString.CopyFrom(shards.ToBytes()), group.Map.Version);
         ShardWriteReply reply = await context.CallPrimaryAsync(
             group, () => local.WriteAsync(message, cancellationToken), CombineAsync, timeout: null, cancellationToken).ConfigureAwait(false);
         return reply.Failure is { } failure ? throw failure.ToException(context, group.Name) : reply;

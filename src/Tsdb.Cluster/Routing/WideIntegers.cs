@@ -12,36 +12,33 @@ internal static class WideIntegers
 {
     private const string FirstSalt = "00000000";
 
-    /// <summary>Returns each float of a write that has an exact copy in another, with the encoded copy.</summary>
-    public static List<(RoutedSample Float, byte[] Exact)> Pair(PendingWrite floats, PendingWrite copies)
+    /// <summary>Returns the encoded exact copy of each float of a write that has one.</summary>
+    public static Dictionary<RoutedSample, byte[]> Pair(PendingWrite write, List<RoutedSample> samples)
     {
         var scratch = new ArrayBufferWriter<byte>();
         Dictionary<uint, LabelSet> labels = [];
         Dictionary<(LabelSet, long, double), byte[]> exact = [];
-        foreach ((uint series, _, long timestampNs, byte[] encoded) in copies.Histograms.Where(sample => OpaqueValue.IsInteger(sample.Encoded)))
+        foreach (RoutedSample copy in samples.Where(sample => !sample.IsFloat && OpaqueValue.IsInteger(write.OpaqueOf(sample))))
         {
-            exact[(LabelsOf(series), timestampNs, OpaqueValue.Decode(encoded).AsDouble())] = encoded;
+            exact[(LabelsOf(copy.Series), copy.TimestampNs, OpaqueValue.Decode(write.OpaqueOf(copy)).AsDouble())] = write.OpaqueOf(copy);
         }
 
         // A float without the label of its field owns its metric name. So does its copy, unless another float has that label.
-        List<RoutedSample> wide = [.. Enumerable.Range(0, PendingWrite.BucketCount).SelectMany(bucket => WideOnes(floats.FloatsIn(bucket)))];
+        List<RoutedSample> wide = [.. samples.Where(sample => Math.Abs(sample.Value) >= OpaqueValue.WideInteger).Distinct()];
         HashSet<LabelSet> named = [.. wide.Select(number => LabelsOf(number.Series))];
         foreach (((LabelSet copy, long timestampNs, double value), byte[] encoded) in exact.Where(one => !named.Contains(one.Key.Item1)).ToArray())
         {
             exact[(SchemaNames.WithField(copy, ""), timestampNs, value)] = encoded;
         }
 
-        return
-        [
-            .. from number in wide
-               let encoded = exact.GetValueOrDefault((labels[number.Series], number.TimestampNs, number.Value))
-               where encoded is not null
-               select (number, encoded),
-        ];
+        return (from number in wide
+                let encoded = exact.GetValueOrDefault((labels[number.Series], number.TimestampNs, number.Value))
+                where encoded is not null
+                select (number, encoded)).ToDictionary();
 
         LabelSet LabelsOf(uint series) => labels.TryGetValue(series, out LabelSet? known)
             ? known
-            : labels[series] = LabelSet.FromTrusted(SeriesNamespace.AsWritten(floats.LabelsOf(series, scratch)));
+            : labels[series] = LabelSet.FromTrusted(SeriesNamespace.AsWritten(write.LabelsOf(series, scratch)));
     }
 
     /// <summary>Returns the labels of a float's colocated copy, both as stored. It takes about <see cref="VirtualShard.Count"/> hashes.</summary>
@@ -73,19 +70,5 @@ internal static class WideIntegers
         int last = hex.LastIndexOfAnyExcept((byte)'f');
         hex[last] = hex[last] == '9' ? (byte)'a' : (byte)(hex[last] + 1);
         hex[(last + 1)..].Fill((byte)'0');
-    }
-
-    private static List<RoutedSample> WideOnes(ReadOnlySpan<RoutedSample> samples)
-    {
-        List<RoutedSample> wide = [];
-        foreach (RoutedSample sample in samples)
-        {
-            if (Math.Abs(sample.Value) >= OpaqueValue.WideInteger)
-            {
-                wide.Add(sample);
-            }
-        }
-
-        return wide;
     }
 }

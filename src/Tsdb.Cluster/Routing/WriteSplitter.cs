@@ -13,6 +13,7 @@ namespace Tsdb.Cluster.Routing;
 internal sealed class WriteSplitter
 {
     private const int MaxOperationBytes = 2 << 20;
+    private const int MaxRowBytes = 8 << 20; // of strings, well below the limit of a message
 
     private readonly SampleEncoder _encoder = new();
     private readonly Dictionary<uint, SeriesHandle> _labeled = []; // the series whose labels are in the current message, in that order
@@ -43,16 +44,7 @@ internal sealed class WriteSplitter
 
         for (int bucket = 0; bucket < PendingWrite.BucketCount; bucket++)
         {
-            for (int next = 0; shards.Words[bucket] != 0 && !TryAddFloats(pending, bucket, ref next, shards.Words[bucket], owner);)
-            {
-                yield return Take(owner);
-            }
-        }
-
-        foreach ((uint series, Route route, long timestampNs, byte[] encoded) in pending.Histograms.Where(sample => shards.Contains(sample.Route.Shard)))
-        {
-            _encoder.AddHistogram(HandleOf(pending, series, route, owner), timestampNs, encoded);
-            if (_encoder.IsFull)
+            for (int next = 0; shards.Words[bucket] != 0 && !TryAddSamples(pending, bucket, ref next, shards.Words[bucket], owner);)
             {
                 yield return Take(owner);
             }
@@ -65,15 +57,15 @@ internal sealed class WriteSplitter
     }
 
     // Returns false if the message is full; next is then the first sample that is left for the next message.
-    private bool TryAddFloats(PendingWrite pending, int bucket, ref int next, ulong shards, KnownOwner? owner)
+    private bool TryAddSamples(PendingWrite pending, int bucket, ref int next, ulong shards, KnownOwner? owner)
     {
-        ReadOnlySpan<RoutedSample> samples = pending.FloatsIn(bucket);
+        ReadOnlySpan<RoutedSample> samples = pending.SamplesIn(bucket);
         for (int i = next; i < samples.Length; i++)
         {
             ref readonly RoutedSample sample = ref samples[i];
             if (((shards >> sample.Route.Shard.Value) & 1) != 0)
             {
-                AddFloat(pending, sample, owner);
+                Add(pending, sample, owner);
                 if (_encoder.IsFull)
                 {
                     next = i + 1 + CompleteRow(pending, sample, samples[(i + 1)..], owner);
@@ -88,36 +80,32 @@ internal sealed class WriteSplitter
     // The owner applies each message at once, so the fields of a row must be in one. They are adjacent, with one virtual shard and time.
     private int CompleteRow(PendingWrite pending, in RoutedSample last, ReadOnlySpan<RoutedSample> rest, KnownOwner? owner)
     {
-        int count = 0;
+        (int count, int bytes) = (0, 0);
         foreach (ref readonly RoutedSample sample in rest[..Math.Min(rest.Length, SampleEncoder.MaxRowSamples)])
         {
-            if (sample.Route.Shard != last.Route.Shard || sample.TimestampNs != last.TimestampNs)
+            if (sample.Route.Shard != last.Route.Shard || sample.TimestampNs != last.TimestampNs || bytes > MaxRowBytes)
             {
                 break;
             }
 
-            AddFloat(pending, sample, owner);
-            count++;
+            Add(pending, sample, owner);
+            (count, bytes) = (count + 1, bytes + (sample.IsFloat ? 0 : pending.OpaqueOf(sample).Length));
         }
 
         return count;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void AddFloat(PendingWrite pending, in RoutedSample sample, KnownOwner? owner)
+    private void Add(PendingWrite pending, in RoutedSample sample, KnownOwner? owner)
     {
-        _encoder.Add(HandleOf(pending, sample.Series, sample.Route, owner), sample.TimestampNs, sample.Value);
-        if (pending.HasColocatedCopies)
+        SeriesHandle series = HandleOf(pending, sample.Series, sample.Route, owner);
+        if (sample.IsFloat)
         {
-            AddColocatedCopy(pending, sample, owner);
+            _encoder.Add(series, sample.TimestampNs, sample.Value);
         }
-    }
-
-    private void AddColocatedCopy(PendingWrite pending, in RoutedSample sample, KnownOwner? owner)
-    {
-        if (pending.ColocatedCopyOf(sample) is var (series, route, encoded))
+        else
         {
-            _encoder.AddHistogram(HandleOf(pending, series, route, owner), sample.TimestampNs, encoded);
+            _encoder.AddHistogram(series, sample.TimestampNs, pending.OpaqueOf(sample));
         }
     }
 

@@ -71,8 +71,8 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     /// <summary>True while virtual shard 0 is fenced. Another group may then be the home group already, without this node knowing it.</summary>
     public bool IsHomeMoving => !_context.Map.Home.Served.Contains(default);
 
-    /// <summary>The virtual shards of this node's group.</summary>
-    public ShardSet OwnedShards => _context.Group.Owned;
+    /// <summary>The virtual shards of this node's group, in their placement.</summary>
+    public ShardSet OwnedShards => _context.Group.OwnedSeries;
 
     /// <summary>True if this node is the serving primary of its group, whichever that is.</summary>
     public bool IsPrimary => _context.TermIn(_context.Group) is not null;
@@ -170,7 +170,7 @@ internal sealed partial class ShardRouter : IAsyncDisposable
     }
 
     private ShardSet? FindSettledShards() =>
-        _context.Group is { Map.IsSharded: true } group ? group.Owned.Except(group.Map.ShardsOf(move => move.From != default)) : null;
+        _context.Group is { Map.IsSharded: true } group ? group.OwnedSeries.Except(group.Map.ShardsOf(move => move.From != default)) : null;
 
     private void Activate()
     {

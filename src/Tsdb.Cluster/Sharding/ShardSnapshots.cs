@@ -45,10 +45,10 @@ internal sealed class ShardSnapshots(GroupContext context)
                 GroupView group = context.Group;
                 ShardsFile? file = group.Map.IsSharded ? Describe(group) : null;
                 reply.Path = Path.GetFullPath(await storage.SnapshotAsync(withMemory, isForTransfer, stop).ConfigureAwait(false));
-                reply.Shards = ByteString.CopyFrom(group.Owned.Bitmap);
+                reply.Shards = ByteString.CopyFrom(group.OwnedSeries.ToBytes());
                 try
                 {
-                    if (lastPurge.IsFollowedByPurgeOf(group.Owned))
+                    if (lastPurge.IsFollowedByPurgeOf(group.OwnedSeries))
                     {
                         throw new IOException("Virtual shards were moved away meanwhile.");
                     }
@@ -84,14 +84,14 @@ internal sealed class ShardSnapshots(GroupContext context)
         (GroupSnapshot? Snapshot, string? Error)[] groups = await Task.WhenAll(
             map.Views.Where(group => group.Owned.Count > 0).Select(group => CreateAsync(group, cancellationToken))).ConfigureAwait(false);
         GroupSnapshot[] created = [.. groups.Select(group => group.Snapshot).OfType<GroupSnapshot>()];
-        bool hasMoved = created.Any(snapshot => !snapshot.Shards.Equals(map.Owners.ShardsOf(map.FindGroup(snapshot.Group)!.Number)));
+        bool hasMoved = created.Any(snapshot => !snapshot.Shards.Equals(map.ViewOf(map.FindGroup(snapshot.Group)!.Number).OwnedSeries));
         string? error = groups.Select(group => group.Error).FirstOrDefault(error => error is not null) ?? (hasMoved ? "Shards were moved meanwhile." : null);
         return error is null ? created : throw new ClusterException(
             $"The cluster snapshot is incomplete. {error}{string.Concat(created.Select(snapshot => $" Delete {snapshot.Path} on {snapshot.Address}."))}");
     }
 
     private ShardsFile Describe(GroupView group) =>
-        new(group.Name, group.Owned.Intersect(context.Held?.Complete ?? ShardSet.All), group.Map.LabelsDatabases, group.Map.UnifiesDefault);
+        new(group.Name, group.OwnedSeries.Intersect(context.Held?.Complete ?? ShardSet.All), group.Map.LabelsDatabases, group.Map.UnifiesDefault);
 
     // The primary first, so that successive backups share their blocks.
     private async Task<(GroupSnapshot? Snapshot, string? Error)> CreateAsync(GroupView group, CancellationToken cancellationToken)
@@ -104,7 +104,7 @@ internal sealed class ShardSnapshots(GroupContext context)
                 SnapshotReply reply = await context.ClientOf(member).SnapshotAsync(
                     new SnapshotRequest(), deadline: (context.Time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken)
                     .ConfigureAwait(false);
-                return (new GroupSnapshot(group.Name, member.Address, reply.Path, ShardSet.FromBitmap(reply.Shards.Span)), null);
+                return (new GroupSnapshot(group.Name, member.Address, reply.Path, ShardSet.FromBytes(reply.Shards.Span)), null);
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {

@@ -61,7 +61,7 @@ internal sealed class UsageReporter(GroupContext context, UsageBoard board)
         (long Version, long Evictions) state = (group.Map.Version, appender.Forgettings);
         if (group.Map.LastMove > 0 && (state != last.CountedAt || group.Map.Moves.Any(move => move.IsActive && move.To == group.Number)))
         {
-            last.Foreign = await DedicatedThread.RunAsync(() => appender.CountSeries(tenant.Namespaces, ShardSet.All.Except(group.Owned)))
+            last.Foreign = await DedicatedThread.RunAsync(() => appender.CountSeries(tenant.Namespaces, ShardSet.All.Except(group.OwnedSeries)))
                 .ConfigureAwait(false);
             last.CountedAt = state;
         }

@@ -1,10 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Numerics;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Placement;
 
-/// <summary>A set of virtual shards. Immutable.</summary>
+/// <summary>A set of virtual shards. Where it selects series, its <see cref="Placement"/> says which are in them. Immutable.</summary>
 internal sealed class ShardSet : IEquatable<ShardSet>
 {
     /// <summary>The length of <see cref="Bitmap"/>.</summary>
@@ -12,9 +13,9 @@ internal sealed class ShardSet : IEquatable<ShardSet>
 
     private readonly byte[] _bitmap;
 
-    private ShardSet(byte[] bitmap)
+    private ShardSet(byte[] bitmap, RowPlacement? placement = null)
     {
-        _bitmap = bitmap;
+        (_bitmap, Placement) = (bitmap, placement ?? RowPlacement.BySeries);
         foreach (ulong word in Words)
         {
             Count += BitOperations.PopCount(word);
@@ -26,6 +27,9 @@ internal sealed class ShardSet : IEquatable<ShardSet>
 
     /// <summary>The number of virtual shards in the set.</summary>
     public int Count { get; }
+
+    /// <summary><see cref="RowPlacement.BySeries"/>, unless <see cref="In"/> has set another. A combination of two sets keeps that other one.</summary>
+    public RowPlacement Placement { get; }
 
     /// <summary>The storage and wire format: shard <c>n</c> is bit <c>n % 8</c> of byte <c>n / 8</c>, least significant bit first.</summary>
     public ReadOnlySpan<byte> Bitmap => _bitmap;
@@ -62,6 +66,26 @@ internal sealed class ShardSet : IEquatable<ShardSet>
         return new ShardSet(bitmap.ToArray());
     }
 
+    /// <summary>Reads what <see cref="ToBytes"/> returns.</summary>
+    /// <exception cref="ArgumentException">The bytes are invalid.</exception>
+    public static ShardSet FromBytes(ReadOnlySpan<byte> bytes) =>
+        TryRead(bytes, out ShardSet? shards) ? shards : throw new ArgumentException("The bytes are no set of virtual shards.", nameof(bytes));
+
+    /// <summary>Like <see cref="FromBytes"/>, but returns false for invalid bytes.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ShardSet? shards)
+    {
+        shards = bytes.Length >= BitmapBytes && RowPlacement.TryRead(bytes[BitmapBytes..], out RowPlacement? placement)
+            ? new ShardSet(bytes[..BitmapBytes].ToArray(), placement)
+            : null;
+        return shards is not null;
+    }
+
+    /// <summary>Returns the <see cref="Bitmap"/>, followed by the placement.</summary>
+    public byte[] ToBytes() => [.. Bitmap, .. Placement.Bytes];
+
+    /// <summary>Returns the same virtual shards in another placement.</summary>
+    public ShardSet In(RowPlacement placement) => placement.Equals(Placement) ? this : new ShardSet(_bitmap, placement);
+
     /// <summary>Returns true if the set contains a virtual shard.</summary>
     public bool Contains(VirtualShard shard) => shard.Value < VirtualShard.Count && (_bitmap[shard.Value / 8] & (1 << (shard.Value % 8))) != 0;
 
@@ -73,7 +97,7 @@ internal sealed class ShardSet : IEquatable<ShardSet>
     }
 
     /// <inheritdoc/>
-    public bool Equals(ShardSet? other) => other is not null && Bitmap.SequenceEqual(other.Bitmap);
+    public bool Equals(ShardSet? other) => other is not null && Bitmap.SequenceEqual(other.Bitmap) && Placement.Equals(other.Placement);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as ShardSet);
@@ -141,6 +165,6 @@ internal sealed class ShardSet : IEquatable<ShardSet>
             words[i] = combine(Words[i], other.Words[i]);
         }
 
-        return new ShardSet(bitmap);
+        return new ShardSet(bitmap, Placement.IsBySeries ? other.Placement : Placement);
     }
 }

@@ -4,7 +4,7 @@ using MatchType = Tsdb.Model.Matching.MatchType;
 
 namespace Tsdb.Model.Schema;
 
-/// <summary>The labels of the second exact copy that shard groups store of a wide integer, in the virtual shard of its float.</summary>
+/// <summary>The labels of the second exact copy that shard groups stored of a wide integer until their rows were gathered.</summary>
 /// <remarks>Part of the file formats (docs/formats/chunks.md#colocated-copies). They are the float's labels and two more.</remarks>
 internal static class ColocatedCopies
 {

@@ -34,6 +34,9 @@ internal sealed class ShardColumns
     /// <summary>The WAL position at the end of the appended samples, or 0 if there are none. For engine use only.</summary>
     public long LogPosition { get; set; }
 
+    /// <summary>For each opaque value, the number of floats that were added before it. Empty once synthetic samples have been removed.</summary>
+    internal List<int> FloatsBeforeOpaque { get; } = [];
+
     /// <summary>The samples in the columns that no client sent, in the order in which they were added.</summary>
     internal List<SyntheticSample> Synthetic { get; private set; } = [];
 
@@ -102,11 +105,13 @@ internal sealed class ShardColumns
         Count -= floats.Count;
         Histograms = histograms.Count == 0 ? Histograms : Histograms!.Without(histograms);
         Synthetic = kept;
+        FloatsBeforeOpaque.Clear();
     }
 
     internal void Clear()
     {
         Synthetic.Clear();
+        FloatsBeforeOpaque.Clear();
         Count = 0;
         Histograms?.Clear();
     }

@@ -82,7 +82,7 @@ internal sealed class WriteBatch
     public void AddHistogram(SeriesHandle series, long timestampNs, NativeHistogram histogram)
     {
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, histogram);
-        Count++;
+        CountOpaque(_shards[series.Shard]);
     }
 
     /// <summary>Adds one encoded histogram sample.</summary>
@@ -105,7 +105,7 @@ internal sealed class WriteBatch
         }
 
         _shards[series.Shard].WithOpaque().Add(series.Series, timestampNs, encoded);
-        Count++;
+        CountOpaque(_shards[series.Shard]);
     }
 
     /// <summary>Adds a synthetic sample, such as a staleness marker, which is dropped if its series has a sample at that time.</summary>
@@ -167,5 +167,11 @@ internal sealed class WriteBatch
         {
             shard.LogPosition = 0;
         }
+    }
+
+    private void CountOpaque(ShardColumns columns)
+    {
+        columns.FloatsBeforeOpaque.Add(columns.Count);
+        Count++;
     }
 }

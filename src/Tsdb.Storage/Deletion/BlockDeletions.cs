@@ -92,9 +92,10 @@ internal sealed record BlockDeletions(SequenceNumber Through, ImmutableList<Tomb
         }
         else if (target is { Shards: { } shards, Matchers.Count: 0 })
         {
-            foreach (VirtualShard shard in Enumerable.Range(0, VirtualShard.Count).Select(number => new VirtualShard((ushort)number)).Where(shards.Contains))
+            var placed = new BlockShards(block, shards.Placement);
+            foreach (VirtualShard shard in shards.Shards)
             {
-                block.CopyVirtualShard(shard, rows);
+                placed.Copy(shard, rows);
             }
         }
         else

@@ -19,11 +19,11 @@ internal sealed class ShardPurge(ShardSet shards)
         Interlocked.Exchange(ref last, purge)._next = purge;
     }
 
-    /// <summary>Returns true if one of the virtual shards has been deleted since this deletion.</summary>
+    /// <summary>Returns true if series of the virtual shards may have been deleted since this deletion. In another placement, any may be theirs.</summary>
     public bool IsFollowedByPurgeOf(ShardSet read)
     {
         ShardPurge? later = _next;
-        while (later is not null && !later._shards.Overlaps(read))
+        while (later is not null && !later._shards.Overlaps(read) && later._shards.Placement.Equals(read.Placement))
         {
             later = later._next;
         }

@@ -12,7 +12,7 @@ internal static class SeriesPlacement
     private const int StackBytes = 1024;
 
     /// <summary>
-    /// The virtual shard of a label set: XxHash3 (64 bits, seed 0) of its canonical bytes without the <c>__name__</c> label, modulo
+    /// A label set's own virtual shard: XxHash3 (64 bits, seed 0) of its canonical bytes without the <c>__name__</c> label, modulo
     /// <see cref="VirtualShard.Count"/>.
     /// </summary>
     public static VirtualShard VirtualShardOf(ReadOnlySpan<byte> canonicalLabels)
@@ -26,6 +26,12 @@ internal static class SeriesPlacement
         };
         return new VirtualShard((ushort)(hash % VirtualShard.Count));
     }
+
+    /// <summary>The virtual shard of a label set in a placement.</summary>
+    public static VirtualShard VirtualShardOf(ReadOnlySpan<byte> canonicalLabels, RowPlacement placement) =>
+        placement.IsBySeries || !FollowsRow(canonicalLabels)
+            ? VirtualShardOf(canonicalLabels)
+            : placement.Choose(VirtualShardOf(canonicalLabels), VirtualShardOfRow(canonicalLabels));
 
     /// <summary>The writer shard of a series, which is the same for all fields of a row.</summary>
     public static int ShardOf(ReadOnlySpan<byte> canonicalLabels, int shardCount)

@@ -9,7 +9,7 @@ internal static class ShardFilter
 {
     /// <summary>Returns true if a series belongs to one of the shards.</summary>
     public static bool Includes(ShardSet? shards, ReadOnlySpan<byte> canonicalLabels) =>
-        shards is null || shards.Contains(SeriesPlacement.VirtualShardOf(canonicalLabels));
+        shards is null || shards.Contains(SeriesPlacement.VirtualShardOf(canonicalLabels, shards.Placement));
 
     /// <summary>Removes the series of other shards from <paramref name="matches"/>.</summary>
     public static void Apply(ILabelIndex index, ShardSet? shards, PostingBuffer matches, CancellationToken cancellationToken = default)

@@ -49,7 +49,7 @@ internal sealed class TierTransfer(
                 byte[] meta = BlockMetaFile.Encode(part.Limit(block.Meta));
 
                 // A tombstone is dropped once no live block needs it, so the deletions are complete only if the block was still live.
-                if (part.Rows > 0 && meta.Length <= MaxMetaBytes && published.Samples.All.Contains(block)
+                if (part is { Rows: > 0, HasAllDeletions: true } && meta.Length <= MaxMetaBytes && published.Samples.All.Contains(block)
                     && !held.Exists(other => other.Meta.MaxSequence <= block.Meta.MaxSequence && Overlaps(other, block, part.Shards)))
                 {
                     passed.Add(block, meta);
@@ -126,7 +126,7 @@ internal sealed class TierTransfer(
         }
 
         // Queries would join the rows of each twin, so one block replaces both, unless it would then outrank late writes.
-        bool replaces = twin is not null && !HasLateWrites(twin, kept!.Shards) && BlockMetaFile.Encode(kept.Limit(block)).Length <= MaxMetaBytes;
+        bool replaces = kept is { HasAllDeletions: true } && !HasLateWrites(twin!, kept.Shards) && BlockMetaFile.Encode(kept.Limit(block)).Length <= MaxMetaBytes;
         BlockMeta attached = (replaces ? part.Union(kept!) : part).Limit(block.Successor(published.Files.NewId())) with
         {
             MinSequence = replaces ? twin!.Meta.MinSequence : rank,

@@ -15,6 +15,9 @@ namespace Tsdb.Storage.Tiering;
 /// <param name="Deletions">The deletions within those shards.</param>
 internal sealed record VisiblePart(ShardSet Shards, int Rows, IReadOnlyList<Tombstone> Deletions)
 {
+    /// <summary>False if the block has deletions in another placement, which cannot be limited to these shards. Only its rows are then known.</summary>
+    public bool HasAllDeletions { get; private init; } = true;
+
     /// <summary>Examines some virtual shards of a block that the caller holds.</summary>
     public static VisiblePart Of(Block block, ShardSet wanted, DeletedSamples deleted)
     {
@@ -23,10 +26,11 @@ internal sealed record VisiblePart(ShardSet Shards, int Rows, IReadOnlyList<Tomb
         var visible = new List<VirtualShard>();
         var rows = new PostingBuffer();
         int count = 0;
-        foreach (VirtualShard shard in Enumerable.Range(0, VirtualShard.Count).Select(number => new VirtualShard((ushort)number)).Where(wanted.Contains))
+        var placed = new BlockShards(block, wanted.Placement);
+        foreach (VirtualShard shard in wanted.Shards)
         {
             rows.Clear();
-            block.CopyVirtualShard(shard, rows);
+            placed.Copy(shard, rows);
             if (rows.Items.ToArray().Any(row => mask?.Of(row)?.Covers(block.Meta.Range) != true))
             {
                 visible.Add(shard);
@@ -34,12 +38,16 @@ internal sealed record VisiblePart(ShardSet Shards, int Rows, IReadOnlyList<Tomb
             }
         }
 
-        var shards = ShardSet.Of(visible);
+        ShardSet shards = ShardSet.Of(visible).In(wanted.Placement);
+        Tombstone[] all = [.. block.Meta.Deletions, .. deletions?.Matching ?? []];
         return new VisiblePart(shards, count, [
-            .. from deletion in block.Meta.Deletions.Concat(deletions?.Matching ?? [])
+            .. from deletion in all
                let limited = deletion with { Shards = shards.Intersect(deletion.Shards ?? ShardSet.All) }
                where limited.Shards!.Count > 0
-               select limited]);
+               select limited])
+        {
+            HasAllDeletions = !placed.HasFollowers || Array.TrueForAll(all, deletion => (deletion.Shards ?? shards).Placement.Equals(shards.Placement)),
+        };
     }
 
     /// <summary>Returns both parts, which must be of the same rows and of different shards.</summary>

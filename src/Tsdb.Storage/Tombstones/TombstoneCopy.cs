@@ -69,7 +69,8 @@ internal sealed class TombstoneCopy : IDisposable
             return;
         }
 
-        if (_log.NeedsRewrite || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
+        bool needsHeader = TombstoneFile.HavePlacement(unrecorded) && !TombstoneFile.HavePlacement(all.Take(all.Length - unrecorded.Length));
+        if (needsHeader || _log.NeedsRewrite || !_log.TryAppend(TombstoneFile.EncodeRecords(unrecorded, _log.LengthBytes)))
         {
             _log.Rewrite(TombstoneFile.Encode(all));
         }

@@ -16,7 +16,7 @@ namespace Tsdb.Storage.Tombstones;
 /// <code>
 ///  payload: sequence, tenant: varint each | min time, zig-zag varint | max time minus min time, varint
 ///           | matchers, varint; each: type u8 (0 =, 1 !=, 2 =~, 3 !~) | name, value: varint length and UTF-8 each
-///           | only with a shard set: its bitmap, 128 bytes
+///           | only with a shard set: its bitmap, 128 bytes, and in version 3 its placement
 /// </code>
 /// Authoritative: docs/formats/blocks.md#tombstones.
 /// </remarks>
@@ -29,10 +29,17 @@ internal static class TombstoneFile
     public const string CopyName = "TOMBSTONES.copy";
 
     private const ulong Magic = 0x424D4F54_42445354; // "TSDBTOMB"
-    private const uint Version = 2; // version 1 has the same records
+    private const uint PlainVersion = 2; // version 1 has the same records
+    private const uint PlacedVersion = 3;
 
     public static byte[] Encode(IReadOnlyList<Tombstone> tombstones) =>
-        [.. RecordFormat.EncodeHeader(Magic, Version), .. EncodeRecords(tombstones, RecordFormat.HeaderBytes)];
+    [
+        .. RecordFormat.EncodeHeader(Magic, HavePlacement(tombstones) ? PlacedVersion : PlainVersion),
+        .. EncodeRecords(tombstones, RecordFormat.HeaderBytes),
+    ];
+
+    /// <summary>Returns true if the tombstones need the header of version 3. Earlier releases would skip them as corrupt.</summary>
+    public static bool HavePlacement(IEnumerable<Tombstone> tombstones) => tombstones.Any(tombstone => tombstone.Shards is { Placement.IsBySeries: false });
 
     /// <summary>Encodes tombstones as records that start at the given file offset.</summary>
     public static byte[] EncodeRecords(IEnumerable<Tombstone> tombstones, long offsetBytes)
@@ -52,7 +59,7 @@ internal static class TombstoneFile
     /// <exception cref="DataFolderException">The file has a newer format version.</exception>
     public static TombstoneFileContent Decode(ReadOnlySpan<byte> bytes, string path)
     {
-        CorruptionException? corruption = RecordFormat.HasHeader(bytes, Magic, Version, path)
+        CorruptionException? corruption = RecordFormat.HasHeader(bytes, Magic, PlacedVersion, path)
             ? null
             : new CorruptionException(path, 0, "the tombstone file header is missing or invalid");
         var tombstones = new List<Tombstone>();
@@ -99,7 +106,7 @@ internal static class TombstoneFile
 
         if (tombstone.Shards is { } shards)
         {
-            payload.Write(shards.Bitmap);
+            payload.Write(shards.ToBytes());
         }
 
         return payload.Payload;
@@ -135,9 +142,9 @@ internal static class TombstoneFile
         }
 
         ReadOnlySpan<byte> rest = payload[position..];
-        ShardSet? shards = rest.Length == ShardSet.BitmapBytes ? ShardSet.FromBitmap(rest) : null;
+        bool hasShards = ShardSet.TryRead(rest, out ShardSet? shards);
         tombstone = new Tombstone(new SequenceNumber(sequence), new TenantId(tenant), matchers, range) { Shards = shards };
-        return (rest.IsEmpty || shards is not null) && !range.IsEmpty;
+        return (rest.IsEmpty || hasShards) && !range.IsEmpty;
     }
 
     private static bool TryReadMatcher(ReadOnlySpan<byte> payload, ref int position, [NotNullWhen(true)] out LabelMatcher? matcher)

@@ -37,6 +37,9 @@ internal static class A
 
     public static ShardSet Shards(string ranges) => ShardSet.TryParse(ranges)!;
 
+    /// <summary>Gives every member the release 0.8.0.</summary>
+    public static ShardMap Upgraded(this ShardMap map) => map.Members.Aggregate(map, (rest, member) => rest.Update(member with { Version = "0.8.0" }));
+
     /// <summary>Runs every planned move to its end.</summary>
     public static ShardMap Settle(this ShardMap map)
     {

@@ -86,6 +86,20 @@ public sealed class ShardMapFormatTests
     }
 
     [Test]
+    public void FifthGoldenFile_IsAMapThatGathersItsRows()
+    {
+        string path = Path.Combine(Path.GetDirectoryName(ThirdGoldenPath)!, "shard-map-5.bin");
+        ShardMap golden = (ThirdGolden with { UnifiesDefault = true }).Settle().Upgraded().RaiseFormat().GatherRows(_ => true).Settle().GatherRows(_ => true);
+        byte[] bytes = File.ReadAllBytes(path);
+
+        ShardMap map = ShardMapFormat.Read(bytes, path);
+
+        Assert.That(ShardMapFormat.Write(golden), Is.EqualTo(bytes));
+        Assert.That((map.Format, map.Rows, map.LabelsDatabases, map.UnifiesDefault), Is.EqualTo((ClusterFormat.RowsInOneGroup, golden.Rows, true, true)));
+        Assert.That(map.Moves, Is.EqualTo(golden.Moves).And.One.Matches<ShardMove>(move => move is { Gathers: true }));
+    }
+
+    [Test]
     public void Write_Map_Takes12Kilobytes() => Assert.That(ShardMapFormat.Write(A.Map(members: 3)), Has.Length.LessThan(12_600));
 
     [Test]

@@ -1,5 +1,6 @@
 using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Model.Errors;
+using Tsdb.Model.Placement;
 using Tsdb.Storage.StateFiles.Formats;
 using Tsdb.Testing.Files;
 
@@ -8,10 +9,11 @@ namespace Tsdb.Cluster.Tests.Sharding;
 public sealed class ShardsFileTests
 {
     [Test]
-    public void GoldenFile_IsWrittenAndRead_AndAChangedByteIsDetected([Values(1, 2)] int version)
+    public void GoldenFile_IsWrittenAndRead_AndAChangedByteIsDetected([Values(1, 2, 3)] int version)
     {
         string goldenPath = Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Cluster.Tests", "Sharding", $"SHARDS-{version}");
-        var golden = new ShardsFile("b", A.Shards("342-469,700"), LabelsDatabases: true, UnifiesDefault: version == 2);
+        ShardSet shards = A.Shards("342-469,700").In(version == 3 ? RowPlacement.ByRow : RowPlacement.BySeries);
+        var golden = new ShardsFile("b", shards, LabelsDatabases: true, UnifiesDefault: version >= 2);
         var disk = new InMemoryFileSystem();
         disk.CreateDirectory("/data");
         golden.Write(disk, "/data");

@@ -65,6 +65,9 @@ internal sealed class SimulatedServer
 
     public string Zone { get; set; } = "";
 
+    /// <summary>The release that it reports from its next start on, which limits the cluster's format.</summary>
+    public string Version { get; set; } = "1.2.3";
+
     /// <summary>The shard group that it joins; null for the first.</summary>
     public string? Group { get; set; }
 
@@ -159,7 +162,7 @@ internal sealed class SimulatedServer
     {
         Uri? join = _number == 1 || (DropsJoinFlag && disk.FileExists($"{DataPath}/cluster/member")) ? null : new Uri($"https://{_cluster.Servers[0].Address}");
         var endpoint = new IPEndPoint(IPAddress.Loopback, 0);
-        var options = new ClusterOptions { DataDirectory = DataPath, Listen = endpoint, Follow = join, Version = "1.2.3", Network = port };
+        var options = new ClusterOptions { DataDirectory = DataPath, Listen = endpoint, Follow = join, Version = Version, Network = port };
         ClusterNode node = await ClusterNode.OpenAsync(options, disk, Time, Log);
         var member = new ClusterMember(
             node,
@@ -172,7 +175,7 @@ internal sealed class SimulatedServer
                 InitialNodes = InitialNodes,
                 Settings = [new("Simulated", ["true"])],
                 StartupSettings = new HashSet<string> { "Simulated" },
-                Version = "1.2.3",
+                Version = Version,
                 Random = new Random(_cluster.Seed + _number),
                 StartVoter = (options, latest, files, _) => Task.FromResult(_cluster.Raft.Start(options, latest, files)),
             },

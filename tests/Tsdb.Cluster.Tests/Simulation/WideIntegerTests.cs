@@ -18,7 +18,7 @@ using Tsdb.Testing.Files;
 
 namespace Tsdb.Cluster.Tests.Simulation;
 
-/// <summary>Integers whose floats and exact copies are spread over two shard groups, of which the second fails.</summary>
+/// <summary>Integers whose floats and exact copies are spread over two shard groups, as during an upgrade from 0.7.0. The second fails.</summary>
 [NonParallelizable]
 public sealed class WideIntegerTests
 {
@@ -33,7 +33,7 @@ public sealed class WideIntegerTests
     [SetUp]
     public void Start()
     {
-        _cluster = new SimulatedCluster(5, seed: 1, isSharded: true);
+        _cluster = new SimulatedCluster(5, seed: 1, isSharded: true, beforeJoin: (cluster, index) => cluster.Servers[index].Version = "0.7.0");
         _cluster.RunUntil(_cluster.Servers[0].Running!.Member.Commands.MoveAsync(A.Shards("512-1023"), "2", CancellationToken.None), "there is no quorum");
         _cluster.RunUntil(() => _cluster.Map.IsSettled, "the move does not end");
         Assert.That(Write(First, timeNs: 1), Is.EqualTo(Hosts));

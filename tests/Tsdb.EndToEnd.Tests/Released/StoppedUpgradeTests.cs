@@ -46,6 +46,8 @@ public sealed class StoppedUpgradeTests
 
         if (nodes.IsSharded)
         {
+            await nodes.WaitForLogAsync("Moved the strings of this group's rows from shard group b");
+            await CheckAsync(nodes, firstGroup: 2, 2 * Rows);
             await nodes.WaitForAsync(1, "POST /api/v1/admin/cluster/verify", "\"isConsistent\":true");
         }
     }

@@ -1,15 +1,14 @@
-using System.Text.Json;
 using Tsdb.Testing.Processes;
+using Tsdb.Testing.Samples;
 using static Tsdb.EndToEnd.Tests.Sharding.ShardedCluster;
 
 namespace Tsdb.EndToEnd.Tests.Sharding;
 
-/// <summary>The numeric fields of a row are read from another shard group together.</summary>
+/// <summary>The fields of a row are written to a shard group, and read from it, together.</summary>
 [NonParallelizable]
 public sealed class WholeRowTests
 {
     private const int Hosts = 16; // so that each group has some
-    private const int Responses = 500;
 
     private static readonly string[] Statements =
     [
@@ -33,19 +32,29 @@ public sealed class WholeRowTests
         Assert.That(ofTen, Is.EqualTo(ofTwo));
     }
 
+    // Each request is larger than a message to the other group.
     [Test]
-    public async Task NewestRow_UnderWrites_IsIncompleteNoMoreOftenThanOnOneServer()
+    public async Task Count_BesideAWriter_FindsNoHalfRow()
     {
-        LongForm.Require();
         await using var cluster = new ClusterHarness();
-        await using ServerProcess single = await ServerProcess.StartAsync(cluster.SparePath("single"));
+        ServerProcess node = await StartTwoGroupsAsync(cluster);
+        await WriteAsync(request: 0);
 
-        int alone = await CountIncompleteAsync(single);
-        int sharded = await CountIncompleteAsync(await StartTwoGroupsAsync(cluster));
+        for (int request = 1; request <= TestSize.Of(quick: 5, full: 50); request++)
+        {
+            Task writing = WriteAsync(request);
+            do
+            {
+                const string Halves = "SELECT count(*) AS n FROM m WHERE v IS NULL OR s IS NULL OR big IS NULL OR big % 2 = 0";
+                Assert.That(await node.SendAsync($"GET /api/v3/query_sql?db=live&q={Uri.EscapeDataString(Halves)}"), Does.Contain("\"n\":0}"));
+            }
+            while (!writing.IsCompleted);
 
-        // Both counts are random. At equal rates, the variance of their difference is their sum.
-        TestContext.Out.WriteLine($"Of {Responses} responses, {alone} had an incomplete row on one server, and {sharded} with two groups.");
-        Assert.That(sharded - alone, Is.AtMost(3 * Math.Sqrt(sharded + alone)));
+            await writing;
+        }
+
+        Task WriteAsync(int request) => node.SendAsync("POST /write?db=live&precision=s", Lines(8000, row =>
+            $"m,host=h{row % Hosts} v={row},s=\"{row,200}\",big={(1L << 60) + 1}i {OtlpClient.First + (request * 8000) + row}"));
     }
 
     private static async Task<ServerProcess> StartTwoGroupsAsync(ClusterHarness cluster)
@@ -75,31 +84,5 @@ public sealed class WholeRowTests
         }
 
         return calls;
-    }
-
-    private static async Task<int> CountIncompleteAsync(ServerProcess server)
-    {
-        await server.SendAsync("POST /write?db=live", Lines(Hosts, row => Line(row, fields: 10)));
-        Task<int> reading = ReadAsync();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        for (int row = 0; !reading.IsCompleted && await timer.WaitForNextTickAsync(); row++)
-        {
-            await server.SendAsync("POST /write?db=live", Lines(1, _ => Line(row, fields: 10)));
-        }
-
-        return await reading;
-
-        async Task<int> ReadAsync()
-        {
-            int incomplete = 0;
-            for (int i = 0; i < Responses; i++)
-            {
-                var response = JsonElement.Parse(await server.SendAsync("GET /query?db=live&q=SELECT * FROM m ORDER BY time DESC LIMIT 1"));
-                JsonElement newest = response.GetProperty("results")[0].GetProperty("series")[0].GetProperty("values")[0];
-                incomplete += newest.EnumerateArray().Count(cell => cell.ValueKind == JsonValueKind.Number) == 10 ? 0 : 1;
-            }
-
-            return incomplete;
-        }
     }
 }

@@ -217,6 +217,34 @@ public sealed class TierSharingTests
         Assert.That(store.Blocks, Is.EqualTo(blocks));
     }
 
+    [Test]
+    public async Task Hold_ByRow_PassesStringsWithTheirRows_UnlessADeletionIsBySeries([Values] bool hasMovedBySeries)
+    {
+        var store = new MemoryObjectStore();
+        await using TieredEngine source = await new TieredEngine(store).StartAsync();
+        await using TieredEngine destination = await new TieredEngine(store).StartAsync();
+        await source.WriteAllKindsAsync(Enumerable.Range(0, 20), Days(0, 8), count: 100);
+        await source.SyncAsync();
+        string[] all = source.ReadAll();
+        ShardSet half = ShardSet.TryParse("0-511")!.In(RowPlacement.ByRow);
+        await source.Engine.DeleteStoredAsync([[]], TimeRange.All, hasMovedBySeries ? ShardSet.TryParse("0-255") : ShardSet.Empty, CancellationToken.None);
+
+        using TierReferences references = source.Tiering.Transfer.Hold(half);
+
+        Assert.That(references.Metas, Has.Count.EqualTo(hasMovedBySeries ? 0 : 1));
+        if (!hasMovedBySeries)
+        {
+            await destination.Tiering.Transfer.AttachAsync(references.Metas, destination.Engine.LastPurge, CancellationToken.None);
+            await source.Engine.DeleteStoredAsync([[]], TimeRange.All, half, CancellationToken.None);
+            Assert.That(source.ReadAll().Concat(destination.ReadAll()), Is.EquivalentTo(all));
+            Assert.That(HostsIn(destination, isTyped: true), Is.Not.Empty.And.EqualTo(HostsIn(destination, isTyped: false)));
+        }
+
+        static IReadOnlyList<string> HostsIn(TieredEngine node, bool isTyped) =>
+            (isTyped ? node.Engine.Tenant(TenantId.Default).TypedSeries : node.Engine.Series)
+                .LabelValues("host", new SeriesSelection([], TimeRange.All), CancellationToken.None);
+    }
+
     private static Task<TieredEngine> StartAsync(MemoryObjectStore store, Role role)
     {
         var node = new TieredEngine(store);

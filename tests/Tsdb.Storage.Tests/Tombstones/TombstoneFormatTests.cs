@@ -76,14 +76,14 @@ public sealed partial class TombstoneFormatTests
         (second ?? first).Add([OfShards]);
         (second ?? first).Record();
 
-        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Golden2()).And.EqualTo(Example("TOMBSTONES version 2")));
-        Assert.That(files.ReadAllBytes(FilePath + ".copy"), Is.EqualTo(Golden2()));
+        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Golden(2)).And.EqualTo(Example("TOMBSTONES version 2")));
+        Assert.That(files.ReadAllBytes(FilePath + ".copy"), Is.EqualTo(Golden(2)));
     }
 
     [Test]
     public void Open_Version2_ReadsTheShardSet()
     {
-        using TombstoneStore store = Open(Golden2());
+        using TombstoneStore store = Open(Golden(2));
 
         Assert.That(store.All.Select(Describe), Is.EqualTo(new[] { Written[1], OfShards }.Select(Describe)));
     }
@@ -102,7 +102,29 @@ public sealed partial class TombstoneFormatTests
         Assert.That(content.Tombstones.Select(Describe), Is.EqualTo(Written.Append(OfShards).Select(Describe)));
     }
 
-    private static byte[] Golden2() => File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Tombstones", "tombstones-2.bin"));
+    [Test]
+    public void Record_FirstShardSetWithAPlacement_RaisesTheVersion()
+    {
+        RowPlacement partial = RowPlacement.BySeries.Gather(OfShards.Shards!, ShardSet.All.Except(OfShards.Shards!));
+        Tombstone[] placed = [.. from one in ((RowPlacement[])[partial, RowPlacement.ByRow]).Index()
+                                 select OfShards with { Sequence = new SequenceNumber(303 + (ulong)one.Index), Shards = OfShards.Shards!.In(one.Item) }];
+        InMemoryFileSystem files = NewDisk();
+        files.WriteAllBytes(FilePath, Golden(2));
+        using var store = TombstoneStore.Open(files, Folder);
+
+        foreach (Tombstone tombstone in placed)
+        {
+            store.Add([tombstone]);
+            store.Record();
+        }
+
+        Assert.That(files.ReadAllBytes(FilePath), Is.EqualTo(Golden(3)));
+        Assert.That(Golden(3)[8], Is.EqualTo(3));
+        Assert.That(TombstoneFile.Decode(Golden(3), FilePath).Tombstones.Skip(2).Select(read => read.Shards), Is.EqualTo(placed.Select(one => one.Shards)));
+    }
+
+    private static byte[] Golden(int version) =>
+        File.ReadAllBytes(Path.Combine(RepositoryPaths.Root, "tests", "Tsdb.Storage.Tests", "Tombstones", $"tombstones-{version}.bin"));
 
     private static string Describe(Tombstone tombstone) =>
         $"{tombstone.Sequence.Value} {tombstone.Tenant.Value} {{{string.Join(',', tombstone.Matchers)}}} {tombstone.Range} {tombstone.Shards}";

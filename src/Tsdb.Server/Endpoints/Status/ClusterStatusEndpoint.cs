@@ -54,12 +54,13 @@ internal sealed class ClusterStatusEndpoint(IClusterHost cluster) : IEndpoint
         ShardMap map = status.Map;
         foreach (ShardMove move in map.Moves)
         {
-            yield return Of(move.From, move.To, move.Shards, move.Phase.ToString().ToLowerInvariant(), status.Progress.GetValueOrDefault(move.Id));
+            string phase = move.Gathers ? "gathering" : move.Phase.ToString().ToLowerInvariant();
+            yield return Of(move.From, move.To, move.Shards, phase, status.Progress.GetValueOrDefault(move.Id));
         }
 
         foreach ((GroupNumber from, GroupNumber to, ShardSet planned) in map.ListPlanned())
         {
-            if (map.Moves.Where(move => move.IsActive).Aggregate(planned, (rest, move) => rest.Except(move.Shards)) is { Count: > 0 } waiting)
+            if (planned.Except(map.ShardsOf(move => move is { IsActive: true, Gathers: false })) is { Count: > 0 } waiting)
             {
                 yield return Of(from, to, waiting, "planned", progress: null);
             }
@@ -122,7 +123,7 @@ internal sealed record ShardMoveStatus(
     string To,
     [property: Description("The number of virtual shards.")] int Shards,
     [property: Description("The virtual shards, such as 0-127,300.")] string Ranges,
-    [property: Description("planned, copying, following, fenced, committed or aborted.")] string Phase,
+    [property: Description("planned, copying, following, fenced, committed, aborted or gathering.")] string Phase,
     [property: Description("The bytes that the destination has received.")] long Bytes,
     [property: Description("Why it is being retried.")] string? Error);
 
