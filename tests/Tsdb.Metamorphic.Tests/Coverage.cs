@@ -25,6 +25,11 @@ internal static class Coverage
     public static void Add(History history)
     {
         Count($"histories of the layout {history.Layout}");
+        foreach (string operation in history.Steps.SelectMany(step => step.Features.Take(1)))
+        {
+            Count($"steps of {operation}");
+        }
+
         foreach ((string, string) pair in PairsOf(history.Features))
         {
             Pairs[pair] = true;

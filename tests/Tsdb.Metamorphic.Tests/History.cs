@@ -1,3 +1,4 @@
+using System.Numerics;
 using Tsdb.Metamorphic.Tests.Deployments;
 using Tsdb.Metamorphic.Tests.Drawing;
 using Tsdb.Metamorphic.Tests.Steps;
@@ -22,7 +23,7 @@ internal sealed record History(int Seed, Layout Layout, Tuning Tuning, bool Star
     /// <remarks>Each history lacks some operations, since one such as a drop or a compaction hides the faults that need it not to happen.</remarks>
     public static History Of(int seed, int length)
     {
-        var random = new Random(seed);
+        var random = new Random((int)BitOperations.Crc32C(0, (uint)seed)); // neighboring seeds would draw alike
         Layout layout = LayoutOf(seed);
         var draw = new Draw(random, "a")
         {
@@ -86,11 +87,11 @@ internal sealed record History(int Seed, Layout Layout, Tuning Tuning, bool Star
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            return new Failure(this with { Steps = [.. Steps.Take(count)] }, $"{error}", IsException: true);
+            return new Failure(this with { Steps = [.. Steps.Take(count)] }, $"{error}\n", IsException: true);
         }
     }
 
-    public override string ToString() => $"TSDB_SEED={Seed}: {Layout} with {Tuning}{(StartsFromRelease ? $", from the {Release}" : "")}\n"
+    public override string ToString() => $"{Layout} with {Tuning}{(StartsFromRelease ? $", from the {Release}" : "")}\n"
         + string.Concat(Steps.Select((step, index) => $"{index + 1,3} {step}\n"));
 }
 

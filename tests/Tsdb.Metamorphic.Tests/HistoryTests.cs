@@ -20,11 +20,13 @@ public sealed class HistoryTests
     [Test]
     public async Task Histories_InAnyDeployment_HaveTheAnswersOfAPlainServer()
     {
+        Assert.That(OnlyLayout, Is.Null.Or.AnyOf(Enum.GetNames<Layout>()), "TSDB_LAYOUT");
         long start = Stopwatch.GetTimestamp();
         ConcurrentQueue<Failure> failures = [];
         IEnumerable<int> seeds = Enumerable.Range(TestSize.Seed, TestSize.Of(quick: Enum.GetValues<Layout>().Length, full: 1_000_000, "TSDB_HISTORIES"))
-            .Where(seed => OnlyLayout is null || History.LayoutOf(seed) == Enum.Parse<Layout>(OnlyLayout))
-            .TakeWhile(_ => failures.IsEmpty && Stopwatch.GetElapsedTime(start) < Duration);
+            .Where(seed => OnlyLayout is null || $"{History.LayoutOf(seed)}" == OnlyLayout);
+        Assert.That(seeds.Take(1), Is.Not.Empty, "no seed of TSDB_SEED and TSDB_HISTORIES has the layout of TSDB_LAYOUT");
+        seeds = seeds.TakeWhile(_ => failures.IsEmpty && Stopwatch.GetElapsedTime(start) < Duration);
         await Parallel.ForEachAsync(seeds, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (seed, _) =>
         {
             var history = History.Of(seed, Length);
@@ -37,11 +39,12 @@ public sealed class HistoryTests
             Coverage.Add(history);
         });
 
-        await TestContext.Out.WriteLineAsync($"From TSDB_SEED={TestSize.Seed} on:\n{Coverage.Report()}");
+        await TestContext.Progress.WriteLineAsync($"From TSDB_SEED={TestSize.Seed} on:\n{Coverage.Report()}");
         if (failures.MinBy(failure => failure.History.Steps.Count) is { } shortest)
         {
             Failure shrunk = await new Shrinker(shortest, history => history.RunAsync(), ShrinkLimit).ShrinkAsync();
-            Assert.Fail($"Repeat with TSDB_HISTORIES=1 {shrunk}\nAll failed seeds: {string.Join(", ", failures.Select(failure => failure.History.Seed))}");
+            Assert.Fail($"Repeat with: TSDB_SEED={shortest.History.Seed} TSDB_HISTORIES=1 tests/run.sh Metamorphic\n"
+                + $"{shrunk}All failed seeds: {string.Join(", ", failures.Select(failure => failure.History.Seed))}");
         }
 
         Assert.That(Coverage.ShareWithRows, Is.GreaterThan(0.5), "equal refusals and empty answers show little");
@@ -53,6 +56,14 @@ public sealed class HistoryTests
         Assert.That(StatedLimit.All.Where(limit => !TextOf(limit.Page).Contains(limit.Sentence, StringComparison.Ordinal)), Is.Empty);
 
         static string TextOf(string page) => string.Join(' ', File.ReadLines(Path.Combine(RepositoryPaths.Root, "docs", page)).Select(line => line.Trim()));
+    }
+
+    [Test]
+    public void ShortForm_DrawsEveryOperation()
+    {
+        IEnumerable<string> drawn = Enumerable.Range(1, Enum.GetValues<Layout>().Length).SelectMany(seed => History.Of(seed, Length).Features);
+
+        Assert.That(Operation.All.Select(operation => operation.Name).Except(drawn), Is.Empty, "give these a higher weight");
     }
 
     [Test]

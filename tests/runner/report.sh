@@ -38,9 +38,10 @@ print_skipped() {
     done < tests/data/third-party.tsv
 }
 
-# Repeats each failure with the start of its message, up to the stack trace. An assertion states the actual value on its third line.
+# Repeats each failure with its message, up to the stack trace.
 print_failures() {
-    awk '/^(  Failed |TearDown failed for test fixture)/ { left = 8 } /^ *Stack ?Trace:/ { left = 0 } left-- > 0 && NF' "$logs/all.log" | cut -c 1-500
+    awk '/^(  Failed |TearDown failed for test fixture)/ { left = 60 } /^ *Stack ?Trace:/ { left = 0 }
+        left == 1 { $0 = "  The rest is in artifacts/tests/all.log." } left-- > 0 && NF' "$logs/all.log" | cut -c 1-500
     sed -n '/^The test running when the crash occurred/,/^$/{/^Tsdb/s/^/  Hung or crashed: /p}' "$logs/all.log"
 }
 

@@ -58,6 +58,7 @@ internal static class Upkeeps
     private static Upkeep AtNode(Draw draw, string text, Func<Deployment, Node, Task> act)
     {
         int number = draw.Random.Next(6); // a multiple of each number of nodes
-        return new Upkeep($"{text} node {number} modulo their number", deployment => act(deployment, deployment.Nodes[number % deployment.Nodes.Count]));
+        return new Upkeep(
+            $"{text} node {number % 3} of a cluster, or the only one", deployment => act(deployment, deployment.Nodes[number % deployment.Nodes.Count]));
     }
 }

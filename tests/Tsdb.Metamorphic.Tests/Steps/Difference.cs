@@ -6,6 +6,8 @@ namespace Tsdb.Metamorphic.Tests.Steps;
 /// <summary>The rows that only the plain deployment has returned for a step, and those that only the drawn one has.</summary>
 internal sealed partial record Difference(Step Step, string[] Missing, string[] Extra)
 {
+    private const int MaxListed = 5;
+
     /// <summary>True if each row is right by itself, but only some of the deleted ones are gone.</summary>
     public bool IsPartOfDeletion { get; init; }
 
@@ -22,8 +24,10 @@ internal sealed partial record Difference(Step Step, string[] Missing, string[] 
 
     public override string ToString() => $"{(IsPartOfDeletion ? "A part of the deletion is seen.\n" : "")}{List("Missing", Missing)}{List("Extra", Extra)}";
 
-    private static string List(string title, string[] rows) =>
-        rows is [] ? "" : $"{title}: {rows.Length}\n{string.Concat(rows.Take(5).Select(row => $"    {row[..Math.Min(row.Length, 1000)]}\n"))}";
+    private static string List(string title, string[] rows) => rows is []
+        ? ""
+        : $"{title}: {rows.Length}{(rows.Length > MaxListed ? ", among them" : "")}\n"
+            + string.Concat(rows.Take(MaxListed).Select(row => $"    {row[..Math.Min(row.Length, 1000)]}\n"));
 
     private static List<string> Without(string[] rows, string[] others)
     {

@@ -20,6 +20,10 @@ public static class TestSize
     /// <summary>Returns every item in the long form, and every fifth in the short one.</summary>
     public static IEnumerable<T> Sample<T>(IEnumerable<T> items) => items.Where((_, index) => index % Of(quick: 5, full: 1) == 0);
 
-    private static int? Override(string variable) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+    private static int? Override(string variable) => Environment.GetEnvironmentVariable(variable) switch
+    {
+        null or "" => null,
+        var text when int.TryParse(text, CultureInfo.InvariantCulture, out int number) => number,
+        var text => throw new FormatException($"{variable} must be an integer, not {text}."),
+    };
 }
