@@ -126,7 +126,8 @@ internal sealed class TierTransfer(
         }
 
         // Queries would join the rows of each twin, so one block replaces both, unless it would then outrank late writes.
-        bool replaces = kept is { HasAllDeletions: true } && !HasLateWrites(twin!, kept.Shards) && BlockMetaFile.Encode(kept.Limit(block)).Length <= MaxMetaBytes;
+        bool replaces = kept is { HasAllDeletions: true } && !HasLateWrites(twin!, kept.Shards)
+            && BlockMetaFile.Encode(kept.Limit(block)).Length <= MaxMetaBytes;
         BlockMeta attached = (replaces ? part.Union(kept!) : part).Limit(block.Successor(published.Files.NewId())) with
         {
             MinSequence = replaces ? twin!.Meta.MinSequence : rank,

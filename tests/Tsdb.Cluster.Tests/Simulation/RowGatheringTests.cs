@@ -4,7 +4,6 @@ using Tsdb.Cluster.Tests.Placement;
 using Tsdb.Embedded;
 using Tsdb.InfluxQL;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Time;

@@ -59,7 +59,9 @@ internal sealed record ShardsFile(string Group, ShardSet Shards, bool LabelsData
     }));
 
     private static RowPlacement ReadPlacement(JsonElement root) =>
-        RowPlacement.TryRead(root.GetProperty("rows").GetBytesFromBase64(), out RowPlacement? placement) ? placement : throw new FormatException("invalid rows");
+        RowPlacement.TryRead(root.GetProperty("rows").GetBytesFromBase64(), out RowPlacement? placement)
+            ? placement
+            : throw new FormatException("invalid rows");
 
     private static string PathIn(string directory) => Path.Combine(directory, Name);
 }
