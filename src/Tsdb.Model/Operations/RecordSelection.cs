@@ -70,7 +70,7 @@ internal sealed record RecordSelection
     public bool IsDescending { get; init; }
 
     public string Select =>
-        $"SELECT {string.Join(", ", ListedColumns ?? (IsPlain ? PlainColumns() : _properties.SelectMany(FormsOf)))} {Clauses}" +
+        $"SELECT {string.Join(", ", IsPlain ? PlainColumns() : _properties is [] ? EachType() : _properties.SelectMany(FormsOf))} {Clauses}" +
         (IsDescending ? " ORDER BY time DESC" : "") + (Limit is null ? "" : string.Create(CultureInfo.InvariantCulture, $" LIMIT {Limit}"));
 
     /// <summary>Deletes the rows of <see cref="Select"/>. Without <c>ONLY</c>, it would also delete from the other retention policies.</summary>
@@ -87,10 +87,10 @@ internal sealed record RecordSelection
     /// <summary>True once a wildcard has proved ambiguous, because a metric is named like a field.</summary>
     private bool NamesColumns { get; init; }
 
-    private bool IsPlain => Changed is [] && !NamesColumns;
+    private bool IsPlain => Changed is [] && !NamesColumns && Casts is null;
 
-    /// <summary>The columns of dictionaries, once <see cref="WithEachType"/> has listed them.</summary>
-    private string[]? ListedColumns { get; init; }
+    /// <summary>By field, the casts that together read all its values, once <see cref="WithEachType"/> has listed them.</summary>
+    private OrderedDictionary<string, string[]>? Casts { get; init; }
 
     private string Clauses => $"FROM {LineSyntax.Quote(_measurement)}{(_tags is [] && _times is [] ? "" : " WHERE ")}" +
         string.Join(" AND ", _tags.Select(TextOf).Concat(_times));
@@ -103,7 +103,7 @@ internal sealed record RecordSelection
     public string ShowFields => $"SHOW FIELD KEYS FROM {LineSyntax.Quote(_measurement)}";
 
     /// <summary>Returns <see cref="Select"/> without text; null unless each tag has one form and is compared with one value.</summary>
-    public PlainSelection? AsPlain() => IsPlain && ListedColumns is null && _tags.TrueForAll(condition => condition.Operator == "=")
+    public PlainSelection? AsPlain() => IsPlain && _tags.TrueForAll(condition => condition.Operator == "=")
         ? new PlainSelection(_measurement, TagAliases(), [.. _tags.Select(ValueOf)], _minTimeNs, _maxTimeNs, Limit, IsDescending)
         : null;
 
@@ -160,21 +160,16 @@ internal sealed record RecordSelection
         }
     }
 
-    /// <summary>Returns true if dictionaries lack values that <see cref="WithEachType"/> reads.</summary>
-    public bool NeedsEachType(ColumnWarning warning) => _properties is [] && ListedColumns is null && warning.Problem != ColumnProblem.FieldAndTag;
+    /// <summary>Returns true if <see cref="WithEachType"/> may avoid a warning: it reads each type of a field, and only the columns of a record.</summary>
+    public bool NeedsEachType(ColumnWarning warning) =>
+        Casts is null && (_properties is [] ? warning.Problem != ColumnProblem.FieldAndTag : Array.Exists(_properties, property => property.IsField));
 
     /// <summary>Returns the selection that has a column for each type of a field, such as 21.5 and "unavailable".</summary>
     /// <param name="fields">The result of <see cref="ShowFields"/>.</param>
     public RecordSelection WithEachType(TsdbTableResult fields) => this with
     {
-        ListedColumns =
-        [
-            "*::tag",
-            .. from field in fields.Tables.Where(table => table.Name == _measurement).SelectMany(table => table.Rows)
-                   .GroupBy(row => $"{row[0]}", row => $"{row[1]}")
-               from form in CastsOf([.. field])
-               select $"{LineSyntax.Quote(field.Key)}::{form} AS {LineSyntax.Quote(field.Key + RecordColumns.FormSeparator + form)}",
-        ],
+        Casts = new(fields.Tables.Where(table => table.Name == _measurement).SelectMany(table => table.Rows)
+            .GroupBy(row => $"{row[0]}", row => $"{row[1]}", (field, types) => KeyValuePair.Create(field, CastsOf([.. types])))),
     };
 
     // Booleans and numbers share a series, in which true is 1. No cast tells them apart, so such a field keeps its warning.
@@ -205,9 +200,18 @@ internal sealed record RecordSelection
         _ => tag.IsString ? value : null,
     };
 
-    private static IEnumerable<string> FormsOf(RecordProperty property)
+    private IEnumerable<string> EachType() =>
+    [
+        "*::tag",
+        .. from field in Casts!
+           from form in field.Value
+           select $"{LineSyntax.Quote(field.Key)}::{form} AS {LineSyntax.Quote(field.Key + RecordColumns.FormSeparator + form)}",
+    ];
+
+    private IEnumerable<string> FormsOf(RecordProperty property)
     {
-        string[] forms = property.IsTag ? ["tag", .. FieldFormsOf(property)] : [.. FieldFormsOf(property), "tag"];
+        string[] fields = (IsEnum(property) ? null : Casts?.GetValueOrDefault(property.Column)) ?? FieldFormsOf(property);
+        string[] forms = property.IsTag ? ["tag", .. fields] : [.. fields, "tag"];
         return from form in forms
                where !property.IsTime
                let alias = form == forms[0] ? property.Column : property.Column + RecordColumns.FormSeparator + form

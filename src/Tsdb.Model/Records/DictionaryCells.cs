@@ -62,8 +62,9 @@ internal sealed class DictionaryCells
         return at > 0 && Forms.Contains(column[(at + RecordColumns.FormSeparator.Length)..]) ? column[..at] : column;
     }
 
-    // A number is in the column of each numeric type. As an integer it lacks its fraction, and as a float a wide integer is rounded.
-    private static bool IsBetter(object? cell, object? earlier) => (cell, earlier) switch
+    /// <summary>Returns true if a later form of a value is more exact than an earlier one.</summary>
+    /// <remarks>A number is in the column of each numeric type. As an integer it lacks its fraction, and as a float a wide integer is rounded.</remarks>
+    public static bool IsBetter(object? cell, object? earlier) => (cell, earlier) switch
     {
         (_, null) => true,
         (long exact, double rounded) => Math.Abs(rounded) >= MaxExactInteger && exact == rounded,

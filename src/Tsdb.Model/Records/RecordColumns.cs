@@ -79,15 +79,12 @@ internal sealed class RecordColumns
     private object? CellOf(object?[] row, int index)
     {
         object? own = CellAt(row, _positions[index]);
-        if (own is null || (own is "" && _properties[index].IsTag))
+        foreach (int position in _otherForms[index])
         {
-            foreach (int position in _otherForms[index])
-            {
-                if (CellAt(row, position) is not (null or "") and var other)
-                {
-                    return other;
-                }
-            }
+            object? other = CellAt(row, position);
+            bool isAbsentTag = own is "" && _properties[index].IsTag;
+            bool isValue = other is not null && (other is not "" || _names[position].EndsWith($"{FormSeparator}string", StringComparison.Ordinal));
+            own = isValue && (isAbsentTag || DictionaryCells.IsBetter(other, own)) ? other : own;
         }
 
         return own;

@@ -96,8 +96,30 @@ public sealed class ChangedRecordTests(string implementation) : LoggedDatabaseFi
         Assert.That(await ReadAllAsync<CountedDoor>(), Is.EqualTo([new CountedDoor(Time, "hall", 3, Site: "")]));
     }
 
+    [Test]
+    public async Task Read_NumberBecameAString_ThrowsOnlyForAValueThatItNeeds()
+    {
+        var latest = new NamedValve(Time.AddMinutes(2), 4.5, "open");
+        await Db.WriteRecordsAsync([new Valve(Time, 2.5, 0), new Valve(Time.AddMinutes(1), 3.5, 2)], new() { Database = Database });
+        Db.WriteRecord(latest, Database);
+
+        Assert.That(await Db.ReadLatestRecordAsync<NamedValve>(new() { Database = Database }), Is.EqualTo(latest));
+        Assert.That((await ReadAllAsync<ValveFlow>()).Select(valve => valve.Flow), Is.EqualTo([2.5, 3.5, 4.5]));
+        Assert.That(await Db.ReadRecordsAsync<Valve>(new() { Database = Database, Limit = 2 }).CountAsync(), Is.EqualTo(2));
+        await Assert.ThatAsync(ReadAllAsync<Valve>, Throws.TypeOf<TsdbRecordException>().With.Message.Contains("\"state\" has a string"));
+    }
+
     private Task<List<Second>> MatchingAsync(string tag, object? value) =>
         Db.ReadRecordsAsync<Second>(new() { Database = Database, Tags = { [tag] = value } }).ToListAsync().AsTask();
+
+    [TsdbMeasurement("valve")]
+    internal sealed record Valve(DateTimeOffset Time, double Flow, int State);
+
+    [TsdbMeasurement("valve")]
+    internal sealed record NamedValve(DateTimeOffset Time, double Flow, string State);
+
+    [TsdbMeasurement("valve")]
+    internal sealed record ValveFlow(DateTimeOffset Time, double Flow);
 
     [TsdbMeasurement("climate")]
     internal sealed record First(DateTimeOffset Time, string Room, int Floor, int Mode, int Celsius);
