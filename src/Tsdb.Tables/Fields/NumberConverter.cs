@@ -82,16 +82,8 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         }
     }
 
-    private static bool Fits(double number, FieldType type) => type switch
-    {
-        FieldType.Bool => number is 0 or 1,
-        FieldType.Signed64 => double.IsInteger(number) && number is >= long.MinValue and <= long.MaxValue,
-        FieldType.Unsigned64 => double.IsInteger(number) && number is >= 0 and <= ulong.MaxValue,
-        _ => true,
-    };
-
     private static bool IsAmongBooleans(StoredField field, long timeNs, double number) =>
-        (field.Request.IsInferred || Fits(number, FieldType.Bool)) && IsInAny(field.BooleanPeriods!, timeNs);
+        (field.Request.IsInferred || FieldType.Bool.Holds(number)) && IsInAny(field.BooleanPeriods!, timeNs);
 
     private static bool IsInAny(TimeRange[] periods, long timeNs) => Array.Exists(periods, period => period.Contains(timeNs));
 
@@ -119,7 +111,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
             return default;
         }
 
-        if (field.Request.IsStrict && !Fits(number, wanted))
+        if (field.Request.IsStrict && !wanted.Holds(number))
         {
             string problem = $"the field {field.Entry.Name} is read as {wanted.Keyword}, which cannot hold some of its values: read them with PromQL";
             context.Notes.Warn(context.Notes.AllowsPartial ? problem : throw new StatementException(problem));
@@ -135,7 +127,7 @@ internal sealed class NumberConverter(Func<int, double, FieldValue> exactAt, Fun
         }
 
         // A value that does not fit the catalog's type was stored before the catalog knew the field.
-        if ((wanted == FieldType.Float64 && !field.Request.IsInferred) || !Fits(number, field.StoredType))
+        if ((wanted == FieldType.Float64 && !field.Request.IsInferred) || !field.StoredType.Holds(number))
         {
             return FieldValue.From(number);
         }

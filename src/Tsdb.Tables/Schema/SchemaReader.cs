@@ -182,11 +182,19 @@ internal sealed class SchemaReader(StatementContext context)
         }
 
         HashSet<FieldType> held = field.Types.Contains(FieldType.Text) && HasString(Of(isTyped: true, range), field) ? [FieldType.Text] : [];
+        FieldType[] earlier = field.EarlierTypes;
         foreach ((TimeRange period, FieldType[] types) in field.FloatTypesOverTime(measurement.Scope.Policy!))
         {
             if (period.Intersect(range) is { IsEmpty: false } part && !held.IsSupersetOf(types) && HasSample(Store.Series, Of(isTyped: false, part)))
             {
                 held.UnionWith(types);
+            }
+
+            // A period does not know of the values that were still being written when it began, such as 21.5 before 19i in one request.
+            if (!types.Contains(FieldType.Float64) && !held.IsSupersetOf(earlier) && period.Intersect(range) is { IsEmpty: false } claimed
+                && StoredNumbers.AnyMisfit(Store.Series, Of(isTyped: false, claimed), types, context.Stop))
+            {
+                held.UnionWith(earlier);
             }
         }
 

@@ -20,6 +20,15 @@ internal static class FieldTypes
             FieldType.Text => "string",
             _ => "boolean",
         };
+
+        /// <summary>Returns true if a stored float can be a value of the type.</summary>
+        public bool Holds(double number) => type switch
+        {
+            FieldType.Bool => number is 0 or 1,
+            FieldType.Signed64 => double.IsInteger(number) && number is >= long.MinValue and <= long.MaxValue,
+            FieldType.Unsigned64 => double.IsInteger(number) && number is >= 0 and <= ulong.MaxValue,
+            _ => true,
+        };
     }
 
     extension(FieldValue copy)
