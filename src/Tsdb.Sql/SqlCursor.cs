@@ -107,8 +107,23 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
 
         Relation BindIn(BindingSession attempt)
         {
-            Relation result = new QueryBinder(attempt) { IsResult = request.ShowsMixedAsText }.Bind(query);
+            Relation result = new QueryBinder(attempt).Bind(query).WithReadings(Show);
             return request.FindsKeys ? new ResultKeys(attempt).Mark(result) : result;
+        }
+
+        Expr Show(NamedValue column, MixedValue value)
+        {
+            if (request.NumericColumn is { } numeric)
+            {
+                return column.Name == numeric ? value.Own : value.Original;
+            }
+
+            if (value is { Own.Type.IsNumber: true, Text: not null, IsExtreme: false, Field: var name })
+            {
+                session.Context.Notes.Advise($"the field {name} has numbers and other values, and is shown as text: \"{name}\"::double reads the numbers");
+            }
+
+            return value.AllValues();
         }
     }
 

@@ -35,8 +35,9 @@ internal sealed record SqlRequest
     /// <summary>True to fail if the database does not exist, even if the query reads no table.</summary>
     public bool RequiresDatabase { get; init; }
 
-    /// <summary>False to fail, as a subquery does, if a selected field has both numbers and strings.</summary>
-    public bool ShowsMixedAsText { get; init; } = true;
+    /// <summary>For a reader that tells numbers and text apart, the column that must be a number; null to show every mixed column as text.</summary>
+    /// <remarks>Any other mixed column then keeps the type that it began with, so that a stray value does not swap labels and numbers.</remarks>
+    public string? NumericColumn { get; init; }
 
     /// <summary>True to mark the keys of the result's groups, and to add those that the query does not select.</summary>
     public bool FindsKeys { get; init; }

@@ -6,19 +6,22 @@ namespace Tsdb.Sql.Tests;
 
 public sealed class CatalogTests
 {
-    [TestCase("m v=1i 1\nm v=2.5 2", "1, 2.5", null)]
-    [TestCase("m v=\"a\" 1\nm v=2i 2", "a, 2", null)]
-    [TestCase("m v=true 1\nm v=\"a\" 2", "true, a", null)]
-    [TestCase("m v=true 1\nm v=2i 2", "1i, 2i", "its boolean values are 0 and 1")]
-    [TestCase("m,v=a w=1 1\nm v=2 2", "null, 2", "both a field and a tag")]
-    public async Task Column_WithSeveralMeanings_HasOneAndKeepsAllRows(string lines, string expected, string? warning)
+    [TestCase("m v=1i 1\nm v=2.5 2", "1, 2.5")]
+    [TestCase("m v=\"a\" 1\nm v=2i 2", "a, 2")]
+    [TestCase("m v=true 1\nm v=\"a\" 2", "true, a")]
+    [TestCase("m v=true 1\nm v=2i 2", "1i, 2i")]
+    [TestCase("m,v=a w=1 1\nm v=2 2", "a, 2.0")]
+    [TestCase("m v=\"a\" 1\nm,v=b w=1 2", "a, b")]
+    [TestCase("m,id=a v=21.5 2\nm,id=b v=19i 1", "19, 21.5")]
+    [TestCase("m,id=a v=-1i 2\nm,id=b v=19u 1", "19, -1")]
+    public async Task Column_WithSeveralMeanings_ShowsTheValueOfEachRow(string lines, string expected)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(lines);
 
         Answer answer = test.Query("SELECT v FROM m ORDER BY time");
 
         Assert.That(answer.ToString(), Is.EqualTo(expected));
-        Assert.That(answer.Warnings, warning is null ? Is.Empty : Has.One.Contains(warning));
+        Assert.That(answer.Warnings, Is.Empty);
         Assert.That(test.Query("SELECT count(*) FROM m").ToString(), Is.EqualTo("2i"));
     }
 

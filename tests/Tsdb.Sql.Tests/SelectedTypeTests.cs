@@ -59,6 +59,29 @@ public sealed class SelectedTypeTests
     [TestCase("SELECT value || '!' FROM home WHERE entity = 'power' ORDER BY time", "840.0!, unavailable!, 7.0!")]
     [TestCase("SELECT avg(value) FROM home WHERE time = to_timestamp(2)", "null")]
     [TestCase("SELECT lit FROM lamp ORDER BY time", "unavailable, true, false")]
+    [TestCase("SELECT value, count(*) FROM home GROUP BY value ORDER BY 1", "7.0 1i, 840.0 1i, 12 1i, defrost 1i, unavailable 1i")]
+    [TestCase("SELECT DISTINCT value FROM home WHERE entity = 'power' ORDER BY value DESC", "840.0, 7.0, unavailable")]
+    [TestCase("SELECT coalesce(value, 0), coalesce(value, '-') FROM home WHERE entity = 'power' ORDER BY time", "840 840.0, 0 unavailable, 7 7.0")]
+    [TestCase("SELECT time FROM home ORDER BY value DESC LIMIT 1", "1")]
+    [TestCase("SELECT max_by(time, value), min_by(time, value) FROM home", "1 3")]
+    [TestCase("SELECT selector_last(value, time)['value'] FROM home WHERE time < to_timestamp(3)", "unavailable")]
+    [TestCase("SELECT last(value, time) > 90, last(value, time) = 'unavailable' FROM home WHERE time < to_timestamp(3)", "True True")]
+    [TestCase("SELECT lag(value) OVER w, value - lag(value, 2) OVER w FROM home WHERE entity = 'power' WINDOW w AS (ORDER BY time) ORDER BY time",
+        "null null, 840.0 null, unavailable -833")]
+    [TestCase("SELECT count(v), max(v), count(*) FILTER (WHERE v = 'defrost') FROM (SELECT value AS v FROM home)", "5i 840 1i")]
+    [TestCase("SELECT count(v), sum(v) FROM (SELECT value AS v FROM home UNION ALL SELECT 1)", "6i 848")]
+    [TestCase("SELECT count(*) FROM (SELECT value FROM home UNION SELECT value FROM home)", "5i")]
+    [TestCase("SELECT count(*) FROM home a JOIN home b USING (value)", "5i")]
+    [TestCase("SELECT count(*) FROM home WHERE value IN (SELECT value FROM home WHERE entity = 'power')", "3i")]
+    [TestCase("SELECT (SELECT last(value, time) FROM home WHERE entity = 'power') + 1", "8")]
+    [TestCase("SELECT CASE WHEN entity = 'power' THEN value END FROM home WHERE time < to_timestamp(3) ORDER BY time, entity", "null, 840.0, unavailable")]
+    [TestCase("SELECT count(*) FROM lamp WHERE lit OR NOT lit", "2i")]
+    [TestCase("SELECT bool_or(lit), count_if(lit) FROM (SELECT * FROM lamp)", "True 1i")]
+    [TestCase("SELECT count(*) FROM relay WHERE closed", "2i")]
+    [TestCase("SELECT concat(value, '!'), length(value), starts_with(value, 'un'), regexp_like(value, '^u'), left(value, 2) FROM home "
+        + "WHERE entity = 'power' AND time < to_timestamp(3) ORDER BY time", "840.0! 5i False False 84, unavailable! 11i True True un")]
+    [TestCase("SELECT max(value), max(value) = 'unavailable', max(value)::text FROM home", "840 True 840.0")]
+    [TestCase("SELECT upper(value), to_unixtime(to_timestamp(value)) FROM home WHERE entity = 'power' ORDER BY time", "840.0 840i, UNAVAILABLE null, 7.0 7i")]
     public async Task MixedField_WithSeveralTypesInTheSelectedRows_HasTheValuesThatItsUseMeans(string query, string rows)
     {
         await using TestDatabase test = await TestDatabase.OpenAsync(Lines);
@@ -68,21 +91,5 @@ public sealed class SelectedTypeTests
         Assert.That(answer.ToString(), Is.EqualTo(rows));
         Assert.That(answer.Warnings, Is.Empty);
         Assert.That(TestDatabase.Modes.Select(mode => test.Query(query, mode).ToString()), Is.All.EqualTo(rows));
-    }
-
-    [TestCase("SELECT value, count(*) FROM home GROUP BY value")]
-    [TestCase("SELECT DISTINCT value FROM home")]
-    [TestCase("SELECT coalesce(value, 0) FROM home")]
-    [TestCase("SELECT time FROM home ORDER BY value DESC LIMIT 1")]
-    [TestCase("SELECT selector_last(value, time)['value'] FROM home WHERE time < to_timestamp(3)")]
-    [TestCase("SELECT lag(value) OVER (ORDER BY time) FROM home")]
-    [TestCase("SELECT count(v) FROM (SELECT value AS v FROM home)")]
-    [TestCase("SELECT value FROM home UNION ALL SELECT 1")]
-    public async Task MixedField_WhoseOtherValuesWouldPassForNull_FailsUnlessAPartialResultIsAllowed(string query)
-    {
-        await using TestDatabase test = await TestDatabase.OpenAsync(Lines);
-
-        Assert.That(() => test.Query(query), Throws.Exception.Message.Contains("string values would be NULL").And.Message.Contains("\"value\"::double"));
-        Assert.That(test.Query(query, TestDatabase.Request with { AllowsPartial = true }).Warnings, Has.One.Contain("string values would be NULL"));
     }
 }

@@ -247,12 +247,19 @@ public sealed class SpanTests
     [TestCase("SELECT integral(v, INTERVAL '0 seconds') FROM m", "greater than zero")]
     [TestCase("SELECT time_weighted_avg(v, 'cubic') FROM m", "must be 'linear'")]
     [TestCase("SELECT increase(n) FROM m GROUP BY date_bin(INTERVAL '1 microsecond', time)", "crosses more than")]
-    [TestCase("SELECT increase(v) FROM mixed", "id is both a field and a tag")]
     public async Task Query_WithoutOneRightResult_IsRefused(string query, string reason)
     {
-        await using TestDatabase test = await TestDatabase.OpenAsync($"{Lines}\nmixed,id=a v=1 1\nmixed id=2,v=2 2");
+        await using TestDatabase test = await TestDatabase.OpenAsync(Lines);
 
         Assert.That(() => test.Query(query), Throws.InstanceOf<TsdbException>().With.Message.Contains(reason));
+    }
+
+    [Test]
+    public async Task Tag_ThatAnotherWriterSendsAsAField_StillTellsTheTagSetsApart()
+    {
+        await using TestDatabase test = await TestDatabase.OpenAsync("m,id=a v=1 1\nm,id=b v=100 2\nm,id=a v=3 3\nm,id=b v=110 4\nm id=2,w=2 2");
+
+        Assert.That(test.Query("SELECT increase(v) FROM m").ToString(), Is.EqualTo("12"));
     }
 
     [Test]

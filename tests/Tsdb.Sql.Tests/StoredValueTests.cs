@@ -70,11 +70,11 @@ public sealed class StoredValueTests
     }
 
     [Test]
-    public async Task MixedField_WithBooleansAmongItsNumbers_WarnsOfThemInACast()
+    public async Task MixedField_WithBooleansAmongItsNumbers_SaysThatTheyAreOneAndZero()
     {
         await using TestDatabase test = await TestDatabase.OpenAsync("m v=true 1\nm v=2.5 2\nm v=\"a\" 3");
 
-        Assert.That(test.Query("SELECT v::text FROM m").Warnings, Has.Count.EqualTo(1).And.One.Contain("0 and 1"));
+        Assert.That(test.Query("SELECT v::text FROM m").Hints, Has.Count.EqualTo(1).And.One.Contain("1 and 0"));
     }
 
     [Test]

@@ -37,7 +37,7 @@ internal sealed class QuerySlot(
             NowNs = run.SampleMs * Timestamps.NsPerMillisecond,
             AsOfNs = run.IsLive ? null : run.TimeMs * Timestamps.NsPerMillisecond,
             AllowsPartial = parameters.AllowsPartial ?? false,
-            ShowsMixedAsText = false, // one stray string would turn the value into a label
+            NumericColumn = SqlSamples.ValueColumn,
             FindsKeys = true,
             Memory = parameters.Memory,
             Progress = parameters.Progress,

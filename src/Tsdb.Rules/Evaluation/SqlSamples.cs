@@ -12,7 +12,8 @@ namespace Tsdb.Rules.Evaluation;
 /// <summary>Turns each row of an SQL result into a sample: its text columns and its keys are the labels, and one numeric column is the value.</summary>
 internal static class SqlSamples
 {
-    private const string ValueColumn = "value";
+    public const string ValueColumn = "value";
+
     private const int BytesPerSample = 160; // besides its labels
     private const double NsPerSecond = 1e9;
 

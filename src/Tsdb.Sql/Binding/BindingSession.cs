@@ -123,7 +123,7 @@ internal sealed class BindingSession(StatementContext context, SyntaxLimits limi
             };
         }
 
-        if (node.Children.Count == 0 || !node.Children.All(child => child is Constant))
+        if (node is MixedValue || node.Children.Count == 0 || !node.Children.All(child => child is Constant))
         {
             return node;
         }

@@ -55,7 +55,7 @@ internal static class CallBinder
             WindowBinder windows = binder.Windows ?? throw node.At.Error($"the window function {name} is not allowed here: use a subquery");
             return node.IsDistinct || node.OrderBy is not null || (isWindow && node.Filter is not null)
                 ? throw node.At.Unsupported($"DISTINCT, ORDER BY or FILTER in the window function {name}")
-                : Collect(Resolve(inner, node, isWindow), call => windows.Add(inner, node.At, call, over));
+                : Collect(inner, node, isWindow, call => windows.Add(inner, node.At, call, over));
         }
 
         if (!isAggregate)
@@ -65,7 +65,7 @@ internal static class CallBinder
 
         GroupBinder groups = binder.Groups ?? throw node.At.Error($"the aggregate {name} is not allowed here: use HAVING or a subquery");
         inner = inner with { Groups = null, Aliases = null, Mixed = MixedFields.All };
-        return isSpan ? groups.AddSpan(node.At, ResolveSpan(inner, node)) : Collect(Resolve(inner, node, isWindow: false), groups.Add);
+        return isSpan ? groups.AddSpan(node.At, ResolveSpan(inner, node)) : Collect(inner, node, isWindow: false, groups.Add);
     }
 
     private static Expr BindScalar(ExpressionBinder binder, FunctionNode node)
@@ -83,7 +83,7 @@ internal static class CallBinder
             throw node.At.Error($"{node.Name} is not an aggregate or window function");
         }
 
-        Expr[] arguments = Array.ConvertAll<Node, Expr>(node.Arguments, isFill ? binder.BindItem : binder.Bind);
+        Expr[] arguments = Array.ConvertAll<Node, Expr>(node.Arguments, isFill ? binder.BindItem : binder.BindMixed);
         if (MistakenCalls.Find(node, arguments) is { } mistake)
         {
             throw node.At.Error(mistake);
@@ -91,40 +91,57 @@ internal static class CallBinder
 
         return isFill
             ? binder.Groups?.AddFill(node.At, arguments) ?? throw node.At.Error($"{node.Name} is not allowed here")
-            : ScalarFunctions.Bind(binder.Invoke(node.Name, ScalarFunctions.IsMath(node.Name) ? [.. arguments.Select(binder.Mixed.OwnValues)] : arguments));
+            : MixedArguments.Bind(node.Name, arguments, readings => ScalarFunctions.Bind(binder.Invoke(node.Name, readings)));
     }
 
     private static bool IsMisspelling(string written, string name) =>
         Math.Abs(name.Length - written.Length) <= 1 && Spelling.Distance(name, written) <= name.Length / 5;
 
-    private static Expr Collect(AggregateCall call, Func<AggregateCall, ColumnRef> add) => call.Name.StartsWith("selector_", StringComparison.Ordinal)
-        ? new SelectorValue(add(call), add(call with { SelectsTime = true, Type = call.Arguments[1].Type }))
-        : add(call);
+    private static Expr Collect(ExpressionBinder binder, FunctionNode node, bool isWindow, Func<AggregateCall, ColumnRef> add)
+    {
+        Expr[] arguments = ArgumentsOf(binder, node);
+        Expr result = (AggregateFunctions.CanonicalName(node.Name), arguments) switch
+        {
+            ("count" or "approx_distinct" or "string_agg", _) => Add(Array.ConvertAll(arguments, Readings.AllValues)),
+            ("bool_and" or "bool_or" or "count_if", _) => Add(Array.ConvertAll(arguments, argument => argument.ReadAs(SqlType.Boolean))),
+            ("min" or "max", _) => MixedValue.AsExtreme(MixedValue.Lift(arguments, Add)),
+            ("lag" or "lead", [var value, var distance, var otherwise]) =>
+                MixedValue.Choose([value, otherwise], each => Add([each[0], distance.OwnValues(), each[1]])),
+            (var name, [var value, .. var rest]) when ReturnsArgument(name) => MixedValue.Lift([value], each => Add([each[0], .. rest.Select(Readings.OwnValues)])),
+            _ => Add(Array.ConvertAll(arguments, Readings.OwnValues)),
+        };
+        return result is MixedValue { Own: SelectorValue } selectors
+            ? new SelectorValue(selectors.Map(each => ((SelectorValue)each).Value), selectors.Map(each => ((SelectorValue)each).Time))
+            : result;
 
-    private static AggregateCall ResolveSpan(ExpressionBinder binder, FunctionNode node) =>
-        SpanFunctions.Resolve(binder.Invoke(node.Name, [.. node.Arguments.Select(binder.Bind).Select(value => WithoutWords(binder.Mixed, value))]));
+        Expr Add(Expr[] readings)
+        {
+            AggregateCall call = Resolve(binder, node, readings, isWindow);
+            return call.Name.StartsWith("selector_", StringComparison.Ordinal)
+                ? new SelectorValue(add(call), add(call with { SelectsTime = true, Type = call.Arguments[1].Type }))
+                : add(call);
+        }
+    }
+
+    private static bool ReturnsArgument(string name) =>
+        name is "first_value" or "last_value" or "nth_value" or "lag" or "lead" or "selector_first" or "selector_last" or "min_by" or "max_by";
+
+    private static AggregateCall ResolveSpan(ExpressionBinder binder, FunctionNode node) => SpanFunctions.Resolve(
+        binder.Invoke(node.Name, [.. node.Arguments.Select(argument => WithoutWords(binder.Mixed, binder.BindMixed(argument).OwnValues()))]));
 
     // A word in place of a value ends a span, so no use of a mixed field hides it. One "unavailable" makes the column of a Boolean field text.
     private static Expr WithoutWords(MixedFields mixed, Expr value) =>
-        (value.Type == SqlType.Text ? mixed.Cast(value, SqlType.Boolean, isTry: true) : null)
-        ?? value.Replace(part => part is ColumnRef ? mixed.OwnValues(part) : null);
+        (value.Type == SqlType.Text ? mixed.Cast(value, SqlType.Boolean, isTry: true) : null) ?? value;
 
-    private static AggregateCall Resolve(ExpressionBinder binder, FunctionNode node, bool isWindow)
+    private static AggregateCall Resolve(ExpressionBinder binder, FunctionNode node, Expr[] arguments, bool isWindow)
     {
-        Expr[] arguments = Array.ConvertAll(ArgumentsOf(binder, node), argument => AggregateFunctions.CanonicalName(node.Name) switch
-        {
-            "count" or "approx_distinct" or "string_agg" => binder.Mixed.AllValues(argument),
-            "first_value" or "last_value" or "selector_first" or "selector_last" or "min_by" or "max_by" => argument, // these return any value
-            _ when isWindow => argument,
-            _ => binder.Mixed.OwnValues(argument),
-        });
         Signature signature = isWindow ? WindowFunctions.Resolve(node.Name, arguments) : AggregateFunctions.Resolve(node.Name, arguments);
         if (node.IgnoresNulls && signature.Name is not ("first_value" or "last_value" or "nth_value" or "lag" or "lead"))
         {
             throw node.At.Unsupported($"IGNORE NULLS with {node.Name}");
         }
 
-        ValueList<SortKey> order = [.. (node.OrderBy ?? []).Select(binder.Bind)];
+        ValueList<SortKey> order = [.. (node.OrderBy ?? []).Select(binder.BindOrder).SelectMany(Readings.Expand)];
         return new AggregateCall(signature.Name, [.. arguments.Select((argument, i) => argument.To(signature.Parameters[i]))], signature.Result)
         {
             IsDistinct = node.IsDistinct,
@@ -139,14 +156,14 @@ internal static class CallBinder
     {
         { WithinGroup: [var key], Arguments: [var fraction, .. var rest] } when node.Name.EndsWith("_cont", StringComparison.Ordinal) =>
         [
-            binder.Bind(key.Value),
+            binder.BindMixed(key.Value),
             binder.Bind(key.IsDescending ? new OperatorNode(fraction.At, "-", new LiteralNode(node.At, FieldValue.From(1L)), fraction) : fraction),
             .. rest.Select(binder.Bind),
         ],
-        { WithinGroup: [var key], Arguments: [var fraction], Name: "percentile_disc" } => [binder.Bind(key.Value), binder.Bind(fraction)],
+        { WithinGroup: [var key], Arguments: [var fraction], Name: "percentile_disc" } => [binder.BindMixed(key.Value), binder.Bind(fraction)],
         { WithinGroup: not null } => throw node.At.Error("WITHIN GROUP needs a percentile function, a fraction and one sort key"),
         { IsDistinct: true, Arguments: [] } => throw node.At.Error("DISTINCT needs an argument"),
         { Name: "count", IsDistinct: false, Arguments: [StarNode { Table: null, Excluded: null } or LiteralNode { Value.IsNull: false }] } => [],
-        _ => Array.ConvertAll(node.Arguments, binder.Bind),
+        _ => Array.ConvertAll(node.Arguments, binder.BindMixed),
     };
 }

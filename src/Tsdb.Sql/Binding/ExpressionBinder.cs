@@ -25,13 +25,16 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     public BindingSession Session => Queries.Session;
 
-    public Expr Bind(Node node) => RequireScalar(node.At, BindItem(node));
+    public Expr Bind(Node node) => BindMixed(node).AllValues();
 
-    public Expr BindCondition(Node node) => node.At.Locate(Bind(node).AsCondition);
+    public Expr BindCondition(Node node) => node.At.Locate(BindMixed(node).ReadAs(SqlType.Boolean).AsCondition);
 
-    public SortKey Bind(OrderItem item) => new(Bind(item.Value), item.IsDescending, item.NullsFirst);
+    public SortKey BindOrder(OrderItem item) => new(BindMixed(item.Value), item.IsDescending, item.NullsFirst);
 
-    /// <summary>Like <see cref="Bind(Node)"/>, but the result may be the struct of a selector.</summary>
+    /// <summary>Like <see cref="Bind"/>, but the result may be a <see cref="MixedValue"/>, of which the caller chooses a reading.</summary>
+    public Expr BindMixed(Node node) => RequireScalar(node.At, BindItem(node));
+
+    /// <summary>Like <see cref="BindMixed"/>, but the result may be the struct of a selector.</summary>
     public Expr BindItem(Node node)
     {
         Session.CountTerms(node.At);
@@ -71,8 +74,10 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     public Plan BindQuery(SubqueryNode subquery) => Queries.BindWithin(this, subquery.Query).Plan;
 
-    public Plan BindColumn(SubqueryNode subquery) =>
-        BindQuery(subquery) is { Output.Count: 1 } plan ? plan : throw subquery.At.Error("the subquery must have one column, which is not a struct");
+    /// <summary>Binds a subquery with one column, which may have several readings.</summary>
+    public Relation BindColumn(SubqueryNode subquery) => Queries.BindWithin(this, subquery.Query) is { Fields: [{ Value: not SelectorValue }] } rows
+        ? rows
+        : throw subquery.At.Error("the subquery must have one column, which is not a struct");
 
     private Constant ConstantOf(Token parameter, FieldValue value)
     {
@@ -93,11 +98,16 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
     };
 
     // Running it now makes it a constant, which can limit the time range of a scan.
-    private Constant BindScalar(SubqueryNode subquery)
+    private Expr BindScalar(SubqueryNode subquery)
     {
-        Plan plan = BindColumn(subquery);
-        FieldValue[] values = [.. Session.Run(plan).Take(2)];
-        return values.Length > 1 ? throw subquery.At.Error("the subquery returned more than one row") : new(values.FirstOrDefault(), plan.Output[0].Type);
+        Relation rows = BindColumn(subquery);
+        return rows.Fields[0].Value is MixedValue mixed ? mixed.Map(reading => Only(rows.WithReadings((_, _) => reading).Plan)) : Only(rows.Plan);
+
+        Constant Only(Plan plan)
+        {
+            FieldValue[] values = [.. Session.Run(plan).Take(2)];
+            return values.Length > 1 ? throw subquery.At.Error("the subquery returned more than one row") : new(values.FirstOrDefault(), plan.Output[0].Type);
+        }
     }
 
     private Expr Resolve(NameNode name)
@@ -130,7 +140,7 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
 
     private Expr BindCast(CastNode cast)
     {
-        Expr value = Bind(cast.Operand);
+        Expr value = cast.Target.Type.Kind == SqlKind.Timestamp ? BindMixed(cast.Operand).OriginalValues() : BindMixed(cast.Operand);
         if (cast.Target is { Type.Kind: SqlKind.Timestamp, Scale.At.Text: var digits and not "9" })
         {
             string unit = digits switch { "0" => "seconds", "3" => "millis", _ => "micros" };
@@ -146,13 +156,17 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         return cast.Target is { Type.IsNumber: true, Scale: { } scale } ? ScalarFunctions.Bind(Invoke("round", value, Bind(scale))) : value;
     }
 
-    private Case BindCase(CaseNode node)
+    private Expr BindCase(CaseNode node)
     {
-        Expr? operand = node.Operand is null ? null : Bind(node.Operand);
-        IEnumerable<Expr> conditions = node.Branches.Select(branch =>
-            operand is null ? BindCondition(branch.Condition) : Mixed.Apply([operand, Bind(branch.Condition)], Equal, MixedFields.OperatorKind.Equality));
-        Node otherwise = node.Else ?? new LiteralNode(node.At, default);
-        return new Case([.. conditions], Coercions.UnifyBranches([.. node.Branches.Select(branch => Bind(branch.Result)), Bind(otherwise)]));
+        Expr? operand = node.Operand is null ? null : BindMixed(node.Operand);
+        ValueList<Expr> conditions =
+        [
+            .. node.Branches.Select(branch => operand is null
+                ? BindCondition(branch.Condition)
+                : Mixed.Apply([operand, BindMixed(branch.Condition)], Equal, MixedFields.OperatorKind.Equality)),
+        ];
+        Expr[] results = [.. node.Branches.Select(branch => BindMixed(branch.Result)), BindMixed(node.Else ?? new LiteralNode(node.At, default))];
+        return MixedValue.Choose(results, each => new Case(conditions, Coercions.UnifyBranches([.. each])));
 
         static Expr Equal(Expr[] sides) => Coercions.Comparison(Comparator.Equal, sides[0], sides[1]);
     }

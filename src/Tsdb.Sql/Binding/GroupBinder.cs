@@ -32,7 +32,15 @@ internal sealed class GroupBinder(Relation input)
             throw at.Error("GROUP BY cannot have an aggregate or window function");
         }
 
-        if (_keys.TryAdd(value, value is ColumnRef column ? column with { } : new ColumnRef($"key{_keys.Count + 1}", value.Type)) && HasGapFill(value))
+        if (value is MixedValue mixed)
+        {
+            // An alert gets the first key of each name as a label.
+            foreach (Expr reading in mixed.Children.Prepend(mixed.Original))
+            {
+                _keys.TryAdd(reading, reading is ColumnRef own ? own with { } : new ColumnRef(mixed.Field, reading.Type));
+            }
+        }
+        else if (_keys.TryAdd(value, value is ColumnRef column ? column with { } : new ColumnRef($"key{_keys.Count + 1}", value.Type)) && HasGapFill(value))
         {
             _binAt = _binAt is null && value is TimeBin { FillsGaps: true } ? at : throw MisplacedGapFill(at);
         }
@@ -54,12 +62,13 @@ internal sealed class GroupBinder(Relation input)
     public Expr AddFill(Token at, Expr[] arguments)
     {
         FillKind kind = at.Text == "locf" ? FillKind.Previous : FillKind.Interpolate;
-        if (arguments is [SelectorValue selector] && kind == FillKind.Previous)
+        if (arguments is [SelectorValue or MixedValue] && kind == FillKind.Previous)
         {
-            return selector.Map(member => AddFill(at, [member]));
+            return arguments[0].Map(member => AddFill(at, [member]));
         }
 
-        if (arguments is not [ColumnRef source] || !_aggregates.ContainsValue(source) || (kind == FillKind.Interpolate && !source.Type.IsNumber))
+        if (Array.ConvertAll(arguments, Readings.OwnValues) is not [ColumnRef source]
+            || !_aggregates.ContainsValue(source) || (kind == FillKind.Interpolate && !source.Type.IsNumber))
         {
             throw at.Error($"{at.Text} takes one {(kind == FillKind.Interpolate ? "numeric " : "")}aggregate, as in {at.Text}(avg(x))");
         }

@@ -33,8 +33,15 @@ internal static class JoinBinder
             }
 
             Comparator comparator = node.IsAsOf && name == node.Using![^1] ? Comparator.GreaterOrEqual : Comparator.Equal;
-            conditions.Add(name.Locate(() => Coercions.Comparison(comparator, a.Value, b.Value)));
-            Expr merged = kind switch { JoinKind.Right => b.Value, JoinKind.Full => new Coalesce(Coercions.Unify([a.Value, b.Value])), _ => a.Value };
+            MixedFields.OperatorKind comparison = comparator == Comparator.Equal ? MixedFields.OperatorKind.Equality : MixedFields.OperatorKind.Order;
+            conditions.Add(name.Locate(
+                () => MixedFields.All.Apply([a.Value, b.Value], sides => Coercions.Comparison(comparator, sides[0], sides[1]), comparison)));
+            Expr merged = kind switch
+            {
+                JoinKind.Right => b.Value,
+                JoinKind.Full => MixedValue.Unite([a.Value, b.Value], sides => new Coalesce(Coercions.Unify([.. sides]))),
+                _ => a.Value,
+            };
             replaced[a] = [new NamedValue(null, name.Text, queries.Session.Fold(name, merged)), a with { NeedsTable = true }];
             replaced[b] = [b with { NeedsTable = true }];
         }

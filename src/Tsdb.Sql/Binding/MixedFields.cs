@@ -24,6 +24,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
     /// <summary>Returns a cast of a mixed field that includes its values of the target type; null for any other cast.</summary>
     public Expr? Cast(Expr value, SqlType type, bool isTry)
     {
+        if (value is MixedValue)
+        {
+            Expr reading = type.IsNumber || type == SqlType.Boolean ? value.ReadAs(type) : type == SqlType.Text ? value.AllValues() : value.OriginalValues();
+            return Cast(reading, type, isTry) ?? reading.To(type, isTry);
+        }
+
         IReadOnlyList<ColumnRef> variants = VariantsOf(value);
         if (variants.Count == 0)
         {
@@ -47,19 +53,13 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
     }
 
-    /// <summary>Returns a field for an operation that means only the values of its column's type, such as a sum. Any other value stays as it is.</summary>
-    public Expr OwnValues(Expr value) => value is ColumnRef { OwnValues: { } own } && !plain.Contains(value) ? own : value;
-
-    /// <summary>Returns a field as text if its column lacks some values, for an operation that means all, such as a count.</summary>
-    public Expr AllValues(Expr value) => value is ColumnRef { OwnValues: not null } ? Cast(value, SqlType.Text, isTry: false) ?? value : value;
-
     /// <summary>Binds an operator. A mixed field among operands that are all strings, or all Booleans, is read as that type.</summary>
     /// <param name="operands">The operands.</param>
     /// <param name="bind">Binds the operator to operands.</param>
     /// <param name="kind">The kind of the operator.</param>
     public Expr Apply(Expr[] operands, Func<Expr[], Expr> bind, OperatorKind kind)
     {
-        int place = Array.FindIndex(operands, operand => VariantsOf(operand).Count > 0);
+        int place = Array.FindIndex(operands, operand => operand is MixedValue || VariantsOf(operand).Count > 0);
         if (place < 0)
         {
             return bind(operands);
@@ -72,20 +72,25 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
             return BindWith(number); // a threshold as below, where the selected rows have only strings
         }
 
-        if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || type == field.Type
-            || VariantsOf(field).FirstOrDefault(variant => variant.Type == type) is not { } own)
+        if (kind == OperatorKind.Equality && Array.TrueForAll(operands, operand => operand is MixedValue { Text: not null, IsExtreme: false }))
         {
-            return bind(others is [] && operands.Length > 1 ? operands : Array.ConvertAll(operands, OwnValues));
+            return bind(Array.ConvertAll(operands, Readings.AllValues));
+        }
+
+        if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || ReadAs(field, type) is not { } reading)
+        {
+            return BindWith(field);
         }
 
         return (kind, field.Type.IsNumber && others.All(IsNumberText)) switch
         {
-            (OperatorKind.Order, true) => BindWith(OwnValues(field)), // v > '100' is a threshold, which 'error' does not exceed
-            (OperatorKind.Equality, true) => new Coalesce([BindWith(own), BindWith(VariantsOf(field)[0])]), // state = '1' also matches 1.0
-            _ => BindWith(Cast(field, type, isTry: true)!),
+            (OperatorKind.Order, true) => BindWith(field), // v > '100' is a threshold, which 'error' does not exceed
+            (OperatorKind.Equality, true) => // state = '1' also matches 1.0, unless a string has replaced that
+                new Coalesce([.. VariantsOf(field.OwnValues()).Where(variant => variant.Type == type).Select(BindWith), BindWith(field), BindWith(reading)]),
+            _ => BindWith(reading),
         };
 
-        Expr BindWith(Expr replacement) => bind([.. operands[..place], replacement, .. operands[(place + 1)..]]);
+        Expr BindWith(Expr replacement) => bind([.. operands.Select((operand, i) => (i == place ? replacement : operand).OwnValues())]);
     }
 
     private static Case NullIfOmitted(Expr cast, ColumnRef wide) => new(
@@ -94,7 +99,19 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
     private static bool IsNumberText(Expr value) =>
         value is Constant { Type.Kind: SqlKind.Text } && value.To(SqlType.Float64, isTry: true) is Constant { Value.IsNull: false };
 
-    private ColumnRef? NumberOf(Expr value) => VariantsOf(value).FirstOrDefault(variant => variant.Type.IsNumber);
+    // Returns null if it has no values of that type besides those of its own.
+    private Expr? ReadAs(Expr field, SqlType type)
+    {
+        Expr own = field.OwnValues();
+        if (field.ReadAs(type) is var reading && reading != own)
+        {
+            return reading;
+        }
+
+        return type != own.Type && VariantsOf(own).Any(variant => variant.Type == type) ? Cast(own, type, isTry: true) : null;
+    }
+
+    private ColumnRef? NumberOf(Expr value) => VariantsOf(value.OwnValues()).FirstOrDefault(variant => variant.Type.IsNumber);
 
     private IReadOnlyList<ColumnRef> VariantsOf(Expr value) => value is ColumnRef column && !plain.Contains(column) ? column.Variants : [];
 }

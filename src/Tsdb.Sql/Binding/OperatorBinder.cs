@@ -18,15 +18,16 @@ internal static class OperatorBinder
         ("[", [var value, var member]) => Member(binder.BindItem(value), (binder.Bind(member) as Constant)?.Value.ToString()),
         ("at time zone", [var time, var zone]) => AtTimeZone.Bind(binder, time, zone),
         ("exists", [SubqueryNode query]) => Constant.Of(binder.Session.Run(new LimitPlan(binder.BindQuery(query), 0, 1)).Any()),
-        ("is null" or "||", _) => Apply(binder.Invoke(node.Name, [.. node.Operands.Select(binder.Bind).Select(binder.Mixed.AllValues)])),
-        ("in", [var value, SubqueryNode query]) => InQuery(binder.Session, binder.Bind(value), binder.BindColumn(query)),
+        ("is null" or "||", _) => Apply(binder.Invoke(node.Name, [.. node.Operands.Select(binder.Bind)])),
+        ("not" or "is true" or "is false" or "is unknown", [var value]) => Apply(binder.Invoke(node.Name, binder.BindMixed(value).ReadAs(SqlType.Boolean))),
+        ("in", [var value, SubqueryNode query]) => InQuery(binder.Session, binder.BindMixed(value), binder.BindColumn(query)),
         ("in", [var value, .. var items]) =>
             binder.Mixed.Apply(
-                [binder.Bind(value), .. items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.Bind(item)])],
+                [binder.BindMixed(value), .. items.SelectMany(item => item is ParameterNode ? ListOf(binder, item.At) : [binder.BindMixed(item)])],
                 operands => AsTimes(operands, each => In(each[0], each.Skip(1)), isEquality: true),
                 MixedFields.OperatorKind.Equality),
         _ => binder.Mixed.Apply(
-            Array.ConvertAll(node.Operands, binder.Bind),
+            Array.ConvertAll(node.Operands, binder.BindMixed),
             operands => KindOf(node.Name) == MixedFields.OperatorKind.Other
                 ? Apply(binder.Invoke(node.Name, operands))
                 : AsTimes(operands, each => Apply(binder.Invoke(node.Name, each)), KindOf(node.Name) == MixedFields.OperatorKind.Equality),
@@ -92,8 +93,10 @@ internal static class OperatorBinder
         return values;
     }
 
-    private static Logical InQuery(BindingSession session, Expr value, Plan plan)
+    private static Logical InQuery(BindingSession session, Expr value, Relation items)
     {
+        Plan plan = items.WithReadings((_, mixed) => mixed.ReadAs(value.AllValues().Type)).Plan;
+        value = value.ReadAs(plan.Output[0].Type);
         ColumnRef column = plan.Output[0];
         _ = Coercions.Comparison(Comparator.Equal, value, column); // the types must match even without rows
         return In(value, session.Run(QueryBinder.Distinct(plan)).Select(item => new Constant(item, column.Type)));

@@ -22,9 +22,6 @@ internal sealed record QueryBinder(BindingSession Session)
     /// <summary>The tables that have the <see cref="SelectedTypes"/> of an enclosing <c>SELECT</c>, in place of those of the catalog.</summary>
     public IReadOnlyDictionary<TableNode, StoredTable> NarrowedTables { get; init; } = ReadOnlyDictionary<TableNode, StoredTable>.Empty;
 
-    /// <summary>True if the query's rows are the result, so that nothing depends on the types of its columns.</summary>
-    public bool IsResult { get; init; }
-
     private Definition? LastDefinition { get; init; }
 
     private int Depth { get; init; }
@@ -42,14 +39,14 @@ internal sealed record QueryBinder(BindingSession Session)
         node.At.RequireWithin(Depth - 1, Session.Limits.MaxNesting, "levels of nesting", nameof(SyntaxLimits.MaxNesting));
         return node switch
         {
-            SelectNode select => new SelectBinder(this with { Depth = Depth + 1, IsResult = false }, select).Bind(IsResult),
+            SelectNode select => new SelectBinder(this with { Depth = Depth + 1 }, select).Bind(),
             TableNode table => BindTable(table),
             AliasNode alias => Rename(Bind(alias.Query), alias),
             JoinNode join => JoinBinder.Bind(this, join, Bind(join.Left), Bind(join.Right)),
-            UnionNode union => BindUnion(union, (this with { IsResult = false }).Bind(union.Left), (this with { IsResult = false }).Bind(union.Right)),
+            UnionNode union => UnionBinder.Bind(union, Bind(union.Left), Bind(union.Right)),
             ValuesNode values => BindValues(values),
             WithNode definitions => Define(definitions).Bind(definitions.Query),
-            ExplainNode explain => Relation.Of(Explainer.Explain(Session.Optimize(Bind(explain.Query).Plan))),
+            ExplainNode explain => Relation.Of(Explainer.Explain(Session.Optimize(Bind(explain.Query).WithReadings((_, mixed) => mixed.AllValues()).Plan))),
             _ => BindShow((ShowNode)node),
         };
     }
@@ -75,34 +72,6 @@ internal sealed record QueryBinder(BindingSession Session)
 
         NamedValue Renamed(NamedValue field, int position) =>
             new(alias.At.Text, alias.Columns?[position].Text ?? field.Name, field.Value) { Scale = field.Scale };
-    }
-
-    private static Relation BindUnion(UnionNode node, Relation left, Relation right)
-    {
-        if (left.Fields.Count != right.Fields.Count)
-        {
-            throw node.At.Error($"the sides of UNION have {left.Fields.Count} and {right.Fields.Count} columns");
-        }
-
-        if (left.Fields.Concat(right.Fields).Any(field => field.Value is SelectorValue))
-        {
-            throw node.At.Unsupported("UNION of selectors without ['value'] or ['time']");
-        }
-
-        ValueList<Expr>[] pairs = node.At.Locate(() => left.Fields.Zip(right.Fields, (a, b) => Coercions.UnifyBranches([a.Value, b.Value])).ToArray());
-        ColumnRef[] columns = [.. pairs.Select((pair, i) => new ColumnRef(left.Fields[i].Name, pair[0].Type, RoleOf(pair)))];
-        var union = new UnionPlan(columns, [.. Branches(left.Plan, 0), .. Branches(right.Plan, 1)]);
-        var rows = Relation.Of(node.KeepsDuplicates ? union : Distinct(union));
-        return rows with
-        {
-            Fields = [.. rows.Fields.Select((own, i) => own with { Scale = DecimalScales.OfEither(left.Fields[i].Scale, right.Fields[i].Scale) })],
-        };
-
-        static ColumnRole RoleOf(ValueList<Expr> pair) => pair is [ColumnRef a, ColumnRef b] && a.Role == b.Role ? a.Role : ColumnRole.Computed;
-
-        IReadOnlyList<Plan> Branches(Plan plan, int side) => pairs.All(pair => pair[side] is ColumnRef)
-            ? (plan as UnionPlan)?.Branches ?? [plan]
-            : [new ProjectPlan(plan, [.. pairs.Select((pair, i) => new Projection(columns[i] with { }, pair[side]))])];
     }
 
     // A retention policy can stand in the place of the schema, after the catalog public or the name of the database.

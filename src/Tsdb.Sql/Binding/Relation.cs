@@ -52,7 +52,7 @@ internal sealed record Relation(Plan Plan, IReadOnlyList<NamedValue> Fields)
     public static Relation Of(Plan plan) => new(plan, [.. plan.Output.Select(column => new NamedValue(null, column.Name, column))]);
 
     public static Relation Of(CatalogTable table, string name) =>
-        new(table.Plan, [.. table.Columns.Select(column => new NamedValue(name, column.Name, column.Column) { IsHidden = column.IsHidden })]);
+        new(table.Plan, [.. table.Columns.Select(column => new NamedValue(name, column.Name, MixedValue.Of(column)) { IsHidden = column.IsHidden })]);
 
     /// <summary>Returns the error for a name that does not exist, which suggests the nearest.</summary>
     public static QuerySyntaxException Unknown(Token at, string what, string name, IEnumerable<string> known, TsdbErrorCode code)

@@ -39,7 +39,7 @@ internal sealed class SelectBinder
 
     private HashSet<string> SelectedTexts => field ??= [.. _select.Items.Select(item => item.Value).Select(new ExpressionNames(_rows.Input).Of)];
 
-    public Relation Bind(bool isResult)
+    public Relation Bind()
     {
         Plan plan = _select.Where is null ? _rows.Input.Plan : new FilterPlan(_rows.Input.Plan, _rows.BindCondition(_select.Where));
         ExpressionBinder binder = _rows with { Groups = _groups, Windows = _windows, Mixed = new MixedFields(ColumnsThatAreKeys()) };
@@ -60,14 +60,13 @@ internal sealed class SelectBinder
         // Only now are all aggregates and windows known.
         plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);
         plan = qualify is null ? plan : new FilterPlan(plan, _groups.Rebase(_select.Qualify!.At, qualify));
-        IEnumerable<NamedValue> shown = isResult && !_groups.IsGrouped && !_select.IsDistinct ? _items.Select(WithAllValues) : _items;
-        NamedValue[] fields = [.. shown.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
+        NamedValue[] fields = [.. _items.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
         int selectedCount = _projections.Count;
         keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, key))];
-        SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst))];
+        SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst)).SelectMany(Readings.Expand)];
 
         plan = _select.IsDistinct ? new AggregatePlan(plan, _projections, []) { IsDistinct = true } : new ProjectPlan(plan, _projections);
-        plan = _select.DistinctOn is null ? plan : FirstOfEach(plan, keys[order.Length..], order);
+        plan = _select.DistinctOn is null ? plan : FirstOfEach(plan, Array.ConvertAll(keys[_select.OrderBy.Length..], Readings.AllValues), order);
         plan = ApplyLimit(order.Length == 0 ? plan : new SortPlan(plan, order));
         if (plan.Output.Count > selectedCount)
         {
@@ -102,23 +101,13 @@ internal sealed class SelectBinder
         static string? ColumnOf(CastNode cast) => cast.Operand is CastNode inner ? ColumnOf(inner) : (cast.Operand as NameNode)?.Name;
     }
 
-    // Only text can show both 840 and 'unavailable'. A subquery must not do this, or max(value) above it would compare the numbers as text.
-    private NamedValue WithAllValues(NamedValue item)
-    {
-        if (item.Value is ColumnRef { OwnValues: not null, Type.IsNumber: true, Name: var name })
-        {
-            _rows.Session.Context.Notes.Advise($"the field {name} has numbers and other values, and is shown as text: \"{name}\"::double reads the numbers");
-        }
-
-        return item with { Value = MixedFields.All.AllValues(item.Value) };
-    }
-
     // Needed before the items are bound, so it looks at the syntax: a key is a name, or the position or alias of an item that is a name.
     private HashSet<Expr> ColumnsThatAreKeys()
     {
         ILookup<string?, Node>? byAlias = null;
         IEnumerable<Node> keys = _select.IsDistinct ? _select.Items.Select(item => item.Value) : (_select.GroupBy ?? []).Select(ItemOf);
-        return [.. keys.OfType<NameNode>().DistinctBy(name => (name.Table, name.Name)).SelectMany(_rows.Input.Candidates).Select(own => own.Value)];
+        IEnumerable<NameNode> names = keys.OfType<NameNode>().DistinctBy(name => (name.Table, name.Name));
+        return [.. names.SelectMany(_rows.Input.Candidates).Select(own => own.Value.OwnValues())];
 
         Node ItemOf(Node key) => key switch
         {
@@ -195,7 +184,7 @@ internal sealed class SelectBinder
     {
         if (node is not LiteralNode { Value.Type: FieldType.Signed64 } literal)
         {
-            return binder.Bind(node);
+            return binder.BindMixed(node);
         }
 
         long number = literal.Value.AsInt64();
@@ -219,7 +208,7 @@ internal sealed class SelectBinder
 
     private Expr Project(string name, Expr value)
     {
-        if (value is SelectorValue)
+        if (value is SelectorValue or MixedValue)
         {
             return value.Map(member => Project(name, member));
         }
@@ -230,6 +219,11 @@ internal sealed class SelectBinder
 
     private Expr ProjectKey(Token at, Expr key)
     {
+        if (key is MixedValue)
+        {
+            return key.Map(reading => ProjectKey(at, reading));
+        }
+
         key = _groups.Rebase(at, key);
         return _select.IsDistinct
             ? key.Replace(part => Find(part) ?? (part is ColumnRef ? throw at.Error("with SELECT DISTINCT, ORDER BY can use only selected columns") : null))

@@ -68,17 +68,8 @@ internal sealed class SpanBinder(Token at, Plan table)
         };
     }
 
-    private ScanPlan RequireTable()
-    {
-        if (table is not ScanPlan scan)
-        {
-            throw at.Error($"{at.Text} follows the tag sets of a table, so FROM must be one table: a subquery, join or list has none");
-        }
-
-        return scan.Selection.Table.Warnings.FirstOrDefault(field => field.Any(warning => warning.HidesTag)) is { } both
-            ? throw at.Error($"{at.Text} cannot tell the tag sets of {scan.Selection.Table.Name} apart, because {both.Key} is both a field and a tag")
-            : scan;
-    }
+    private ScanPlan RequireTable() =>
+        table as ScanPlan ?? throw at.Error($"{at.Text} follows the tag sets of a table, so FROM must be one table: a subquery, join or list has none");
 
     // A span must belong to one group from one edge of a bin to the next. So a key may depend on the time only through one bin.
     private Bins? BinsOf(Projection[] keys)

@@ -36,7 +36,10 @@ internal sealed class WindowBinder
     public ColumnRef Add(ExpressionBinder binder, Token at, AggregateCall call, WindowClause clause)
     {
         clause = Expand(clause);
-        var order = new RowOrder([.. (clause.PartitionBy ?? []).Select(binder.Bind)], [.. (clause.OrderBy ?? []).Select(binder.Bind)]);
+        bool hasDistance = clause.Frame is { Unit.Text: "range" } range && (range.Start.Distance ?? range.End?.Distance) is not null;
+        IEnumerable<SortKey> keys = (clause.OrderBy ?? []).Select(binder.BindOrder)
+            .SelectMany(key => hasDistance ? [key with { Value = key.Value.OwnValues() }] : key.Expand());
+        var order = new RowOrder([.. (clause.PartitionBy ?? []).Select(binder.Bind)], [.. keys]);
         if (call.Inputs.Concat(order.Partition).Concat(order.Keys.Select(key => key.Value)).Any(IsUsedBy))
         {
             throw at.Error("window functions cannot be nested: use a subquery");

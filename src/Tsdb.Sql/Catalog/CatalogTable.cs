@@ -1,7 +1,10 @@
+using Tsdb.Model.Schema;
 using Tsdb.Sql.Expressions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Scans;
 using Tsdb.Sql.Types;
+using Tsdb.Tables.Scanning;
+using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Catalog;
 
@@ -9,7 +12,20 @@ namespace Tsdb.Sql.Catalog;
 /// <param name="Name">That name.</param>
 /// <param name="Column">The column, which has its stored name.</param>
 /// <param name="IsHidden">True if <c>*</c> omits it.</param>
-internal sealed record CatalogColumn(string Name, ColumnRef Column, bool IsHidden = false);
+internal sealed record CatalogColumn(string Name, ColumnRef Column, bool IsHidden = false)
+{
+    /// <summary>The tag with the name of this field; null if there is none.</summary>
+    public ColumnRef? Tag { get; init; }
+
+    /// <summary>True if the selected rows have values that the column's type cannot show.</summary>
+    public bool HasOtherValues { get; init; }
+
+    /// <summary>True if the selected rows have Booleans, although the column has another type.</summary>
+    public bool HasBooleans { get; init; }
+
+    /// <summary>True if it was a tag or a string before it had values of other types.</summary>
+    public bool BeganAsText { get; init; }
+}
 
 /// <summary>One use of a table in a query: a plan that reads all of it into new columns, and their names.</summary>
 internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Columns)
@@ -20,27 +36,35 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
     {
         CatalogColumn[] columns =
         [
-            .. table.Columns.Select(column => new CatalogColumn(column.Name, StoredColumnOf(table, column))),
+            .. table.Columns.Select(column => StoredColumnOf(table, column)),
             .. table.EmptyFields.Select(field => new CatalogColumn(field.Name, new(field.Name, SqlType.Of(field.Type), ColumnRole.Field), IsHidden: true)),
         ];
         ColumnRef[] scanned =
         [
             .. columns.SelectMany(column => column.Column.Variants.Prepend(column.Column)),
-            .. columns.Select(column => column.Column.OwnValues).OfType<ColumnRef>(),
+            .. columns.Select(column => column.Tag).OfType<ColumnRef>(),
         ];
         return new CatalogTable(new ScanPlan(new TableSelection(table, Model.Time.TimeRange.All), scanned), columns);
     }
 
-    private static ColumnRef StoredColumnOf(StoredTable table, SqlColumn column)
+    private static CatalogColumn StoredColumnOf(StoredTable table, SqlColumn column)
     {
         string name = column.Name == table.RenamedTime ? TableBuilder.Time : column.Name;
-        IEnumerable<SqlType> types = column.Role == ColumnRole.Field ? table.TypesOf(name).Select(field => SqlType.Of(field.Type)) : [];
-        return new ColumnRef(name, column.Type, column.Role)
+        if (column.Role != ColumnRole.Field)
         {
-            Variants = [.. types.Select(type => new ColumnRef(name, type, ColumnRole.Field) { IsVariant = true })],
-            OwnValues = column.Role == ColumnRole.Field && table.Warnings[name].Any(warning => warning.HidesValues)
-                ? new ColumnRef(name, column.Type, column.Role)
-                : null,
+            return new CatalogColumn(column.Name, new ColumnRef(name, column.Type, column.Role));
+        }
+
+        ScanField[] types = table.TypesOf(name);
+        ColumnRef[] variants = Array.ConvertAll(types, field => new ColumnRef(name, SqlType.Of(field.Type), ColumnRole.Field) { IsVariant = true });
+        FieldTyping? mixed = Array.Find(table.MixedFields, field => field.Name == name);
+        FieldType[] others = [.. (mixed?.Selected ?? []).Where(type => !type.IsNumber && SqlType.Of(type) != column.Type)];
+        return new CatalogColumn(column.Name, new ColumnRef(name, column.Type, ColumnRole.Field) { Variants = variants })
+        {
+            Tag = table.TagsWithFields.Contains(name) ? new ColumnRef(name, SqlType.Text, ColumnRole.Tag) : null,
+            HasOtherValues = Array.Exists(types, field => others.Contains(field.Type)),
+            HasBooleans = others.Contains(FieldType.Bool),
+            BeganAsText = table.TagsWithFields.Contains(name) || mixed?.Entries[0].Types[0] == FieldType.Text,
         };
     }
 }

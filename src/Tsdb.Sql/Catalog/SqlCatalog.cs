@@ -125,7 +125,7 @@ internal sealed class SqlCatalog(StatementContext context)
             if (!tags.Contains(field) || owners.Any(part => _schema.HasValues(part, field, [], TimeRange.All)))
             {
                 FieldType[] held = [.. owners.SelectMany(part => _schema.TypesOf(part, part.Fields[field], [], TimeRange.All))];
-                table.AddField(new FieldTyping([.. owners.Select(part => part.Fields[field])], held, HidesTag: tags.Remove(field)));
+                table.AddField(new FieldTyping([.. owners.Select(part => part.Fields[field])], held));
             }
         }
 

@@ -7,7 +7,7 @@ using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Catalog;
 
-/// <summary>Gives each name of a measurement one column of one type, and notes what that hides. Single use.</summary>
+/// <summary>Gives each name of a measurement one column of one type, beside which its other values can be read. Single use.</summary>
 internal sealed class TableBuilder
 {
     public const string Time = "time";
@@ -20,7 +20,7 @@ internal sealed class TableBuilder
     private readonly List<ScanField> _hidden = [];
     private readonly List<ScanField> _wide = [];
     private readonly List<FieldTyping> _mixed = [];
-    private readonly List<(string Field, FieldWarning Warning)> _warnings = [];
+    private readonly List<(string Field, string Hint)> _hints = [];
 
     /// <summary>Returns a table in which some of its mixed fields have other <see cref="FieldTyping.Selected"/> types.</summary>
     public static StoredTable Retype(StoredTable table, FieldTyping[] changed)
@@ -29,13 +29,14 @@ internal sealed class TableBuilder
         Array.ForEach(changed, builder.AddField);
         HashSet<string> names = [.. changed.Select(field => field.Name)];
         ScanField[] fields = [.. table.Fields.Where(field => !names.Contains(field.Name)), .. builder._fields, .. builder._hidden];
-        IEnumerable<(string Field, FieldWarning Warning)> warnings =
-            table.Warnings.Where(own => !names.Contains(own.Key)).SelectMany(own => own, (own, warning) => (own.Key, warning)).Concat(builder._warnings);
+        IEnumerable<(string Field, string Hint)> hints =
+            table.Hints.Where(own => !names.Contains(own.Key)).SelectMany(own => own, (own, hint) => (own.Key, hint)).Concat(builder._hints);
         IEnumerable<ScanField> wide = table.WideIntegers.Where(own => !names.Contains(own.Key)).SelectMany(own => own).Concat(builder._wide);
         SqlColumn[] columns = Array.ConvertAll(table.Columns, Retyped);
-        return new StoredTable(table.Name, table.Parts, fields, columns, warnings.ToLookup(own => own.Field, own => own.Warning))
+        return new StoredTable(table.Name, table.Parts, fields, columns, hints.ToLookup(own => own.Field, own => own.Hint))
         {
             RenamedTime = table.RenamedTime,
+            TagsWithFields = table.TagsWithFields,
             WideIntegers = wide.ToLookup(field => field.Name),
             EmptyFields = table.EmptyFields,
             MixedFields = [.. table.MixedFields.Where(field => !names.Contains(field.Name)), .. changed],
@@ -67,24 +68,14 @@ internal sealed class TableBuilder
         {
             bool isConverted = other == FieldType.Bool && type.IsNumber && entries.All(entry => entry.NumericType != FieldType.Bool);
             _hidden.AddRange(isConverted ? [] : [As(other)]);
-            if (field.Selected.Contains(other))
+            if (isConverted && field.Selected.Contains(other))
             {
-                string readAs = $"the field {name} is read as {type.Keyword}, so its {other.Keyword} values";
-                string casts = $"\"{name}\"::text for all values{(type.IsNumber ? $", or \"{name}\"::double for the numbers" : "")}";
-                FieldWarning warning = isConverted
-                    ? new($"{readAs} are 0 and 1: InfluxQL selects them with \"{name}\"::boolean")
-                    : new($"{readAs} would be NULL: where its table is read, use {casts}", HidesValues: true);
-                _warnings.Add((name, warning));
+                _hints.Add((name, $"the field {name} has numbers and Booleans, which are 1 and 0 unless it is used as a condition"));
             }
         }
 
         IEnumerable<FieldType> rounded = entries.SelectMany(entry => entry.Types).Where(other => other.IsInteger && type == FieldType.Float64);
         _wide.AddRange(rounded.Distinct().Select(integer => new ScanField(name, integer) { IsWideOnly = true }));
-
-        if (field.HidesTag)
-        {
-            _warnings.Add((name, new($"{name} is both a field and a tag, and means the field: InfluxQL selects the tag with \"{name}\"::tag", HidesTag: true)));
-        }
 
         // Wide integers would keep their type among inferred floats.
         ScanField As(FieldType read) => new(name, read) { IsInferred = read != FieldType.Float64, IsStrict = true };
@@ -94,7 +85,7 @@ internal sealed class TableBuilder
     public void AddEmptyField(FieldEntry[] entries) =>
         _empty.Add(new ScanField(entries[0].Name, entries.SelectMany(entry => entry.Types).Aggregate(FieldType.None, FieldTypes.Combine)));
 
-    public StoredTable Build(string name, Measurement[] parts, IEnumerable<string> tags)
+    public StoredTable Build(string name, Measurement[] parts, IReadOnlySet<string> tags)
     {
         SqlColumn[] stored = [.. _columns.Concat(tags.Select(tag => new SqlColumn(tag, SqlType.Text, ColumnRole.Tag))).DistinctBy(column => column.Name)];
         HashSet<string> names = [.. stored.Select(column => column.Name), Time];
@@ -107,10 +98,11 @@ internal sealed class TableBuilder
         IEnumerable<SqlColumn> columns = stored.Select(column => column.Name == Time ? column with { Name = renamed! } : column)
             .Append(new SqlColumn(Time, SqlType.Timestamp, ColumnRole.Time));
         ScanField[] fields = [.. _fields.OrderBy(field => field.Type), .. _hidden]; // numbers show most cheaply that a row exists
-        ILookup<string, FieldWarning> warnings = _warnings.ToLookup(own => own.Field, own => own.Warning);
-        return new StoredTable(name, parts, fields, [.. columns.OrderBy(column => column.Name, Utf8Order.Instance)], warnings)
+        ILookup<string, string> hints = _hints.ToLookup(own => own.Field, own => own.Hint);
+        return new StoredTable(name, parts, fields, [.. columns.OrderBy(column => column.Name, Utf8Order.Instance)], hints)
         {
             RenamedTime = renamed,
+            TagsWithFields = _columns.Select(column => column.Name).Intersect(tags).ToHashSet(),
             MixedFields = [.. _mixed],
             WideIntegers = _wide.ToLookup(field => field.Name),
             EmptyFields = [.. _empty.Where(field => !names.Contains(field.Name))],

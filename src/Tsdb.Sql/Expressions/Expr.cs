@@ -59,9 +59,6 @@ internal sealed record ColumnRef(string Name, SqlType Type, ColumnRole Role = Co
     /// <summary>True if a scan's column shows where its field has a staleness marker: it is 1 there, and elsewhere 0 or null.</summary>
     public bool IsStaleness { get; init; }
 
-    /// <summary>Set if the selected rows have values that lack this column's type: the same column, for an operation that means only that type.</summary>
-    public ColumnRef? OwnValues { get; init; }
-
     public bool Equals(ColumnRef? other) => ReferenceEquals(this, other);
 
     public override int GetHashCode() => RuntimeHelpers.GetHashCode(this);

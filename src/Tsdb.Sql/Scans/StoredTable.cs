@@ -6,17 +6,10 @@ using Tsdb.Tables.Schema;
 
 namespace Tsdb.Sql.Scans;
 
-/// <summary>What a reader of a field must be told.</summary>
-/// <param name="Text">The warning.</param>
-/// <param name="HidesValues">True if the column is NULL where a row has a value. A query that would read that NULL fails with the text.</param>
-/// <param name="HidesTag">True if a tag has the field's name, and so is no column.</param>
-internal sealed record FieldWarning(string Text, bool HidesValues = false, bool HidesTag = false);
-
 /// <summary>What decides the type of a field's column.</summary>
 /// <param name="Entries">The field in each scope.</param>
 /// <param name="Held">The types of its stored values.</param>
-/// <param name="HidesTag">True if a tag has its name.</param>
-internal sealed record FieldTyping(FieldEntry[] Entries, FieldType[] Held, bool HidesTag)
+internal sealed record FieldTyping(FieldEntry[] Entries, FieldType[] Held)
 {
     public string Name => Entries[0].Name;
 
@@ -29,8 +22,8 @@ internal sealed record FieldTyping(FieldEntry[] Entries, FieldType[] Held, bool 
 /// <param name="Parts">The measurement in each scope of the database and retention policy.</param>
 /// <param name="Fields">The fields that make its rows. One that has several types comes first with that of its column.</param>
 /// <param name="Columns">The columns, sorted by name.</param>
-/// <param name="Warnings">By field.</param>
-internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[] Fields, SqlColumn[] Columns, ILookup<string, FieldWarning> Warnings)
+/// <param name="Hints">By field, what its reader must be told.</param>
+internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[] Fields, SqlColumn[] Columns, ILookup<string, string> Hints)
 {
     private readonly ILookup<string, ScanField> _byName = Fields.ToLookup(field => field.Name);
 
@@ -45,6 +38,9 @@ internal sealed record StoredTable(string Name, Measurement[] Parts, ScanField[]
 
     /// <summary>The fields that have more than one of numbers, strings and Booleans.</summary>
     public required FieldTyping[] MixedFields { get; init; }
+
+    /// <summary>The tags that have the name of a field, and so share its column.</summary>
+    public required IReadOnlySet<string> TagsWithFields { get; init; }
 
     /// <summary>What any reader must be told that the table leaves out; null if nothing.</summary>
     public string? Omission { get; init; }

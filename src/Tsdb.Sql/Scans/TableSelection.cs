@@ -8,7 +8,6 @@ using Tsdb.Tables.Measurements;
 using Tsdb.Tables.Scanning;
 using Tsdb.Tables.Schema;
 using Tsdb.Tables.Storage;
-using Tsdb.Tables.Values;
 
 namespace Tsdb.Sql.Scans;
 
@@ -88,10 +87,9 @@ internal sealed record TableSelection(StoredTable Table, TimeRange Range)
 
     private void AddNotes(ColumnRef[] columns, ReadingNotes notes)
     {
-        foreach (FieldWarning warning in
-            from column in columns from own in Table.Warnings[column.Name] where !own.HidesValues || column.OwnValues is not null select own)
+        foreach (string hint in columns.SelectMany(column => Table.Hints[column.Name]))
         {
-            notes.Warn(warning.HidesValues && !notes.AllowsPartial ? throw new StatementException(warning.Text) : warning.Text);
+            notes.Advise(hint);
         }
 
         foreach (string field in columns.Select(column => column.Name).Intersect(Table.EmptyFields.Select(field => field.Name)))

@@ -114,17 +114,37 @@ public sealed class SqlRuleTests
         Assert.That((rules.Status.Rules[0].Status.Error, rules.Query("sort(r + 0)")), Is.EqualTo(((string?)null, expected)));
     }
 
+    [TestCase("SELECT id, last(load, time) AS value FROM press GROUP BY id HAVING last(state, time) = 'fault'", "{id=\"a\"} 7")]
+    [TestCase("SELECT id, last(load, time) FROM press GROUP BY id HAVING last(load, time) > 1", "{id=\"a\"} 7")]
+    [TestCase("SELECT id, state, load FROM press WHERE load > 1", "{id=\"a\",state=\"fault\"} 7")]
+    public async Task StrayValue_OfAnotherType_ChangesNeitherTheLabelsNorTheValue(string query, string expected)
+    {
+        await using RuleHarness rules = await StartAsync("record: r", query);
+        await ReportAsync(rules, "press,id=a load=7,state=\"fault\"", "press,id=b load=\"unavailable\",state=0");
+
+        Assert.That((rules.Status.Rules[0].Status.Error, rules.Query("r + 0")), Is.EqualTo(((string?)null, expected)));
+    }
+
+    [Test]
+    public async Task Alert_GroupedByAFieldWithAStrayNumber_HasThatFieldAsItsOnlyKey()
+    {
+        await using RuleHarness rules = await StartAsync("alert: A", "SELECT count(*) AS value FROM press GROUP BY state");
+        await ReportAsync(rules, "press,id=a state=\"fault\"", "press,id=b state=0i");
+
+        Assert.That(
+            rules.Alerts.Select(alert => $"{alert.Labels}"), Is.EquivalentTo(["{alertname=\"A\",state=\"fault\"}", "{alertname=\"A\",state=\"0\"}"]));
+    }
+
     [TestCase("SELECT load FROM press", "several rows have the labels {}")]
     [TestCase("SELECT id, load AS a, load AS b FROM press", "several numeric columns (a, b): name one value")]
     [TestCase("SELECT id AS value, load FROM press", "must be a number")]
     [TestCase("SELECT id FROM press", "must have a numeric column")]
     [TestCase("SELECT selector_last(load, time) AS s FROM press", "is a struct")]
-    [TestCase("SELECT id, mixed FROM press", "::double for the numbers")]
     [TestCase("SELECT 1 FROM pres", "did you mean \"press\"")]
     public async Task Result_ThatIsNoVector_IsAnErrorOfTheRule(string query, string reason)
     {
         await using RuleHarness rules = await StartAsync("record: r", query);
-        await ReportAsync(rules, "press,id=a load=1,mixed=3", "press,id=b load=2,mixed=\"unavailable\"");
+        await ReportAsync(rules, "press,id=a load=1", "press,id=b load=2");
 
         Assert.That(rules.Status.Rules[0].Status.Error, Does.Contain(reason));
         Assert.That(rules.Query("r"), Is.Empty);
