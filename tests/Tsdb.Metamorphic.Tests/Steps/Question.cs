@@ -29,7 +29,7 @@ internal sealed record Question(string Text, Func<Caller, Task<string[]>> Ask) :
             await caller.UseAsync(async database => rows = await read(database).Select(record => $"{record}").ToArrayAsync());
             return rows;
         }
-        catch (TsdbException refusal)
+        catch (TsdbException refusal) when (refusal is not UnavailableException)
         {
             return [$"error: {refusal.ErrorCode}"];
         }
