@@ -48,7 +48,7 @@ public sealed class RevertedGroupTests
     {
         Move("2");
         InMemoryFileSystem image = Single.Disk.Crash(CrashSurvivors.Everything);
-        Assert.That(ShardsFile.TryRead(image, SimulatedServer.DataPath)?.Shards, Is.EqualTo(A.Shards(Half)));
+        Assert.That(ShardsFile.TryRead(image, SimulatedServer.DataPath)?.Shards, Is.EqualTo(A.Shards(Half).In(RowPlacement.ByRow)));
         Move("1", "768-1023");
 
         Revert(image);

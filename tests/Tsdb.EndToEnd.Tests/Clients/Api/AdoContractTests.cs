@@ -172,16 +172,19 @@ public sealed class AdoContractTests(string implementation) : AdoFixture(impleme
     [Test]
     public async Task Warning_ThrowsUnlessItIsHandled()
     {
-        const string Query = "SELECT count(*) FROM mixed WHERE n > 0";
-        TsdbWriteOptions options = new() { Database = Database, Measurement = "mixed" };
-        await Db.WriteRecordsAsync([new { Time, N = 1 }], options);
-        await Db.WriteRecordsAsync([new { Time = Time.AddDays(1), N = false }], options);
+        // The metric has no policy, so a read of any policy may lack it.
+        const string Query = "SELECT count(*) FROM years.load";
+        Db.Write("load", Time, 1, ("db", "old"));
+        await Db.SyncAsync();
+        await Db.QueryInfluxQLAsync("CREATE RETENTION POLICY years ON old DURATION INF REPLICATION 1");
+        await Db.WriteRecordsAsync([new { Time, Value = 2.5 }], new() { Database = "old/years", Measurement = "load" });
         List<string> warnings = [];
-        await using DbConnection strict = Open(), lenient = Open(warnings.Add);
+        await using DbConnection strict = Db.CreateConnection("old"), lenient = Db.CreateConnection("old", warnings.Add);
+        await Task.WhenAll(strict.OpenAsync(), lenient.OpenAsync());
 
         Assert.That(Command(strict, Query).ExecuteScalar, Throws.InstanceOf<DbException>().With.Message.Contain("onWarning"));
         Assert.That(await Command(lenient, Query).ExecuteScalarAsync(), Is.EqualTo(1));
-        Assert.That(warnings, Is.Not.Empty.And.EqualTo((await Db.QuerySqlAsync(Query, null, Database)).Warnings));
+        Assert.That(warnings, Is.Not.Empty.And.EqualTo((await Db.QuerySqlAsync(Query, null, "old")).Warnings));
     }
 
     [Test]

@@ -135,7 +135,7 @@ public sealed class SqlContractTests(string implementation)
         Assert.ThatAsync(() => ReadAsync<int>(query), Throws.TypeOf<TsdbRecordException>().With.Message.Contain(word));
 
     [Test]
-    public async Task Warning_OfBooleansAmongNumbers_PrecedesTheRows()
+    public async Task BooleansAmongNumbers_FailNoRead_AndHaveAHint()
     {
         const string Query = "SELECT n FROM mixed WHERE n > 0";
         TsdbWriteOptions options = new() { Database = Database, Measurement = "mixed" };
@@ -143,9 +143,10 @@ public sealed class SqlContractTests(string implementation)
         await _db.WriteRecordsAsync([new { Second.Time, N = false }], options);
         List<string> warnings = [];
 
-        await Assert.ThatAsync(() => _db.QuerySqlAsync<int>(Query, null, Database).FirstAsync().AsTask(), Throws.TypeOf<TsdbRecordException>());
+        Assert.That(await _db.QuerySqlAsync<int>(Query, null, Database).FirstAsync(), Is.EqualTo(1));
         Assert.That(await _db.QuerySqlAsync<int>(Query, null, Database, warnings.Add).SingleAsync(), Is.EqualTo(1));
-        Assert.That((await _db.QuerySqlAsync(Query, null, Database)).Warnings, Is.Not.Empty.And.EqualTo(warnings));
+        Assert.That(warnings, Has.One.Contain("1 and 0"));
+        Assert.That((await _db.QuerySqlAsync(Query, null, Database)).Warnings, Is.Empty);
     }
 
     [Test]

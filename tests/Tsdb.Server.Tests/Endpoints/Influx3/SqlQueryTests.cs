@@ -55,9 +55,14 @@ public sealed class SqlQueryTests
     [Test]
     public async Task Query_Warning_IsInHeaderAndTypedBody()
     {
-        Response response = await GetAsync("SELECT v FROM \"N\"\"x\"", "typed");
+        // The metric has no policy, so a read of any policy may lack it.
+        await _server.WriteAsync("/api/v1/import/prometheus", "load{db=\"old\"} 1 1000\n");
+        await _server.WriteAsync("/query?q=CREATE RETENTION POLICY years ON old DURATION INF REPLICATION 1", "");
+        await _server.WriteAsync("/write?db=old&rp=years", "load value=2 2000000000");
 
-        Assert.That(response.Header("Warning"), Is.Not.Null);
+        Response response = await _server.GetAsync("/api/v3/query_sql?db=old&format=typed&q=SELECT value FROM years.load");
+
+        Assert.That(response.Header("Warning"), Does.Contain("before this retention policy was declared"), response.Text);
         Assert.That(response.Text.Split('\n').Count(line => line.Contains("\"warnings\":[\"", StringComparison.Ordinal)), Is.EqualTo(2), response.Text);
     }
 
