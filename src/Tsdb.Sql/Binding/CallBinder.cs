@@ -107,7 +107,8 @@ internal static class CallBinder
             ("min" or "max", _) => MixedValue.AsExtreme(MixedValue.Lift(arguments, Add)),
             ("lag" or "lead", [var value, var distance, var otherwise]) =>
                 MixedValue.Choose([value, otherwise], each => Add([each[0], distance.OwnValues(), each[1]])),
-            (var name, [var value, .. var rest]) when ReturnsArgument(name) => MixedValue.Lift([value], each => Add([each[0], .. rest.Select(Readings.OwnValues)])),
+            (var name, [var value, .. var rest]) when ReturnsArgument(name) =>
+                MixedValue.Lift([value], each => Add([each[0], .. rest.Select(Readings.OwnValues)])),
             _ => Add(Array.ConvertAll(arguments, Readings.OwnValues)),
         };
         return result is MixedValue { Own: SelectorValue } selectors
