@@ -17,7 +17,7 @@ internal sealed class Draw(Random random, string site)
     public const string Undeclared = "office";
 
     private readonly List<long> _times = [StartNs];
-    private long _freshNs;
+    private long _freshTimes;
 
     public Random Random => random;
 
@@ -65,8 +65,8 @@ internal sealed class Draw(Random random, string site)
 
     public long LateTime() => Remember(Pick(_times) - Pick(0, 1, 1_000_000, 5 * Second, Minute, Hour, 2 * Day));
 
-    /// <summary>A time that no other row has.</summary>
-    public long FreshTime() => NowNs + (7 * Second) + (100 * ++_freshNs);
+    /// <summary>A time that no other row has. Each is in another millisecond, of which remote read returns only the last sample.</summary>
+    public long FreshTime() => NowNs + (7 * Second) + (1_000_100 * ++_freshTimes);
 
     /// <summary>A time at or near a row.</summary>
     public long Bound() => Pick(_times) + Pick(0, 0, 1, -1, Minute, -Minute, Hour, -Hour);
