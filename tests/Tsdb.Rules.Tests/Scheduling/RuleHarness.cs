@@ -154,10 +154,20 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
     }
 
     /// <summary>Waits for something that the poll of each second starts.</summary>
-    public async Task TickUntilAsync(Func<bool> condition)
+    /// <remarks>One poll may not suffice, since it starts no catch-up while an earlier one runs or waits for its retry. So they go on in real time.</remarks>
+    public Task TickUntilAsync(Func<bool> condition)
     {
-        _time.Advance(TimeSpan.FromSeconds(1));
-        await UntilAsync(condition);
+        (long start, int ticks) = (Stopwatch.GetTimestamp(), 0);
+        return UntilAsync(() =>
+        {
+            if (Stopwatch.GetElapsedTime(start).TotalSeconds >= ticks)
+            {
+                ticks++;
+                _time.Advance(TimeSpan.FromSeconds(1));
+            }
+
+            return condition();
+        });
     }
 
     /// <summary>Returns the notifications since the last call, after waiting for a number of them.</summary>
