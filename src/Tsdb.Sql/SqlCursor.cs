@@ -115,7 +115,7 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
         {
             if (request.NumericColumn is { } numeric)
             {
-                return column.Name == numeric ? value.Own : value.Original;
+                return column.Name == numeric ? value.ReadAs(SqlType.Float64) : value.Original;
             }
 
             if (value is { Own.Type.IsNumber: true, Text: not null, IsExtreme: false, Field: var name })

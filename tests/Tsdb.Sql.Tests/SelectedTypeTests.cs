@@ -18,6 +18,16 @@ public sealed class SelectedTypeTests
         meter,id=a n=3i 1
         meter,id=b n=0.5 7200000000000
         meter,id=c n="off" 1
+        door open=true 1
+        door open=false 2
+        door open=1i 3
+        door open="unavailable" 4
+        fan on=true 1
+        fan on="unavailable" 2
+        fan on=false 3
+        belt line=1i,v=20 1
+        belt,line=1 v=22 2
+        belt,line=10 v=30 3
         """;
 
     [TestCase("SELECT value FROM home WHERE entity = 'mode' ORDER BY time", "defrost, 12")]
@@ -78,6 +88,18 @@ public sealed class SelectedTypeTests
     [TestCase("SELECT count(*) FROM lamp WHERE lit OR NOT lit", "2i")]
     [TestCase("SELECT bool_or(lit), count_if(lit) FROM (SELECT * FROM lamp)", "True 1i")]
     [TestCase("SELECT count(*) FROM relay WHERE closed", "2i")]
+    [TestCase("SELECT max(v), min(v), count(v) FROM (SELECT nullif(value, 'unavailable') AS v FROM home)", "840 7 4i")]
+    [TestCase("SELECT min(coalesce(value, 'none')), count(nullif(value, 7)), count(nullif(value, '7')) FROM home", "7 4i 4i")]
+    [TestCase("SELECT avg(nullif(value, 'unavailable')) FROM home WHERE entity = 'power' AND time = to_timestamp(3)", "7")]
+    [TestCase("SELECT time FROM home WHERE value IN (SELECT max(value) FROM home GROUP BY entity)", "1")]
+    [TestCase("SELECT coalesce(max(value), 'none') FROM home", "840.0")]
+    [TestCase("SELECT * FROM (SELECT max(value) AS v FROM home UNION ALL SELECT last(value, time) FROM home WHERE time <= to_timestamp(2)) ORDER BY v",
+        "840.0, unavailable")]
+    [TestCase("SELECT line, avg(v) FROM belt GROUP BY line ORDER BY line", "1 21, 10 30")]
+    [TestCase("SELECT max(line), sum(line::int), count(*) FILTER (WHERE line = 1) FROM belt", "10i 12i 2i")]
+    [TestCase("SELECT sum(\"on\"::int), max(\"on\"), last(\"on\", time)::double, count(*) FILTER (WHERE \"on\" = 'unavailable') FROM fan", "1i True 0 1i")]
+    [TestCase("SELECT sum(lit::int) FROM lamp", "1i")]
+    [TestCase("SELECT count(*) FILTER (WHERE open = 'true'), count(*) FILTER (WHERE open <> 'true') FROM door", "2i 2i")]
     [TestCase("SELECT concat(value, '!'), length(value), starts_with(value, 'un'), regexp_like(value, '^u'), left(value, 2) FROM home "
         + "WHERE entity = 'power' AND time < to_timestamp(3) ORDER BY time", "840.0! 5i False False 84, unavailable! 11i True True un")]
     [TestCase("SELECT max(value), max(value) = 'unavailable', max(value)::text FROM home", "840 True 840.0")]

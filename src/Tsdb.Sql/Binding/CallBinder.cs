@@ -91,7 +91,7 @@ internal static class CallBinder
 
         return isFill
             ? binder.Groups?.AddFill(node.At, arguments) ?? throw node.At.Error($"{node.Name} is not allowed here")
-            : MixedArguments.Bind(node.Name, arguments, readings => ScalarFunctions.Bind(binder.Invoke(node.Name, readings)));
+            : MixedArguments.Bind(binder.Mixed, node.Name, arguments, readings => ScalarFunctions.Bind(binder.Invoke(node.Name, readings)));
     }
 
     private static bool IsMisspelling(string written, string name) =>

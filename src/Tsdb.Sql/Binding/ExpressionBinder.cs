@@ -163,11 +163,9 @@ internal sealed record ExpressionBinder(QueryBinder Queries, Relation Input)
         [
             .. node.Branches.Select(branch => operand is null
                 ? BindCondition(branch.Condition)
-                : Mixed.Apply([operand, BindMixed(branch.Condition)], Equal, MixedFields.OperatorKind.Equality)),
+                : Mixed.Equal([operand, BindMixed(branch.Condition)])),
         ];
         Expr[] results = [.. node.Branches.Select(branch => BindMixed(branch.Result)), BindMixed(node.Else ?? new LiteralNode(node.At, default))];
         return MixedValue.Choose(results, each => new Case(conditions, Coercions.UnifyBranches([.. each])));
-
-        static Expr Equal(Expr[] sides) => Coercions.Comparison(Comparator.Equal, sides[0], sides[1]);
     }
 }

@@ -53,6 +53,8 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
         return variants.FirstOrDefault(variant => variant.Type == type) is { } own ? new Coalesce([own, variants[0].To(type, isTry: true)]) : null;
     }
 
+    public Expr Equal(Expr[] sides) => Apply(sides, each => Coercions.Comparison(Comparator.Equal, each[0], each[1]), OperatorKind.Equality);
+
     /// <summary>Binds an operator. A mixed field among operands that are all strings, or all Booleans, is read as that type.</summary>
     /// <param name="operands">The operands.</param>
     /// <param name="bind">Binds the operator to operands.</param>
@@ -77,6 +79,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
             return bind(Array.ConvertAll(operands, Readings.AllValues));
         }
 
+        // Among numbers, true is stored as 1.
+        if (field is MixedValue { Type.IsNumber: true, Truth: { } truth } mixed && others is [_, ..] && others.All(IsTruthText))
+        {
+            return mixed.Text is null ? BindWith(truth) : new Coalesce([BindWith(truth), BindWith(mixed.Text)]);
+        }
+
         if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || ReadAs(field, type) is not { } reading)
         {
             return BindWith(field);
@@ -95,6 +103,8 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
 
     private static Case NullIfOmitted(Expr cast, ColumnRef wide) => new(
         [new Compare(Comparator.Equal, wide, Constant.Of(FieldValue.From(ScanField.OmittedWide)))], [Constant.Null(cast.Type), cast]);
+
+    private static bool IsTruthText(Expr value) => value is Constant { Type.Kind: SqlKind.Text } text && $"{text.Value}" is "true" or "false";
 
     private static bool IsNumberText(Expr value) =>
         value is Constant { Type.Kind: SqlKind.Text } && value.To(SqlType.Float64, isTry: true) is Constant { Value.IsNull: false };

@@ -45,7 +45,10 @@ internal sealed record MixedValue(string Field, Expr Own, Expr? Text, Expr? Trut
             _ when !named.HasBooleans => null,
             _ => MixedFields.All.Cast(column, SqlType.Boolean, isTry: true) ?? column.To(SqlType.Boolean),
         };
-        return new MixedValue(named.Name, column, text, truth) { BeganAsText = named.BeganAsText };
+        Expr own = column.Type == SqlType.Text
+            ? (named.BeganAsText ? null : truth) ?? column
+            : tag is null ? column : new Coalesce([column, tag.To(column.Type, isTry: true)]);
+        return new MixedValue(named.Name, own, text, truth == column ? own : truth) { BeganAsText = named.BeganAsText };
     }
 
     /// <summary>Applies a function that returns one of its arguments, such as <c>lag</c>, to each reading of them.</summary>
@@ -57,22 +60,26 @@ internal sealed record MixedValue(string Field, Expr Own, Expr? Text, Expr? Trut
             return bind(values);
         }
 
-        bool hasText = Array.Exists(mixed, value => value.Text is not null);
+        bool hasText = Array.Exists(values, value => value is MixedValue { Text: not null } || value.Type == SqlType.Text);
+        bool isExtreme = Array.TrueForAll(values, value => value is MixedValue own ? own.IsExtreme : value.Type != SqlType.Text);
         bool hasTruth = Array.TrueForAll(values, value => value is MixedValue { Truth: not null } || value.Type == SqlType.Null);
         return new MixedValue(
             first.Field,
-            bind(Array.ConvertAll(values, value => value.OwnValues())),
-            hasText ? bind(Array.ConvertAll(values, value => value.ReadAs(SqlType.Text).To(SqlType.Text))) : null,
+            bind(Array.ConvertAll(values, value => OwnBeside(value, first.Type))),
+            hasText ? bind(Array.ConvertAll(values, value => (isExtreme ? value.ReadAs(SqlType.Text) : value.AllValues()).To(SqlType.Text))) : null,
             hasTruth ? bind(Array.ConvertAll(values, value => value.ReadAs(SqlType.Boolean))) : null)
         {
             BeganAsText = first.BeganAsText,
-            IsExtreme = Array.TrueForAll(mixed, value => value.IsExtreme),
+            IsExtreme = isExtreme,
         };
+
+        static Expr OwnBeside(Expr value, SqlType type) => value.Type == SqlType.Text && type != SqlType.Text ? Constant.Null(type) : value.OwnValues();
     }
 
     /// <summary>Like <see cref="Lift"/>, unless a plain argument gives the others its type, as in <c>coalesce(v, 0)</c>.</summary>
+    /// <remarks>A string does not, or <c>max(coalesce(v, 'none'))</c> would compare numbers as text.</remarks>
     public static Expr Choose(Expr[] values, Func<Expr[], Expr> bind) =>
-        Array.Find(values, value => value is not MixedValue && value.Type != SqlType.Null) is { } plain
+        Array.Find(values, value => value is not MixedValue && value.Type.Kind is not (SqlKind.Null or SqlKind.Text)) is { } plain
             ? bind(Array.ConvertAll(values, value => value.ReadAs(plain.Type)))
             : Lift(values, bind);
 

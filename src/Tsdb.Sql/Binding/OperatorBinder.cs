@@ -95,7 +95,7 @@ internal static class OperatorBinder
 
     private static Logical InQuery(BindingSession session, Expr value, Relation items)
     {
-        Plan plan = items.WithReadings((_, mixed) => mixed.ReadAs(value.AllValues().Type)).Plan;
+        Plan plan = items.WithReadings((_, mixed) => mixed.ReadAs((mixed.IsExtreme ? value.OwnValues() : value.AllValues()).Type)).Plan;
         value = value.ReadAs(plan.Output[0].Type);
         ColumnRef column = plan.Output[0];
         _ = Coercions.Comparison(Comparator.Equal, value, column); // the types must match even without rows

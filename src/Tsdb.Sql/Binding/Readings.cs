@@ -19,7 +19,7 @@ internal static class Readings
     /// <summary>For a use beside a value of some type.</summary>
     public static Expr ReadAs(this Expr value, SqlType type) => value switch
     {
-        MixedValue { Truth: { } truth } when type == SqlType.Boolean => truth,
+        MixedValue { Truth: { } truth } when type == SqlType.Boolean || (type.IsNumber && value.Type == SqlType.Text) => truth,
         MixedValue { Text: { } text } when type == SqlType.Text => text,
         _ => value.OwnValues(),
     };
