@@ -39,7 +39,7 @@ public sealed class HistoryTests
             Coverage.Add(history);
         });
 
-        await TestContext.Progress.WriteLineAsync($"From TSDB_SEED={TestSize.Seed} on:\n{Coverage.Report()}");
+        await TestContext.Error.WriteLineAsync($"From TSDB_SEED={TestSize.Seed} on:\n{Coverage.Report()}"); // the log has no other output
         if (failures.MinBy(failure => failure.History.Steps.Count) is { } shortest)
         {
             Failure shrunk = await new Shrinker(shortest, history => history.RunAsync(), ShrinkLimit).ShrinkAsync();

@@ -177,7 +177,7 @@ public sealed class AdoContractTests(string implementation) : AdoFixture(impleme
         Db.Write("load", Time, 1, ("db", "old"));
         await Db.SyncAsync();
         await Db.QueryInfluxQLAsync("CREATE RETENTION POLICY years ON old DURATION INF REPLICATION 1");
-        await Db.WriteRecordsAsync([new { Time, Value = 2.5 }], new() { Database = "old/years", Measurement = "load" });
+        await Db.QueryInfluxQLAsync("SELECT value INTO years.load FROM load", null, "old");
         List<string> warnings = [];
         await using DbConnection strict = Db.CreateConnection("old"), lenient = Db.CreateConnection("old", warnings.Add);
         await Task.WhenAll(strict.OpenAsync(), lenient.OpenAsync());
