@@ -21,6 +21,8 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
             own => own.Is(Layout.Forwarded) && own.IsOfMixedTypes),
         new("operating/sites.md", "Sites that write the same table share the types and roles of its columns.",
             own => own.Is(Layout.Scope) && own.Follows("the neighbor") && own.IsOfMixedTypes),
+        new("using/data-model.md", "Both fields would have the same metric name, so the later one gets the label `__field__`",
+            own => own.Is(Layout.Scope) && own.Follows("the neighbor") && own.IsOfCollidingNames),
         new("operating/sites.md", "For a token with a label, a database, policy, table or column exists only while its site has data there.",
             own => own.Is(Layout.Scope) && (own.IsUnknownName || (!own.IsExtra && own.IsOfNames) || own.IsDeclaration)),
         new("using/databases.md", "The server cannot tell that metric from one that was written with `db=orders`, so it refuses the deletion.",
@@ -60,6 +62,8 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
 
         /// <summary>True if the drawn deployment refuses a name, to which the plain one may answer anything.</summary>
         public bool IsUnknownName => Difference.Step is not Change && ExtraHas("not found");
+
+        public bool IsOfCollidingNames => Has(Row, "meter_x_kw") || Has(Row, "__field__");
 
         public bool IsOfNames => Has(Query, "SHOW ") || Has(Row, "tsdb_schema");
 

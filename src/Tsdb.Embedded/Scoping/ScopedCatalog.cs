@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Reading;
@@ -21,6 +22,9 @@ namespace Tsdb.Embedded.Scoping;
 internal sealed class ScopedCatalog(ISchemaCatalog whole, DataScope scope, ISeriesSource[] sources, ScopedDatabases names, bool hasSharedSeries)
     : ISchemaCatalog
 {
+    // The fields that share their metric name with another, such as x_kw of meter and kw of meter_x.
+    private static readonly ConditionalWeakTable<DatabaseSchema, HashSet<FieldEntry>> Colliding = [];
+
     // The last result for each database. Readers keep what they derive from a schema for as long as they get the same instance.
     private readonly ConcurrentDictionary<string, (DatabaseSchema Whole, HashSet<Label>? Held, DatabaseSchema Visible)> _last = [];
 
@@ -92,6 +96,11 @@ internal sealed class ScopedCatalog(ISchemaCatalog whole, DataScope scope, ISeri
 
     private static bool MayBeOfAnotherSite(PolicyEntry policy) => policy is { IsDefault: false, IsBase: false };
 
+    private static HashSet<FieldEntry> CollidingIn(DatabaseSchema schema) => Colliding.GetOrAdd(schema, static own =>
+        [.. own.Entries.OfType<FieldEntry>().GroupBy(field => field.MetricName).Where(same => same.Count() > 1).SelectMany(same => same)]);
+
+    private static Label MarkOf(FieldEntry field) => new(SchemaNames.FieldLabel, $"{field.MetricName}\n{field.Name}");
+
     // What is held is null if the scope has all series of the database.
     private static DatabaseSchema VisiblePart(DatabaseSchema schema, HashSet<Label>? held)
     {
@@ -99,19 +108,33 @@ internal sealed class ScopedCatalog(ISchemaCatalog whole, DataScope scope, ISeri
 
         bool IsVisible(SchemaEntry entry) => entry switch
         {
-            FieldEntry field => held is null || held.Contains(new Label(LabelNames.MetricName, field.MetricName)),
+            FieldEntry field => held is null
+                || held.Contains(CollidingIn(schema).Contains(field) ? MarkOf(field) : new(LabelNames.MetricName, field.MetricName)),
             TagEntry tag => held is null || tag == TagEntry.AllRecorded,
             PolicyEntry policy => held is null || !MayBeOfAnotherSite(policy) || held.Contains(new Label(SchemaNames.PolicyLabel, policy.Label)),
             _ => entry is DatabaseTagEntry,
         };
     }
 
-    // Returns the metric names and policy labels of the scope's series.
+    // Returns the metric names and policy labels of the scope's series, and the marks of its colliding fields.
     private HashSet<Label> HeldIn(string database, DatabaseSchema schema)
     {
         LabelMatcher[] matchers = hasSharedSeries && database.Length == 0 ? [] : [LabelMatcher.OneOf(SchemaNames.DatabaseLabel, [database])];
         string[] labels = schema.Policies.Any(MayBeOfAnotherSite) ? [LabelNames.MetricName, SchemaNames.PolicyLabel] : [LabelNames.MetricName];
-        return [.. from label in labels from source in sources from value in List(source, label, matchers) select new Label(label, value)];
+        HashSet<Label> held = [.. from label in labels from source in sources from value in List(source, label, matchers) select new Label(label, value)];
+        held.UnionWith([.. CollidingIn(schema).Where(field => held.Contains(new Label(LabelNames.MetricName, field.MetricName)) && Has(field)).Select(MarkOf)]);
+        return held;
+
+        bool Has(FieldEntry field)
+        {
+            LabelMatcher[] own =
+            [
+                .. matchers,
+                LabelMatcher.OneOf(LabelNames.MetricName, [field.MetricName]),
+                LabelMatcher.OneOf(SchemaNames.FieldLabel, field.OwnsMetricName ? ["", field.Name] : [field.Name]),
+            ];
+            return Array.Exists(sources, source => List(source, LabelNames.MetricName, own).Count > 0);
+        }
     }
 
     private ISchemaCatalog WritableIn(string database)

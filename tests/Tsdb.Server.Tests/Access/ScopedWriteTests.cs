@@ -39,6 +39,21 @@ public sealed class ScopedWriteTests
         }
     }
 
+    [TestCase("meter x_kw=1", "meter_x kw=2", "x_kw")]
+    [TestCase("meter_x kw=1", "meter x_kw=2", "meter_x")]
+    public async Task Field_WithTheMetricNameOfAnotherSites_DoesNotRevealThatOne(string ofOther, string own, string hidden)
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync();
+        string a = await harness.TokenAsync("a", "read,write", "db=plant&label=site=a");
+        string b = await harness.TokenAsync("b", "ingest", "db=plant&label=site=b");
+        await harness.SendAsync(b, "POST /write?db=plant", new StringContent(ofOther));
+        await harness.SendAsync(a, "POST /write?db=plant", new StringContent($"meter v=1\n{own}"));
+
+        Response fields = await harness.SendAsync(a, "POST /query?db=plant&q=SHOW FIELD KEYS", new StringContent(""));
+
+        Assert.That(fields.Text, Does.Contain($"[\"{own.Split(' ', '=')[1]}\",\"float\"]").And.Not.Contain($"\"{hidden}\""));
+    }
+
     [TestCase("/write", "m v=1", "cannot write to the database tsdb, where a write without the parameter db goes")]
     [TestCase("/write", "# CONTEXT-DATABASE: office\nm v=1", "cannot write to the database office")]
     [TestCase("/write", "CREATE DATABASE office WITH NAME week\n# CONTEXT-DATABASE: plant\n", "cannot write to the database office")]
