@@ -1,5 +1,6 @@
 using System.Net;
 using Tsdb.Testing.Logging;
+using Tsdb.Testing.Processes;
 
 namespace Tsdb.Server.Tests.Access;
 
@@ -18,7 +19,7 @@ public sealed class AuditLogTests
         using HttpResponseMessage response = await server.Client.PostAsync("/api/v1/admin/tsdb/delete_series?match[]=up", null);
 
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.Unauthorized));
-        Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains("delete_series match[]=up: rejected"));
+        await WaitForAsync(log, "delete_series match[]=up: rejected");
     }
 
     [Test]
@@ -58,6 +59,12 @@ public sealed class AuditLogTests
         using var request = new HttpRequestMessage(new HttpMethod(route.Split(' ')[0]), route.Split(' ')[1]) { Content = new StringContent(body) };
         (await server.Client.SendAsync(request)).EnsureSuccessStatusCode().Dispose();
 
-        Assert.That(log.Logger.Messages.Select(message => message.Message), Has.Some.Contains(expected));
+        await WaitForAsync(log, expected);
     }
+
+    // A request is logged with its outcome, and so after the body of its response has been sent.
+    private static Task WaitForAsync(ListLoggerFactory log, string text) => Eventually.HoldsAsync(
+        () => Task.FromResult(log.Logger.Messages.Any(message => message.Message.Contains(text, StringComparison.Ordinal))),
+        Eventually.MaxWait,
+        () => $"No message has {text}");
 }

@@ -238,8 +238,10 @@ public sealed class LibraryForwardingTests
         Write(db, Site.Rounds(NowNs, 8 * Site.RoundsPerHour, _random, devices: 1));
         await db.SyncAsync();
         _clock.Advance(TimeSpan.FromHours(8));
-        await UntilAsync(db, _ => Log.Contains("start to expire", StringComparison.Ordinal));
-        Assert.That((db.ReadForwarding()!.ExpiresAt, db.ReadForwarding()!.Loss), Is.EqualTo((_clock.Start.AddHours(10), default(ForwardingLoss))));
+
+        // The time is computed from two readings of the clock, so it is off until the next check if the clock leaps between them.
+        await UntilAsync(db, status => Log.Contains("start to expire", StringComparison.Ordinal) && status.ExpiresAt == _clock.Start.AddHours(10));
+        Assert.That(db.ReadForwarding()!.Loss, Is.Null);
 
         await (isClosedMeanwhile ? db.DisposeAsync() : ValueTask.CompletedTask);
         _clock.SetUtcNow(_clock.Start.AddHours(12));
