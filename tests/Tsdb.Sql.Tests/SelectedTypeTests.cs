@@ -25,6 +25,10 @@ public sealed class SelectedTypeTests
         fan on=true 1
         fan on="unavailable" 2
         fan on=false 3
+        pump,id=a v=1,w=9 1
+        pump,id=b v=2,w=9 1
+        pump,id=a v="off",w="off" 2
+        pump,id=b v="off" 2
         belt line=1i,v=20 1
         belt,line=1 v=22 2
         belt,line=10 v=30 3
@@ -69,7 +73,7 @@ public sealed class SelectedTypeTests
     [TestCase("SELECT value || '!' FROM home WHERE entity = 'power' ORDER BY time", "840.0!, unavailable!, 7.0!")]
     [TestCase("SELECT avg(value) FROM home WHERE time = to_timestamp(2)", "null")]
     [TestCase("SELECT lit FROM lamp ORDER BY time", "unavailable, true, false")]
-    [TestCase("SELECT value, count(*) FROM home GROUP BY value ORDER BY 1", "7.0 1i, 840.0 1i, 12 1i, defrost 1i, unavailable 1i")]
+    [TestCase("SELECT value, count(*) FROM home GROUP BY value ORDER BY 1", "7.0 1i, 12 1i, 840.0 1i, defrost 1i, unavailable 1i")]
     [TestCase("SELECT DISTINCT value FROM home WHERE entity = 'power' ORDER BY value DESC", "840.0, 7.0, unavailable")]
     [TestCase("SELECT coalesce(value, 0), coalesce(value, '-') FROM home WHERE entity = 'power' ORDER BY time", "840 840.0, 0 unavailable, 7 7.0")]
     [TestCase("SELECT time FROM home ORDER BY value DESC LIMIT 1", "1")]
@@ -88,6 +92,10 @@ public sealed class SelectedTypeTests
     [TestCase("SELECT count(*) FROM lamp WHERE lit OR NOT lit", "2i")]
     [TestCase("SELECT bool_or(lit), count_if(lit) FROM (SELECT * FROM lamp)", "True 1i")]
     [TestCase("SELECT count(*) FROM relay WHERE closed", "2i")]
+    [TestCase("SELECT v, count(*) FROM (SELECT last(v, time) AS v FROM pump GROUP BY id) GROUP BY v", "off 2i")]
+    [TestCase("SELECT w, count(*) FROM (SELECT max(w) AS w FROM pump GROUP BY id) GROUP BY w", "9 2i")]
+    [TestCase("SELECT DISTINCT last(v, time), max(w) FROM pump GROUP BY id ORDER BY 1, 2", "off 9")]
+    [TestCase("SELECT last(v, time) FROM pump WHERE id = 'a' UNION SELECT last(v, time) FROM pump WHERE id = 'b'", "off")]
     [TestCase("SELECT max(v), min(v), count(v) FROM (SELECT nullif(value, 'unavailable') AS v FROM home)", "840 7 4i")]
     [TestCase("SELECT min(coalesce(value, 'none')), count(nullif(value, 7)), count(nullif(value, '7')) FROM home", "7 4i 4i")]
     [TestCase("SELECT avg(nullif(value, 'unavailable')) FROM home WHERE entity = 'power' AND time = to_timestamp(3)", "7")]

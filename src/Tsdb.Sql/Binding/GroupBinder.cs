@@ -12,6 +12,7 @@ internal sealed class GroupBinder(Relation input)
 {
     private readonly HashSet<ColumnRef> _inputs = [.. input.Plan.Output];
     private readonly OrderedDictionary<Expr, ColumnRef> _keys = [];
+    private readonly Dictionary<Expr, Expr> _keyValues = []; // for the readings of a mixed value, what the rows are grouped by in their place
     private readonly OrderedDictionary<AggregateCall, ColumnRef> _aggregates = [];
     private readonly List<Fill> _fills = [];
     private Token? _fillAt;
@@ -35,8 +36,9 @@ internal sealed class GroupBinder(Relation input)
         if (value is MixedValue mixed)
         {
             // An alert gets the first key of each name as a label.
-            foreach (Expr reading in mixed.Children.Prepend(mixed.Original))
+            foreach ((Expr reading, Expr key) in mixed.Children.Zip(mixed.AsKey().Children).OrderBy(pair => pair.First != mixed.Original))
             {
+                _keyValues.TryAdd(reading, key);
                 _keys.TryAdd(reading, reading is ColumnRef own ? own with { } : new ColumnRef(mixed.Field, reading.Type));
             }
         }
@@ -97,7 +99,7 @@ internal sealed class GroupBinder(Relation input)
 
     public Plan Apply(Plan rows)
     {
-        Projection[] keys = [.. _keys.Keys.Select(key => new Projection(_keys[key], key))];
+        Projection[] keys = [.. _keys.Keys.Select(key => new Projection(_keys[key], _keyValues.GetValueOrDefault(key, key)))];
         Aggregation[] aggregates = [.. _aggregates.Keys.Select(call => new Aggregation(_aggregates[call], call))];
         if (_binAt is not null)
         {

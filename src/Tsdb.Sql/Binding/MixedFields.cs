@@ -85,7 +85,8 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
             return mixed.Text is null ? BindWith(truth) : new Coalesce([BindWith(truth), BindWith(mixed.Text)]);
         }
 
-        if (others.Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type] || ReadAs(field, type) is not { } reading)
+        if (others.Where(other => other is not MixedValue).Select(other => other.Type).Distinct().ToArray() is not [{ IsNumber: false } type]
+            || ReadAs(field, type) is not { } reading)
         {
             return BindWith(field);
         }
@@ -98,7 +99,7 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
             _ => BindWith(reading),
         };
 
-        Expr BindWith(Expr replacement) => bind([.. operands.Select((operand, i) => (i == place ? replacement : operand).OwnValues())]);
+        Expr BindWith(Expr replacement) => bind([.. operands.Select((operand, i) => i == place ? replacement.OwnValues() : operand.ReadAs(replacement.Type))]);
     }
 
     private static Case NullIfOmitted(Expr cast, ColumnRef wide) => new(

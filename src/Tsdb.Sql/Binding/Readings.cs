@@ -1,4 +1,5 @@
 using Tsdb.Sql.Expressions;
+using Tsdb.Sql.Functions;
 using Tsdb.Sql.Plans;
 using Tsdb.Sql.Types;
 
@@ -23,6 +24,24 @@ internal static class Readings
         MixedValue { Text: { } text } when type == SqlType.Text => text,
         _ => value.OwnValues(),
     };
+
+    /// <summary>For grouping: derives each reading from the one that is shown, so that values which look the same are one group.</summary>
+    /// <remarks>The last values of two sensors may both be 'unavailable', while their last numbers differ.</remarks>
+    public static Expr AsKey(this Expr value)
+    {
+        if (value is not MixedValue mixed)
+        {
+            return value;
+        }
+
+        Expr own = mixed.AllValues().To(mixed.Type, isTry: true);
+        return mixed with
+        {
+            Own = own,
+            Text = mixed.Text is { } text ? mixed.AllValues().To(text.Type) : null,
+            Truth = mixed.Truth is { } truth ? own.To(truth.Type, isTry: true) : null,
+        };
+    }
 
     /// <summary>Returns the keys that sort the numbers by their size, and the words after them in either direction.</summary>
     public static SortKey[] Expand(this SortKey key) => key.Value is MixedValue { Own: { Type.IsNumber: true } number, Text: { } text, IsExtreme: false }

@@ -60,9 +60,9 @@ internal sealed class SelectBinder
         // Only now are all aggregates and windows known.
         plan = _windows.Apply(ApplyHaving(_groups.Apply(plan), having), _groups);
         plan = qualify is null ? plan : new FilterPlan(plan, _groups.Rebase(_select.Qualify!.At, qualify));
-        NamedValue[] fields = [.. _items.Select((item, i) => item with { Value = Project(item.Name, _groups.Rebase(_positions[i], item.Value)) })];
+        NamedValue[] fields = [.. _items.Select((item, i) => item with { Value = Project(item.Name, Rebase(_positions[i], item.Value)) })];
         int selectedCount = _projections.Count;
-        keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, key))];
+        keys = [.. keys.Select((key, i) => ProjectKey(keyNodes[i].At, Rebase(keyNodes[i].At, key)))];
         SortKey[] order = [.. _select.OrderBy.Select((item, i) => new SortKey(keys[i], item.IsDescending, item.NullsFirst)).SelectMany(Readings.Expand)];
 
         plan = _select.IsDistinct ? new AggregatePlan(plan, _projections, []) { IsDistinct = true } : new ProjectPlan(plan, _projections);
@@ -206,6 +206,8 @@ internal sealed class SelectBinder
             : throw at.Error("HAVING needs GROUP BY or an aggregate, and cannot have a window function");
     }
 
+    private Expr Rebase(Token at, Expr value) => _select.IsDistinct ? _groups.Rebase(at, value).AsKey() : _groups.Rebase(at, value);
+
     private Expr Project(string name, Expr value)
     {
         if (value is SelectorValue or MixedValue)
@@ -224,7 +226,6 @@ internal sealed class SelectBinder
             return key.Map(reading => ProjectKey(at, reading));
         }
 
-        key = _groups.Rebase(at, key);
         return _select.IsDistinct
             ? key.Replace(part => Find(part) ?? (part is ColumnRef ? throw at.Error("with SELECT DISTINCT, ORDER BY can use only selected columns") : null))
             : Find(key) ?? Project((key as ColumnRef)?.Name ?? "key", key);

@@ -29,10 +29,12 @@ internal static class UnionBinder
         return new Relation(plan, Array.ConvertAll(fields, field => field with { Value = field.Value.Replace(output.GetValueOrDefault) }));
 
         NamedValue Unite(NamedValue a, NamedValue b) =>
-            new(null, a.Name, MixedValue.Unite([a.Value, b.Value], sides => Add(a.Name, Coercions.UnifyBranches([.. sides]))))
+            new(null, a.Name, MixedValue.Unite([ValueOf(a), ValueOf(b)], sides => Add(a.Name, Coercions.UnifyBranches([.. sides]))))
             {
                 Scale = DecimalScales.OfEither(a.Scale, b.Scale),
             };
+
+        Expr ValueOf(NamedValue field) => node.KeepsDuplicates ? field.Value : field.Value.AsKey();
 
         ColumnRef Add(string name, ValueList<Expr> sides)
         {

@@ -20,10 +20,13 @@ public sealed class StrayValueTests
         string[] queries = [.. Enumerable.Range(0, TestSize.Of(quick: 150, full: 5000, "TSDB_SQL_QUERIES")).Select(_ => Grammar.ForUs(drawing.Next().Text))];
         long timeNs = Answer.Timestamp.Of(data.Time(40, 60).AddSeconds(1)).Ns;
 
-        await test.WriteAsync(string.Join('\n', RandomData.Tables.Select(table => $"{table.Text} {fields} {timeNs}")));
+        await test.WriteAsync(string.Join('\n', RandomData.Tables.Select(table => $"{table.Text} {FieldsOf(table)} {timeNs}")));
 
         string[] faults = [.. queries.Select(FaultOf).OfType<string>().OrderBy(fault => fault.Length)];
         Assert.That(faults, Has.Length.Zero, string.Join('\n', faults.Take(30)));
+
+        // A new column would change what * selects.
+        string FieldsOf(Relation table) => string.Join(',', fields.Split(',').Where(field => table.Columns.Any(own => own.Text == field.Split('=')[0])));
 
         string? FaultOf(string query)
         {
