@@ -100,15 +100,17 @@ internal sealed class EndRanges(SourceSnapshot snapshot, PartJoiner series, Time
     private bool IsFartherOut(TimeRange held, TimeRange other) => ends.FromEnd ? held.MaxTimeNs > other.MaxTimeNs : held.MinTimeNs < other.MinTimeNs;
 
     // Sorts the chunks by their inner ends, the outermost first.
+    // A chunk gets only the masks within the requested times. It is counted from its outer end, so those must reach out to the end of the range.
     private void Collect(int position, SampleKind kind, TimeRange window)
     {
+        TimeRange counted = ends.FromEnd ? range with { MinTimeNs = window.MinTimeNs } : range with { MaxTimeNs = window.MaxTimeNs };
         _chunks.Clear();
         _ignored = _ignored.Count > 0 ? new MissingChunks(new ReadingNotes()) : _ignored;
         for (int index = series.Heads[position]; index >= 0; index = series[index].Next)
         {
             if (_held[series[index].Source].Overlaps(window))
             {
-                snapshot.Collect(series[index].Source, series[index].Series, kind, window, _chunks, _ignored);
+                snapshot.Collect(series[index].Source, series[index].Series, kind, counted, _chunks, _ignored);
             }
         }
 
