@@ -22,7 +22,9 @@ public sealed class FileLockingSwitchTests
         await using ServerProcess first = await ServerProcess.StartAsync(directory["data"]);
         (int exitCode, string output) = await ServerProcess.RunAsync("--data-dir", directory["data"], "--listen", "http://127.0.0.1:0");
         Assert.That(exitCode, Is.EqualTo(1));
-        Assert.That(output, Does.EndWith(
+
+        // The output has the lines of both streams, in any order.
+        Assert.That(output.Split('\n'), Has.One.EndWith(
             $"The data directory {directory["data"]} is in use by another process, or by another database of this one. "
             + "To look at its data, open it with the option ReadOnly, or run tsdb query --data-dir."));
     }

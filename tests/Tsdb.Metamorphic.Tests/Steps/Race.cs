@@ -30,8 +30,10 @@ internal sealed record Race(Change Change, Question Question) : Step($"{Question
             await Task.Delay(Math.Min(round / 4 * round * round, 500)); // a change may wait seconds for a failover or a move
         }
 
-        IReadOnlyList<Difference> ofChange = Difference.Between(Change, [outcome], [await changing], isComputed: false);
-        return [.. ofChange, .. answers.SelectMany(answer => Judge(answer, before, after)), .. await Question.RunAsync(plain, drawn)];
+        // If only one side has made the change, their answers have to differ.
+        return Difference.Between(Change, [outcome], [await changing], isComputed: false) is [_, ..] ofChange
+            ? ofChange
+            : [.. answers.SelectMany(answer => Judge(answer, before, after)), .. await Question.RunAsync(plain, drawn)];
     }
 
     // A table or database that does not exist yet is an error in SQL, and has no rows.
