@@ -70,7 +70,7 @@ internal sealed record RecordSelection
     public bool IsDescending { get; init; }
 
     public string Select =>
-        $"SELECT {string.Join(", ", IsPlain ? PlainColumns() : _properties is [] ? EachType() : _properties.SelectMany(FormsOf))} {Clauses}" +
+        $"SELECT {string.Join(", ", Columns)} {Clauses}" +
         (IsDescending ? " ORDER BY time DESC" : "") + (Limit is null ? "" : string.Create(CultureInfo.InvariantCulture, $" LIMIT {Limit}"));
 
     /// <summary>Deletes the rows of <see cref="Select"/>. Without <c>ONLY</c>, it would also delete from the other retention policies.</summary>
@@ -91,6 +91,13 @@ internal sealed record RecordSelection
 
     /// <summary>By field, the casts that together read all its values, once <see cref="WithEachType"/> has listed them.</summary>
     private OrderedDictionary<string, string[]>? Casts { get; init; }
+
+    private IEnumerable<string> Columns => (IsPlain, _properties) switch
+    {
+        (true, _) => PlainColumns(),
+        (_, []) => EachType(),
+        _ => _properties.SelectMany(FormsOf),
+    };
 
     private string Clauses => $"FROM {LineSyntax.Quote(_measurement)}{(_tags is [] && _times is [] ? "" : " WHERE ")}" +
         string.Join(" AND ", _tags.Select(TextOf).Concat(_times));

@@ -26,7 +26,12 @@ internal sealed class MixedFields(IReadOnlySet<Expr> plain)
     {
         if (value is MixedValue)
         {
-            Expr reading = type.IsNumber || type == SqlType.Boolean ? value.ReadAs(type) : type == SqlType.Text ? value.AllValues() : value.OriginalValues();
+            Expr reading = type switch
+            {
+                { IsNumber: true } or { Kind: SqlKind.Boolean } => value.ReadAs(type),
+                { Kind: SqlKind.Text } => value.AllValues(),
+                _ => value.OriginalValues(),
+            };
             return Cast(reading, type, isTry) ?? reading.To(type, isTry);
         }
 

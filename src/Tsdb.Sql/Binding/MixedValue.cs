@@ -45,9 +45,12 @@ internal sealed record MixedValue(string Field, Expr Own, Expr? Text, Expr? Trut
             _ when !named.HasBooleans => null,
             _ => MixedFields.All.Cast(column, SqlType.Boolean, isTry: true) ?? column.To(SqlType.Boolean),
         };
-        Expr own = column.Type == SqlType.Text
-            ? (named.BeganAsText ? null : truth) ?? column
-            : tag is null ? column : new Coalesce([column, tag.To(column.Type, isTry: true)]);
+        Expr own = column.Type.Kind switch
+        {
+            SqlKind.Text when truth is not null && !named.BeganAsText => truth, // Booleans with a stray word
+            not SqlKind.Text when tag is not null => new Coalesce([column, tag.To(column.Type, isTry: true)]),
+            _ => column,
+        };
         return new MixedValue(named.Name, own, text, truth == column ? own : truth) { BeganAsText = named.BeganAsText };
     }
 
@@ -66,12 +69,14 @@ internal sealed record MixedValue(string Field, Expr Own, Expr? Text, Expr? Trut
         return new MixedValue(
             first.Field,
             bind(Array.ConvertAll(values, value => OwnBeside(value, first.Type))),
-            hasText ? bind(Array.ConvertAll(values, value => (isExtreme ? value.ReadAs(SqlType.Text) : value.AllValues()).To(SqlType.Text))) : null,
+            hasText ? bind(Array.ConvertAll(values, TextOf)) : null,
             hasTruth ? bind(Array.ConvertAll(values, value => value.ReadAs(SqlType.Boolean))) : null)
         {
             BeganAsText = first.BeganAsText,
             IsExtreme = isExtreme,
         };
+
+        Expr TextOf(Expr value) => (isExtreme ? value.ReadAs(SqlType.Text) : value.AllValues()).To(SqlType.Text);
 
         static Expr OwnBeside(Expr value, SqlType type) => value.Type == SqlType.Text && type != SqlType.Text ? Constant.Null(type) : value.OwnValues();
     }

@@ -95,7 +95,8 @@ internal static class OperatorBinder
 
     private static Logical InQuery(BindingSession session, Expr value, Relation items)
     {
-        Plan plan = items.WithReadings((_, mixed) => mixed.ReadAs((mixed.IsExtreme ? value.OwnValues() : value.AllValues()).Type)).Plan;
+        Expr compared = items.Fields[0].Value is MixedValue { IsExtreme: true } ? value.OwnValues() : value.AllValues();
+        Plan plan = items.WithReadings((_, mixed) => mixed.ReadAs(compared.Type)).Plan;
         value = value.ReadAs(plan.Output[0].Type);
         ColumnRef column = plan.Output[0];
         _ = Coercions.Comparison(Comparator.Equal, value, column); // the types must match even without rows

@@ -34,9 +34,10 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
 
     public static CatalogTable Of(StoredTable table)
     {
+        var mixed = table.MixedFields.ToDictionary(field => field.Name);
         CatalogColumn[] columns =
         [
-            .. table.Columns.Select(column => StoredColumnOf(table, column)),
+            .. table.Columns.Select(column => StoredColumnOf(table, column, mixed)),
             .. table.EmptyFields.Select(field => new CatalogColumn(field.Name, new(field.Name, SqlType.Of(field.Type), ColumnRole.Field), IsHidden: true)),
         ];
         ColumnRef[] scanned =
@@ -47,7 +48,7 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
         return new CatalogTable(new ScanPlan(new TableSelection(table, Model.Time.TimeRange.All), scanned), columns);
     }
 
-    private static CatalogColumn StoredColumnOf(StoredTable table, SqlColumn column)
+    private static CatalogColumn StoredColumnOf(StoredTable table, SqlColumn column, Dictionary<string, FieldTyping> mixedFields)
     {
         string name = column.Name == table.RenamedTime ? TableBuilder.Time : column.Name;
         if (column.Role != ColumnRole.Field)
@@ -57,7 +58,7 @@ internal sealed record CatalogTable(Plan Plan, IReadOnlyList<CatalogColumn> Colu
 
         ScanField[] types = table.TypesOf(name);
         ColumnRef[] variants = Array.ConvertAll(types, field => new ColumnRef(name, SqlType.Of(field.Type), ColumnRole.Field) { IsVariant = true });
-        FieldTyping? mixed = Array.Find(table.MixedFields, field => field.Name == name);
+        FieldTyping? mixed = mixedFields.GetValueOrDefault(name);
         FieldType[] others = [.. (mixed?.Selected ?? []).Where(type => !type.IsNumber && SqlType.Of(type) != column.Type)];
         return new CatalogColumn(column.Name, new ColumnRef(name, column.Type, ColumnRole.Field) { Variants = variants })
         {
