@@ -96,7 +96,7 @@ internal sealed record SeriesSelection(TenantId Tenant, IReadOnlyList<LabelMatch
     /// <summary>True to select from the tenant's typed namespace. Set by the source of that namespace for the layers below it, and ignored elsewhere.</summary>
     internal bool IsTyped { get; init; }
 
-    /// <summary>True to also list the label values of series that a shortened retention hides during its grace period, so that a deletion finds them.</summary>
+    /// <summary>True to also select the series that a shortened retention hides during its grace period, so that a deletion finds them.</summary>
     internal bool IncludesRetained { get; init; }
 
     /// <summary>Set if the cursor, its forks and other cursors with the same instance read the fields of rows side by side, on one thread.</summary>

@@ -1,3 +1,4 @@
+using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
@@ -131,9 +132,36 @@ internal abstract class SchemaView(TenantId tenant, ISeriesSource series) : ISch
             from part in field.FloatTypesOverTime(added.Policy)
             let range = part.Range.Intersect(added.Range)
             where !range.IsEmpty && !field.Periods.Any(period => period.Policy == added.Policy && period.Range.Contains(range.MinTimeNs))
-            where part.Types.Any(type => type != added.Type) && MayHaveSamples(new SeriesSelection(matchers, range) { LabelsOnly = true })
+            where part.Types.Any(type => type != added.Type) && HasSamples(new SeriesSelection(matchers, range))
             from type in part.Types.Except([added.Type])
             select added with { Type = type, Range = range };
+    }
+
+    // The index of a tiered block shows only that a chunk spans the range. What cannot be read counts as a sample.
+    private bool HasSamples(SeriesSelection selection)
+    {
+        if (!MayHaveSamples(selection with { LabelsOnly = true }))
+        {
+            return false;
+        }
+
+        try
+        {
+            using ISeriesCursor cursor = series.Select(selection with { AsWritten = true, IncludesRetained = true }, CancellationToken.None);
+            while (cursor.MoveNext())
+            {
+                if (cursor.Columns.MoveNext())
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+        catch (TsdbException)
+        {
+            return true;
+        }
     }
 
     private bool MayHaveSamples(SeriesSelection selection)

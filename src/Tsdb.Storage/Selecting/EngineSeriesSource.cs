@@ -85,6 +85,11 @@ internal sealed class EngineSeriesSource(Shard[] shards, BlockSet blocks, Sample
     /// <inheritdoc/>
     public ISeriesCursor Select(SeriesSelection selection, CancellationToken cancellationToken)
     {
+        if (selection.IncludesRetained && Retained != this)
+        {
+            return Retained.Select(selection, cancellationToken);
+        }
+
         NoteExpired(selection, cancellationToken);
         return Open(selection, selection.Notes, !selection.LabelsOnly, cancellationToken);
     }
