@@ -68,6 +68,11 @@ internal abstract class SchemaView(TenantId tenant, ISeriesSource series) : ISch
         }
 
         TypePeriod[] earlier = known is not null && needsPeriod ? [.. PeriodsOfStoredValues(database, known, period!.Value)] : [];
+        if (earlier.Length > 0 && Read(database).FieldsOf(measurement).GetValueOrDefault(field) is { } latest && !ReferenceEquals(latest, known))
+        {
+            earlier = [.. PeriodsOfStoredValues(database, latest, period!.Value)]; // the values may have a period that another node has added
+        }
+
         var wanted = new FieldEntry(measurement, field, [type, .. earlier.Select(own => own.Type).Distinct()], OwnsMetricName: true)
         {
             Periods = period is null ? [] : [period.Value, .. earlier],
