@@ -70,7 +70,7 @@ internal sealed class ScopedCatalog(ISchemaCatalog whole, DataScope scope, ISeri
     public long OldestKeptNs(string database, string policyLabel) =>
         scope.IncludesDatabase(database) ? whole.OldestKeptNs(database, policyLabel) : long.MinValue;
 
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null)
+    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null, bool claimsName = true)
     {
         // In SQL a field hides the tag of its name. The rows of one site could then pass for those of another.
         if (scope.Labels[field].Length > 0)
@@ -78,7 +78,7 @@ internal sealed class ScopedCatalog(ISchemaCatalog whole, DataScope scope, ISeri
             throw scope.Refusal($"write a field named {field}");
         }
 
-        return WritableIn(database).Register(database, measurement, field, type, period);
+        return WritableIn(database).Register(database, measurement, field, type, period, claimsName);
     }
 
     public void RegisterPolicy(string database, PolicyEntry policy) => WritableIn(database).RegisterPolicy(database, policy);

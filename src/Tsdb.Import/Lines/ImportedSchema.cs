@@ -89,8 +89,12 @@ internal sealed class ImportedSchema(ISchemaCatalog catalog, DatabaseResolver da
     private string? Register(string database, SchemaLine.NumericField field, string requestedPolicy)
     {
         FieldType firstType = field.Types is [var first, ..] ? first : field.Periods[0].Type;
-        FieldEntry expected = catalog.ReadCached(database).Describe(field.Measurement, field.Name, firstType);
-        if (expected.OwnsMetricName != field.OwnsMetricName)
+        DatabaseSchema schema = catalog.ReadCached(database);
+        FieldEntry expected = schema.Describe(field.Measurement, field.Name, firstType);
+
+        // The owner of the name may have no rows in the export. A new field then leaves the name free, since its series have the label of their field.
+        bool isNew = schema.FieldsOf(field.Measurement).GetValueOrDefault(field.Name) is null or { Types: [FieldType.Text] };
+        if (expected.OwnsMetricName != field.OwnsMetricName && (field.OwnsMetricName || !isNew))
         {
             return $"the metric {expected.MetricName} belongs to another field here than in the export; export with --format lp instead";
         }
@@ -104,7 +108,7 @@ internal sealed class ImportedSchema(ISchemaCatalog catalog, DatabaseResolver da
         ];
         foreach ((FieldType type, TypePeriod? period) in typed)
         {
-            if (catalog.Register(database, field.Measurement, field.Name, type, period) is null)
+            if (catalog.Register(database, field.Measurement, field.Name, type, period, field.OwnsMetricName) is null)
             {
                 return "the schema catalog is full";
             }

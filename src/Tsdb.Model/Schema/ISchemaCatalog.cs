@@ -49,8 +49,9 @@ internal interface ISchemaCatalog
     long OldestKeptNs(string database, string policyLabel) => long.MinValue;
 
     /// <summary>Records that a field is written with a type. It is durable after <see cref="SaveAsync(CancellationToken)"/>.</summary>
+    /// <remarks>A new field gets its metric name if that is free, and if it claims it.</remarks>
     /// <returns>The field's entry; null if the catalog is full.</returns>
-    FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null);
+    FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null, bool claimsName = true);
 
     /// <summary>Adds a policy if the database <see cref="DatabaseSchema.Admits"/> it. Like <see cref="Register"/>.</summary>
     void RegisterPolicy(string database, PolicyEntry policy);

@@ -58,7 +58,7 @@ internal abstract class SchemaView(TenantId tenant, ISeriesSource series) : ISch
     public abstract long OldestKeptNs(string database, string policyLabel);
 
     /// <inheritdoc/>
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null)
+    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null, bool claimsName = true)
     {
         FieldEntry? known = ReadCached(database).FieldsOf(measurement).GetValueOrDefault(field);
         bool needsPeriod = period is not null && known?.Coverage(period.Value) is null;
@@ -73,7 +73,7 @@ internal abstract class SchemaView(TenantId tenant, ISeriesSource series) : ISch
             earlier = [.. PeriodsOfStoredValues(database, latest, period!.Value)]; // the values may have a period that another node has added
         }
 
-        var wanted = new FieldEntry(measurement, field, [type, .. earlier.Select(own => own.Type).Distinct()], OwnsMetricName: true)
+        var wanted = new FieldEntry(measurement, field, [type, .. earlier.Select(own => own.Type).Distinct()], claimsName)
         {
             Periods = period is null ? [] : [period.Value, .. earlier],
         };

@@ -45,7 +45,7 @@ internal sealed class FakeCatalog : ISchemaCatalog
         }
     }
 
-    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null)
+    public FieldEntry? Register(string database, string measurement, string field, FieldType type, TypePeriod? period = null, bool claimsName = true)
     {
         lock (_gate)
         {
