@@ -39,8 +39,7 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
     private readonly SampleBuffer _buffer;
     private readonly BatchSender _sender;
     private readonly Notices _notices;
-    private readonly DuplicateGuard _records = new();
-    private readonly StoredRows _stored;
+    private readonly RecordNames _names = new();
     private readonly ExitSync _exitSync;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _sending; // started by the constructor, awaited by CloseAsync
@@ -69,9 +68,8 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
         _clock = new WriteClock(_options.TimeProvider);
         _telemetry = new ClientTelemetry(_options.TimeProvider);
         (_connection, _requests) = (new Connection(_options, _telemetry, _logger), new PromRequests(_options.Database));
-        _stored = new StoredRows(new StoredTables(_options, _connection), _records, _options.TimeProvider);
-        _buffer = new SampleBuffer(_options, _connection, _stored);
-        _sender = new BatchSender(_options, _buffer, _records, _stored, _connection, _telemetry, _logger);
+        _buffer = new SampleBuffer(_options, _connection);
+        _sender = new BatchSender(_options, _buffer, _connection, _telemetry, _logger);
         _notices = new Notices(_options.LoggerFactory == NullLoggerFactory.Instance ? StandardError.Write : _logger.Notice);
         _telemetry.ObserveBuffer(() => _buffer.Count, _options.Endpoints[0]);
         _exitSync = new ExitSync(_options.Endpoints[0].Authority, _buffer.DrainAtExitAsync);
@@ -109,7 +107,9 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
     public void WriteRecord<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(T record, string? database = null)
     {
         using RecordLine encoded = RecordEncoder<T>.Encode(record, _clock);
-        _records.Write(encoded, DatabaseOf(database), _buffer, static (buffer, name, line) => buffer.Add(name, line));
+        string name = DatabaseOf(database);
+        _names.Claim(encoded, name);
+        _buffer.Add(name, encoded);
     }
 
     /// <inheritdoc/>
@@ -120,10 +120,7 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
         ObjectDisposedException.ThrowIf(_isClosing, this);
         string database = DatabaseOf(options?.Database);
         CancellationToken disposed = _stop.Token;
-        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), database, _clock, _records, _stored, _options.MaxBatchBytes, SendAsync)
-        {
-            WaitAsync = ReportLongWaitAsync,
-        };
+        var batcher = new RecordBatcher<T>(options ?? new TsdbWriteOptions(), database, _clock, _names, _options.MaxBatchBytes, SendAsync);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(disposed, cancellationToken);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered record would overwrite a later one
         await batcher.WriteAsync(records, either.Token).ConfigureAwait(false);
@@ -218,11 +215,6 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
     {
         ArgumentNullException.ThrowIfNull(query);
         Dictionary<string, BoundValue>? values = ParameterValues.Bind(parameters);
-        if (InfluxStatements.MayDelete(query))
-        {
-            _records.Release(InfluxStatements.ScopeOf(query)); // beforehand, because a request that fails may have deleted too
-        }
-
         return ReadAsync(
             InfluxStatements.Request(query, values, database ?? _options.Database, isStreamed: false),
             (response, warnings) => _notices.ReportHintsOf(response.Read(body => InfluxStatements.Result(body, warnings))),
@@ -278,7 +270,6 @@ public sealed class TsdbClient : ITsdb, ILabelSpanWriter, IDisposable
         ApiArguments.CheckRange(start, end);
         ObjectDisposedException.ThrowIf(_isClosing, this);
         await DrainAsync(reports: false, cancellationToken).ConfigureAwait(false); // a buffered sample would survive the deletion
-        _records.Release(PromRequests.ScopeOf(selector, start, end));
         ApiResponse response = await _connection.SendAsync(_requests.Delete(selector, start, end), cancellationToken).ConfigureAwait(false);
         if (response.Status != HttpStatusCode.NoContent)
         {

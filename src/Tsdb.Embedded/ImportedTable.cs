@@ -1,10 +1,14 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Embedded.Forwarding;
+using Tsdb.Import.Lines;
 using Tsdb.Import.Tables;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Syntax.Tree;
+using Tsdb.Ingest;
+using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -28,15 +32,18 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     private readonly ResolvedDatabase _resolved = open.Databases.Resolve(database, DatabaseRoute.Tables);
     private readonly string _name = string.IsNullOrEmpty(database) ? SchemaNames.DefaultDatabase : database;
+    private LineChecker? _checker;
+
+    /// <summary>The name of its database, also of the default one.</summary>
+    public string Database => _name;
+
+    public string Measurement => measurement;
 
     /// <inheritdoc/>
     public bool MayRead { get; init; } = true;
 
     /// <summary>False to follow an existing mapping without adding to it.</summary>
     public bool MayChangeMapping { get; init; } = true;
-
-    /// <summary>True to read past corrupt rows, for a writer that must not wait for a repair.</summary>
-    public bool AllowsPartial { get; init; }
 
     /// <summary>True if the directory forwards its data when its own program runs, although it was opened without that.</summary>
     public bool IsForwardedLater { get; init; }
@@ -46,6 +53,33 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
 
     /// <summary>Returns the stored mapping; null if there is none.</summary>
     public string? ReadMapping() => FindMapping(ReadSchemas()).Entry?.Json;
+
+    /// <summary>Returns the table's own rule for equal keys; null if it has none.</summary>
+    public TsdbDuplicates? ReadRule() => FindRule(ReadSchemas())?.Rule;
+
+    /// <summary>Returns the source of the table's posts. Devices that posted before 0.8.0 were never refused, and cannot answer now.</summary>
+    public RowSource ReadSourceOfPosts() =>
+        ReadSchemas() is var all && FindMapping(all).Entry is not null && FindRule(all) is null ? RowSource.EarlierPosts : RowSource.Files;
+
+    /// <summary>Sets the table's own rule durably, or removes it. The table need not have rows yet.</summary>
+    public async Task SaveRuleAsync(TsdbDuplicates? rule, CancellationToken cancellationToken)
+    {
+        await DeclareAsync(cancellationToken).ConfigureAwait(false);
+        IEnumerable<string> labels = _resolved.ReadLabels.Append(_resolved.Label).Distinct();
+        await open.Data.Schema.ChangeAsync([.. labels.Select(label => new SchemaChange(label, new DuplicatesEntry(measurement, rule)))], cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async Task<RowCheck?> CheckAsync(ReadOnlyMemory<byte> lines, TableRequest request, CancellationToken cancellationToken)
+    {
+        await open.Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+        LineProtocolRequest write = PointBuffer.RequestFor(request.Import, request.Rules, _resolved) with { ExtraTags = request.ExtraTags };
+        RowOutcome outcome = (_checker ??= new LineChecker(open)).Check(lines.Span, write).Outcome;
+        TsdbDuplicates rule = request.Rules.In(open.Data.Schema.ReadCached(_resolved.Label).Duplicates.GetValueOrDefault(measurement)?.Rule);
+        WriteError[] errors = [.. outcome.Refusals.Select(row => new WriteError(row.Line, row.Key, row.Cause))];
+        return new RowCheck(RuleChoice.NameOf(rule), outcome.RefusedRows, MayRead ? outcome.DifferentValues : 0, errors);
+    }
 
     /// <inheritdoc/>
     public async Task<StoredColumns> ReadColumnsAsync(CancellationToken cancellationToken)
@@ -76,7 +110,8 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
         await saving.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            (string label, MappingEntry? present) = FindMapping(ReadSchemas());
+            (string Label, DatabaseSchema Schema)[] all = ReadSchemas();
+            (string label, MappingEntry? present) = FindMapping(all);
             if (present?.Json != expectedJson)
             {
                 return false;
@@ -88,12 +123,10 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
                 return true;
             }
 
-            // A database that has entries but no policy would count as one of an earlier release.
-            await open.Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
-            _resolved.DeclareFirstPolicy(open.Data.Schema);
-            await open.Data.Schema.SaveAsync(cancellationToken).ConfigureAwait(false);
+            await DeclareAsync(cancellationToken).ConfigureAwait(false);
             var change = new SchemaChange(label, new MappingEntry(measurement, json ?? ""), IsRemoval: json is null);
-            await open.Data.Schema.ChangeAsync([change], cancellationToken).ConfigureAwait(false);
+            SchemaChange[] firstSaving = present is null && FindRule(all) is null ? [new(label, new DuplicatesEntry(measurement, Rule: null))] : [];
+            await open.Data.Schema.ChangeAsync([.. firstSaving, change], cancellationToken).ConfigureAwait(false);
             return true;
         }
         finally
@@ -166,6 +199,17 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
         }
     }
 
+    // A database that has entries but no policy would count as one of an earlier release.
+    private async Task DeclareAsync(CancellationToken cancellationToken)
+    {
+        await open.Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
+        _resolved.DeclareFirstPolicy(open.Data.Schema);
+        await open.Data.Schema.SaveAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private DuplicatesEntry? FindRule((string Label, DatabaseSchema Schema)[] schemas) =>
+        schemas.Select(own => own.Schema.Duplicates.GetValueOrDefault(measurement)).FirstOrDefault(entry => entry is not null);
+
     // Unless the directory is unified, the default database has two schemas, with and without its label.
     private (string Label, DatabaseSchema Schema)[] ReadSchemas() =>
         [.. _resolved.ReadLabels.DefaultIfEmpty(_resolved.Label).Select(label => (label, open.Data.Schema.ReadForImport(label)))];
@@ -181,7 +225,6 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
             Database = _name,
             RetentionPolicy = policy,
             Timeout = open.Options.Query.Timeout,
-            AllowsPartial = AllowsPartial,
         };
         using IEnumerator<ResultPart> parts = Guarded(() => open.InfluxQL.Stream(open.InfluxQL.Parse(query, values: null), parameters, cancellationToken))
             .GetEnumerator();
@@ -197,12 +240,10 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
             {
                 for (int row = 0; row < series.RowCount; row++)
                 {
-                    yield return new StoredRow(series.Tags, series.TimesNs[row], ValuesOf(series, row));
+                    yield return new StoredRow(series.Tags, series.TimesNs[row]);
                 }
             }
         }
-
-        static FieldValue[] ValuesOf(InfluxSeries series, int row) => [.. Enumerable.Range(1, series.Columns.Count - 1).Select(column => series[row, column])];
 
         static T Guarded<T>(Func<T> step)
         {

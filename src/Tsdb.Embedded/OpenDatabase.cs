@@ -12,6 +12,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Otlp;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
@@ -33,7 +34,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     private readonly Lazy<RemoteWriter> _remoteWrite;
     private readonly Lazy<OtlpWriter> _otlp;
     private readonly Lazy<ImportWriter> _import;
-    private readonly ConcurrentDictionary<TenantId, DuplicateGuard> _guards; // shared with the views
+    private readonly ConcurrentDictionary<TenantId, RecordNames> _recordNames; // shared with the views
 
     private OpenDatabase(StorageEngine storage, ITenantData data, QueryEngine queries, TimeSeriesDatabaseOptions options, DatabaseTelemetry telemetry)
     {
@@ -68,7 +69,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Samples = new SampleWriter(Tenant, data.Appender, options.LineProtocol, options.Storage.LongestRetention);
         Reader = new RawSampleReader(storage.Series);
         Rejections = new RejectedLines(options);
-        _guards = [];
+        _recordNames = [];
         if (metrics.HasListener)
         {
             _ = (RemoteWrite, Otlp, Import); // their gauges exist from the start
@@ -83,7 +84,7 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public OpenDatabase(OpenDatabase root, TenantStore tenant, ITenantData data, QueryEngine queries)
     {
         (Storage, Options, Telemetry, Rejections) = (root.Storage, root.Options, root.Telemetry, root.Rejections);
-        (Tenant, Data, Queries, _guards) = (tenant, data, queries, root._guards);
+        (Tenant, Data, Queries, _recordNames) = (tenant, data, queries, root._recordNames);
         Databases = CreateResolver();
         var target = new WriteTarget(data.Appender, data.Metadata, data.Exemplars, Options.Relabeling) { Scope = data.Scope };
         LineProtocol = new LineProtocolWriter(root.LineProtocol, LinesTo(data));
@@ -135,11 +136,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
 
     public RejectedLines Rejections { get; }
 
-    /// <summary>The latest records of the tenant, through any of its handles.</summary>
-    public DuplicateGuard Records => field ??= _guards.GetOrAdd(Tenant.Id, static _ => new DuplicateGuard());
-
-    /// <summary>The rows that earlier runs have stored, as far as records may change them.</summary>
-    public StoredRows StoredRows => field ??= new StoredRows(new StoredTables(this), Records, Options.TimeProvider);
+    /// <summary>The record types of the tenant, through any of its handles.</summary>
+    public RecordNames RecordNames => field ??= _recordNames.GetOrAdd(Tenant.Id, static _ => new RecordNames());
 
     /// <summary>Null if forwarding is off, and in a view.</summary>
     public Forwarder? Forwarder { get; private set; }
@@ -225,22 +223,6 @@ internal sealed class OpenDatabase : IAsyncDisposable
     {
         await TryLearnTagsAsync(cancellationToken).ConfigureAwait(false);
         await Data.DeleteAsync(selectors, range, cancellationToken).ConfigureAwait(false);
-        string[]?[] metrics = [.. selectors.Select(MetricsOf)];
-        Records.Release(new DeletionScope(range, metrics.Contains(null) ? null : [.. metrics.SelectMany(names => names!)]));
-
-        // Null if the selector does not list its metrics.
-        static string[]? MetricsOf(IReadOnlyList<LabelMatcher> selector) => selector.FirstOrDefault(matcher => matcher.Name == LabelNames.MetricName) switch
-        {
-            { Type: Model.Matching.MatchType.Equal } only => [only.Value],
-            { Type: Model.Matching.MatchType.Matches, Pattern.Values: { } names } => [.. names.Select(name => System.Text.Encoding.UTF8.GetString(name))],
-            _ => null,
-        };
-    }
-
-    public async Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken)
-    {
-        await Storage.DeleteTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
-        _guards.GetValueOrDefault(tenant)?.Release(DeletionScope.All);
     }
 
     /// <summary>Writes the rows of records to a database, which it creates if necessary. Does not wait for fsync.</summary>
@@ -248,7 +230,8 @@ internal sealed class OpenDatabase : IAsyncDisposable
     public WriteReport WriteRowsTo(string database, ReadOnlySpan<byte> rows)
     {
         ResolvedDatabase resolved = Databases.Resolve(database, DatabaseRoute.Records);
-        WriteReport report = Complete(LineProtocol.WriteRows(rows, Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved }));
+        LineProtocolRequest request = Options.Request(LineProtocolPrecision.Nanoseconds) with { Database = resolved, Rules = new(RowSource.Records) };
+        WriteReport report = Complete(LineProtocol.WriteRows(rows, request));
         if (report.WrittenLines > 0)
         {
             Databases.RegisterAsync(resolved.Label).AsTask().GetAwaiter().GetResult();
@@ -346,8 +329,12 @@ internal sealed class OpenDatabase : IAsyncDisposable
         Options.LineProtocol.MaxReportedErrors,
         request.ReserveMemory);
 
-    private LineProtocolTarget LinesTo(ITenantData data) =>
-        new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling) { Comments = CommentsOf, Scope = data.Scope };
+    private LineProtocolTarget LinesTo(ITenantData data) => new(data.Appender, data.TypedAppender, data.Schema, Options.Relabeling)
+    {
+        Comments = CommentsOf,
+        Scope = data.Scope,
+        Stored = [data.Series, data.TypedSeries],
+    };
 
     private ClaimCache? ClaimsOf(ITenantData data) => Options.Ha is null ? null : new ClaimCache(data.Elections, data.Series, Options.Ha);
 

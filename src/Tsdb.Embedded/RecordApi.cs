@@ -15,21 +15,15 @@ internal static class RecordApi
     public static void Write<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(OpenDatabase open, DatabaseState state, T record, string? database)
     {
         using RecordLine encoded = RecordEncoder<T>.Encode(record, state.Clock);
-        open.Records.Write(encoded, ApiArguments.Database(database), open, static (target, name, line) =>
+        string name = ApiArguments.Database(database);
+        open.RecordNames.Claim(encoded, name);
+        if (open.WriteRowsTo(name, encoded.Row) is { IsComplete: false } report)
         {
-            if (target.StoredRows.MayChange(line, name)
-                && !target.StoredRows.TrySettleAsync(line, name, call: null, CancellationToken.None).AsTask().GetAwaiter().GetResult())
-            {
-                throw DuplicateGuard.Rejection(line, "The record was rejected.");
-            }
-
-            WriteReport report = target.WriteRowsTo(name, line.Row);
-            if (!report.IsComplete)
-            {
-                string subject = typeof(T) == typeof(DictionaryRow) ? "row" : typeof(T).Name;
-                throw new TsdbRecordException($"The {subject} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
-            }
-        });
+            string subject = typeof(T) == typeof(DictionaryRow) ? "row" : typeof(T).Name;
+            throw report is { DuplicateLines: > 0, Errors: [var duplicate, ..] }
+                ? RecordBatch.DuplicateRejected("The record was rejected", $"{duplicate.Text}: {duplicate.Reason}")
+                : new TsdbRecordException($"The {subject} was rejected: {(report.Errors is [var first, ..] ? first.Reason : report.Message)}");
+        }
     }
 
     public static IAsyncEnumerable<T> QueryAsync<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(
@@ -51,19 +45,6 @@ internal static class RecordApi
     {
         var parameters = new InfluxQueryParameters { Database = ApiArguments.Database(name), WantsHints = true };
         return Read<T>(database, new Request(parameters, _ => selection, _ => InfluxScript.Of(selection)), filter, onWarning, cancellationToken);
-    }
-
-    /// <summary>Runs a query on this thread.</summary>
-    /// <exception cref="StatementException">It fails.</exception>
-    public static List<RecordTable> ReadTables(OpenDatabase open, string database, string query, Dictionary<string, object> values, CancellationToken stop)
-    {
-        var parameters = new InfluxQueryParameters { Database = database, BoundValues = ParameterValues.Bind(values) };
-        return
-        [
-            .. from part in open.InfluxQL.Stream(open.InfluxQL.Parse(query, parameters.ValueOf), parameters, stop)
-               from series in part.Result.Exception is { } error ? throw StatementException.Of(error) : part.Result.Series
-               select TableOf(series),
-        ];
     }
 
     private static IAsyncEnumerable<T> Read<[DynamicallyAccessedMembers(ApiArguments.RecordMembers)] T>(

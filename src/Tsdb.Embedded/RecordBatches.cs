@@ -18,7 +18,7 @@ internal static class RecordBatches
     {
         string name = ApiArguments.Database(options.Database);
         OpenDatabase open = database.Open;
-        var batcher = new RecordBatcher<T>(options, name, database.State.Clock, open.Records, open.StoredRows, BatchBytes, StoreAsync) { SendsRows = true };
+        var batcher = new RecordBatcher<T>(options, name, database.State.Clock, open.RecordNames, BatchBytes, StoreAsync) { SendsRows = true };
         await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 
@@ -27,13 +27,14 @@ internal static class RecordBatches
             WriteReport report = await WriteWithRetriesAsync(database.Open, name, batch.Body, stop).ConfigureAwait(false);
             if (!report.IsComplete)
             {
-                database.Open.Records.Withdraw(batch.RejectedClaims(report.RefusedLines, report.Errors.Select(error => error.Line)));
-                throw new TsdbRecordException($"Records in a batch of {batch.Count} were rejected, and no later batch was written: {report.Message}");
+                throw report is { RefusedSeries: 0, Errors: [var first, ..] } && report.DuplicateLines == report.RefusedLines
+                    ? batch.DuplicatesRejected(report.DuplicateLines, first.Line, $"{first.Text}: {first.Reason}")
+                    : new TsdbRecordException($"Records in a batch of {batch.Count} were rejected, and no later batch was written: {report.Message}");
             }
         }
     }
 
-    // The storage rejects writes that outrun the disk. The rows have their timestamps, so a retry stores no duplicate.
+    // The storage rejects writes that outrun the disk. It appends a batch whole or not at all, so a retry stores no event twice.
     private static async Task<WriteReport> WriteWithRetriesAsync(OpenDatabase open, string name, ReadOnlyMemory<byte> rows, CancellationToken stop)
     {
         TimeProvider time = open.Options.TimeProvider;

@@ -124,7 +124,7 @@ public sealed class TimeSeriesDatabase : ITsdb, ILabelSpanWriter, IPlainSelector
     public TimeSeriesDatabase ForTenant(TenantId tenant) => new(this, Root.For(tenant));
 
     /// <inheritdoc cref="StorageEngine.DeleteTenantAsync"/>
-    public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Root.DeleteTenantAsync(tenant, cancellationToken);
+    public Task DeleteTenantAsync(TenantId tenant, CancellationToken cancellationToken = default) => Root.Storage.DeleteTenantAsync(tenant, cancellationToken);
 
     /// <summary>Writes a sample: visible on return, passed to the OS within the sync interval, and durable after <see cref="SyncAsync"/>.</summary>
     /// <param name="labels">The series.</param>

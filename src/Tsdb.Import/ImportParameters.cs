@@ -3,6 +3,7 @@ using Tsdb.Import.Csv;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Duplicates;
 
 namespace Tsdb.Import;
 
@@ -43,11 +44,8 @@ internal static class ImportParameters
     /// <summary>Sets <see cref="ImportRequest.RetentionPolicy"/>.</summary>
     public const string RetentionPolicy = "rp";
 
-    /// <summary>Sets <see cref="ImportRequest.KeepsDuplicates"/>; also a parameter of line protocol writes.</summary>
-    public const string Duplicates = "duplicates";
-
-    /// <summary>The values of <see cref="Duplicates"/>, for messages.</summary>
-    public const string DuplicatesSpellings = "overwrite or keep";
+    /// <summary>Sets <see cref="ImportRequest.Duplicates"/>.</summary>
+    public const string Duplicates = RuleChoice.Parameter;
 
     /// <summary>Creates a request from parameters.</summary>
     /// <param name="format">The format of the text.</param>
@@ -64,7 +62,7 @@ internal static class ImportParameters
             Precision = Get(Precision, ParseUnit, "s, ms, us or ns"),
             DefaultPrecision = Get(DefaultPrecision, ParseUnit, "s, ms, us or ns"),
             Encoding = Get(TextEncoding, ParseEncoding, "the name of a character encoding, such as windows-1252, iso-8859-1 or utf-16"),
-            KeepsDuplicates = Get(Duplicates, ParseKeepsDuplicates, DuplicatesSpellings) ?? false,
+            Duplicates = Get(Duplicates, RuleChoice.ParseRule, RuleChoice.Spellings),
             Csv = new CsvOptions
             {
                 Delimiter = Get(Delimiter, ParseDelimiter, "comma, semicolon, tab, pipe, space, or one ASCII punctuation character other than a quote"),
@@ -82,15 +80,7 @@ internal static class ImportParameters
 
     /// <summary>Returns those parameters that still apply after a conversion to another format.</summary>
     public static Dictionary<string, string> DestinationOf(IReadOnlyDictionary<string, string> parameters) =>
-        parameters.Where(parameter => parameter.Key is Database or RetentionPolicy).ToDictionary();
-
-    /// <summary>Parses a value of <see cref="Duplicates"/>; null if it is invalid.</summary>
-    public static bool? ParseKeepsDuplicates(string? text) => text switch
-    {
-        "keep" => true,
-        "overwrite" or "" or null => false,
-        _ => null,
-    };
+        parameters.Where(parameter => parameter.Key is Database or RetentionPolicy or Duplicates).ToDictionary();
 
     private static LineProtocolPrecision? ParseUnit(string text) => LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit) ? unit : null;
 

@@ -4,6 +4,7 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 
 namespace Tsdb.Import;
 
@@ -29,6 +30,7 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     public void Begin(ImportRequest request, WriteTarget target, TextSample sample)
     {
         sink.Begin(target);
+        sink.Follow(request.Duplicates, request.ReserveMemory);
         _cutter.ReserveMemory = request.ReserveMemory;
         results.Begin(sample);
         reader.Begin(request);
@@ -66,14 +68,20 @@ internal sealed class ImportSession(SampleSink sink, ILineReader reader, LineRes
     }
 
     /// <summary>Builds the request's report.</summary>
-    public WriteReport Report() => new WriteReport
+    /// <remarks>A refused sample counts as a series, since a line may have many.</remarks>
+    public WriteReport Report()
     {
-        WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten,
-        WrittenLines = sink.Tally.LinesAccepted,
-        RefusedLines = sink.Tally.LinesRejected,
-        DetectedPrecision = reader.Unit.Detected,
-        Errors = results.Errors,
-    }.With(sink.Batch.Routed);
+        RowOutcome? outcome = sink.Batch.HasOutcome ? sink.Batch.Outcome : null;
+        return new WriteReport
+        {
+            WrittenSamples = sink.Tally.SamplesWritten + sink.Tally.HistogramsWritten - (outcome?.RefusedRows ?? 0),
+            WrittenLines = sink.Tally.LinesAccepted,
+            RefusedLines = sink.Tally.LinesRejected,
+            RefusedSeries = outcome?.RefusedRows ?? 0,
+            DetectedPrecision = reader.Unit.Detected,
+            Errors = results.Errors,
+        }.With(outcome, RowSource.Lines, int.MaxValue).With(sink.Batch.Routed);
+    }
 
     private void Take(ReadOnlySpan<byte> line)
     {

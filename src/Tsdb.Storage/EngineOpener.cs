@@ -9,6 +9,7 @@ using Tsdb.Storage.Changes;
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Deletion;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Flushing;
@@ -226,6 +227,7 @@ internal sealed class EngineOpener(DataDirectory directory, StorageOptions optio
                 policies, losses, new RetentionChanger(retention, compaction, _changes))
             {
                 Periods = retention,
+                Rows = new RowOwner(shards, published.Samples, series, tenantRetention, appender),
             },
             shards,
             flushing,

@@ -32,7 +32,7 @@ public sealed class TenantStore : ITenantData
         _statistics = statistics;
         _labels = SeriesNamespace.Of(id);
         TypedLabels = SeriesNamespace.Of(id, isTyped: true);
-        _appender = new TenantAppender(stored.Appender, id, stored.Retention, stored.Direct, statistics.DeletedCounts);
+        _appender = new TenantAppender(stored.Appender, stored.Rows, id, stored.Retention, stored.Direct, statistics.DeletedCounts);
         TypedSeries = new TenantSeriesSource(stored.Series, stored.Retention, TypedLabels);
         Series = new TenantSeriesSource(stored.Series, stored.Retention, _labels);
         Schema = new TenantSchema(stored, _appender, Series);

@@ -43,7 +43,7 @@ public sealed class RecordValueFormatTests
         Assert.That(line.Tag([.. ",tag="u8], mapping.ToTag(value)));
         line.StartFields();
         Assert.That(line.Field([.. ",field="u8], mapping.ToField(value)));
-        line.MoveTo(0);
+        line.End(0);
         return System.Text.Encoding.UTF8.GetString(line.Text[..^" 0\n".Length]);
     }
 }

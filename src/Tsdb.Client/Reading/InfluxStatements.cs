@@ -10,7 +10,7 @@ using Map = System.Collections.Generic.Dictionary<string, object?>;
 namespace Tsdb.Client.Reading;
 
 /// <summary>The request and response of <c>/query</c>. The response is MessagePack, because in JSON the float 2 looks like an integer.</summary>
-internal static partial class InfluxStatements
+internal static class InfluxStatements
 {
     public static ApiRequest Request(string query, Dictionary<string, BoundValue>? values, string? database, bool isStreamed)
     {
@@ -21,13 +21,6 @@ internal static partial class InfluxStatements
             ("hints", "true"));
         return request with { Accept = "application/x-msgpack", IsInflux = true, IsStreamed = isStreamed };
     }
-
-    /// <summary>Returns true if a text has the first words of a deletion. The client has no parser, and the response does not tell.</summary>
-    public static bool MayDelete(string query) => Deletion().IsMatch(query);
-
-    /// <summary>Returns what a text may delete: one measurement if it is a single statement that plainly names one, and otherwise everything.</summary>
-    public static DeletionScope ScopeOf(string query) =>
-        PlainDeletion().Match(query) is { Success: true } plain ? new DeletionScope(TimeRange.All, [plain.Groups["name"].Value]) : DeletionScope.All;
 
     /// <summary>Reads a response body, and puts the client's own warnings first.</summary>
     /// <exception cref="TsdbRequestException">A statement failed.</exception>
@@ -53,15 +46,6 @@ internal static partial class InfluxStatements
         ColumnWarning[] ofColumns = [.. warnings.Select(ColumnWarning.Parse).OfType<ColumnWarning>()];
         return (new RecordPart([.. tables], warnings) { Hints = Hints(statements), ColumnWarnings = ofColumns }, statements[^1].ContainsKey("partial"));
     }
-
-    [GeneratedRegex(
-        @"\b(DELETE\s+(ONLY|FROM|WHERE)|DROP\s+(SERIES|MEASUREMENT|DATABASE|RETENTION))\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex Deletion();
-
-    [GeneratedRegex(
-        @"^\s*(DELETE\s+(ONLY\s+)?FROM|DROP\s+SERIES\s+FROM|DROP\s+MEASUREMENT)\s+((?<name>\w+)|""(?<name>[^""\\]+)"")(\s+WHERE\s[^;]*)?;?\s*$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex PlainDeletion();
 
     private static Map[] Statements(byte[] body)
     {

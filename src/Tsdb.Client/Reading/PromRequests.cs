@@ -9,18 +9,8 @@ namespace Tsdb.Client.Reading;
 
 /// <summary>Creates the requests of the Prometheus API.</summary>
 /// <param name="database">The database to which each is limited; null for all.</param>
-internal sealed partial class PromRequests(string? database)
+internal sealed class PromRequests(string? database)
 {
-    /// <summary>Returns what <see cref="Delete"/> may remove.</summary>
-    public static DeletionScope ScopeOf(string selector, DateTimeOffset? start, DateTimeOffset? end)
-    {
-        const long PrecisionNs = 1_000_000; // the request has milliseconds
-        var exact = TimeRange.Between(start ?? DateTimeOffset.MinValue, end ?? DateTimeOffset.MaxValue);
-        long minNs = Math.Max(exact.MinTimeNs, long.MinValue + PrecisionNs) - PrecisionNs;
-        long maxNs = Math.Min(exact.MaxTimeNs, long.MaxValue - PrecisionNs) + PrecisionNs;
-        return new DeletionScope(new TimeRange(minNs, maxNs), LeadingMetric().Match(selector) is { Success: true } metric ? [metric.Groups[1].Value] : null);
-    }
-
     public ApiRequest Query(string query, DateTimeOffset at) => Post("query", "query", ("query", query), ("time", RoundedUp(at)));
 
     public ApiRequest QueryRange(string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step) =>
@@ -42,9 +32,6 @@ internal sealed partial class PromRequests(string? database)
 
     private ApiRequest Post(string operation, string path, params (string Name, string? Value)[] parameters) =>
         ApiRequest.Post(operation, $"api/v1/{path}", [.. parameters, ("db", database)]);
-
-    [GeneratedRegex(@"^\s*([\w:]+)\s*(\{|$)")]
-    private static partial Regex LeadingMetric();
 
     // A sample is visible at its own time only if that is not rounded down.
     private static string? RoundedUp(DateTimeOffset time) =>

@@ -36,7 +36,7 @@ internal sealed class Batch(int maxBytes)
             _lines.Add(database, lines);
         }
 
-        lines.Add(text, line);
+        lines.Add(text, line.LineCount);
         (_records, LineBytes) = (_records + 1, LineBytes + text.Length);
         return true;
     }

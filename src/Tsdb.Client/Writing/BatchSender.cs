@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
 using Tsdb.Client.Transport;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
@@ -13,8 +14,7 @@ using Tsdb.Model.Schema;
 namespace Tsdb.Client.Writing;
 
 /// <summary>Sends the buffered samples and records. One request is in flight at a time, so the last write to a timestamp wins.</summary>
-internal sealed class BatchSender(
-    TsdbClientOptions options, SampleBuffer buffer, DuplicateGuard guard, StoredRows stored, Connection connection, ClientTelemetry telemetry, ILogger logger)
+internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer, Connection connection, ClientTelemetry telemetry, ILogger logger)
 {
     private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
@@ -34,12 +34,7 @@ internal sealed class BatchSender(
             PartialWriteException? rejected = batch.Samples.Count > 0 ? await WriteSamplesAsync(batch.Samples, stop).ConfigureAwait(false) : null;
             foreach ((string database, RecordBatch lines) in batch.Lines)
             {
-                (RecordBatch settled, PartialWriteException? refused) = await SettleAsync(database, lines, stop).ConfigureAwait(false);
-                rejected = PartialWriteException.Combine(rejected, refused);
-                if (settled.Count > 0)
-                {
-                    rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, settled, stop).ConfigureAwait(false));
-                }
+                rejected = PartialWriteException.Combine(rejected, await WriteLinesAsync(database, lines, isOfCall: false, stop).ConfigureAwait(false));
             }
 
             buffer.Complete(batch, rejected);
@@ -47,7 +42,8 @@ internal sealed class BatchSender(
     }
 
     /// <summary>Sends records past the buffer, so that no other caller can take their rejections. Thread-safe.</summary>
-    /// <exception cref="PartialWriteException">The server rejected records.</exception>
+    /// <exception cref="TsdbRecordException">Records would have changed other rows.</exception>
+    /// <exception cref="PartialWriteException">The server rejected records for another reason.</exception>
     /// <exception cref="UnavailableException">They were unacknowledged for <see cref="TsdbClientOptions.SyncTimeout"/>.</exception>
     public async Task WriteDirectlyAsync(string database, RecordBatch lines, CancellationToken stop)
     {
@@ -55,9 +51,9 @@ internal sealed class BatchSender(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
-            if (await WriteLinesAsync(database, lines, either.Token).ConfigureAwait(false) is { } rejected)
+            if (await WriteLinesAsync(database, lines, isOfCall: true, either.Token).ConfigureAwait(false) is { } rejected)
             {
-                throw rejected;
+                throw rejected.InnerException as TsdbRecordException ?? (Exception)rejected;
             }
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
@@ -77,63 +73,6 @@ internal sealed class BatchSender(
         }
 
         return compressed.GetBuffer().AsMemory(0, (int)compressed.Length);
-    }
-
-    // WriteRecord never waits for the server, so its records are compared with the stored rows here. Returns the batch without those that are rejected.
-    private async Task<(RecordBatch Lines, PartialWriteException? Rejected)> SettleAsync(string database, RecordBatch lines, CancellationToken stop)
-    {
-        Dictionary<int, RecordLine> moved = [];
-        Dictionary<int, (RecordLine Line, Exception Cause)> refused = [];
-        foreach ((int index, RecordLine line) in lines.Unsettled)
-        {
-            long claimedNs = line.TimestampNs;
-            if (await FindRejectionAsync(database, line, stop).ConfigureAwait(false) is { } cause)
-            {
-                guard.Withdraw([line.Claim]);
-                refused.Add(index, (line, cause));
-            }
-            else if (line.TimestampNs != claimedNs)
-            {
-                moved.Add(index, line);
-            }
-        }
-
-        RecordBatch settled = moved.Count + refused.Count == 0 ? lines : lines.Copy(index => !moved.ContainsKey(index) && !refused.ContainsKey(index));
-        foreach (RecordLine line in moved.Values)
-        {
-            settled.Add(line.Text, line);
-        }
-
-        if (refused.Count == 0)
-        {
-            return (settled, null);
-        }
-
-        IEnumerable<RejectedSeries> errors = refused.Values.Select(one => new RejectedSeries(Encoding.UTF8.GetString(one.Line.SeriesKey), one.Cause.Message));
-        var rejected = new PartialWriteException(refused.Count, errors, refused.Values.First().Cause);
-        telemetry.Written(refused.Count, refused.Count);
-        ReportLoss(rejected.Message);
-        return (settled, rejected);
-    }
-
-    private async Task<Exception?> FindRejectionAsync(string database, RecordLine line, CancellationToken stop)
-    {
-        while (true)
-        {
-            try
-            {
-                bool isSettled = await stored.TrySettleAsync(line, database, call: null, stop).ConfigureAwait(false);
-                return isSettled ? null : DuplicateGuard.Rejection(line, "The record was rejected.");
-            }
-            catch (UnavailableException error)
-            {
-                await PauseAsync(error, stop).ConfigureAwait(false);
-            }
-            catch (Exception error) when (!stop.IsCancellationRequested)
-            {
-                return error; // such as a corrupt row, or an exception of the caller's handler
-            }
-        }
     }
 
     private Task PauseAsync(UnavailableException error, CancellationToken stop) =>
@@ -158,18 +97,14 @@ internal sealed class BatchSender(
             () => samples.Halves().Select(half => WriteSamplesAsync(half, stop)), stop);
     }
 
-    private Task<PartialWriteException?> WriteLinesAsync(string database, RecordBatch lines, CancellationToken stop)
+    // The ID lets the server store the events of a batch once, however often it is sent.
+    private Task<PartialWriteException?> WriteLinesAsync(string database, RecordBatch lines, bool isOfCall, CancellationToken stop)
     {
-        string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}";
+        string path = $"write?precision=ns&separate=true&db={Uri.EscapeDataString(database)}"
+            + $"&{RuleChoice.Parameter}={new RuleChoice(RowSource.Records)}&{BatchId.Parameter}={BatchId.Draw():x}";
         return WriteAsync(
-            Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, Reject,
-            () => lines.Halves().Select(half => WriteLinesAsync(database, half, stop)), stop);
-
-        PartialWriteException Reject(ApiResponse response)
-        {
-            guard.Withdraw(Rejections.ClaimsOf(lines, response));
-            return Rejections.OfLines(lines.Count, response);
-        }
+            Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, response => Rejections.OfLines(lines, response, isOfCall),
+            () => lines.Halves().Select(half => WriteLinesAsync(database, half, isOfCall, stop)), stop);
     }
 
     // Each write of the halves starts only when it is enumerated, so they keep their order.

@@ -12,12 +12,23 @@ internal static partial class Rejections
     public static PartialWriteException Of(ImportBatch batch, ApiResponse response) =>
         Of(batch.Count, response, root => batch.Count - root.GetProperty("written").GetInt64(), line => batch.SeriesOf(line)?.Labels.ToString());
 
-    public static PartialWriteException OfLines(int count, ApiResponse response) => Of(count, response, CountLines, _ => null);
+    /// <param name="batch">The records.</param>
+    /// <param name="response">The response.</param>
+    /// <param name="isOfCall">True if the records have an index in a call.</param>
+    public static PartialWriteException OfLines(RecordBatch batch, ApiResponse response, bool isOfCall)
+    {
+        PartialWriteException rejected = Of(batch.Count, response, CountLines, _ => null);
+        if (FindReport(response) is not { } root || !root.TryGetProperty("duplicates", out JsonElement count) || count.GetInt64() < rejected.RejectedSamples)
+        {
+            return rejected;
+        }
 
-    /// <summary>Returns the claims of the records that are known to be rejected.</summary>
-    public static IReadOnlyList<Claim> ClaimsOf(RecordBatch batch, ApiResponse response) => FindReport(response) is { } root
-        ? batch.RejectedClaims(CountLines(root), root.GetProperty("errors").EnumerateArray().Select(error => error.GetProperty("line").GetInt64()))
-        : batch.Claims;
+        string cause = $"{rejected.Errors[0].Series}: {rejected.Errors[0].Reason}";
+        TsdbRecordException duplicate = isOfCall
+            ? batch.DuplicatesRejected(rejected.RejectedSamples, root.GetProperty("errors")[0].GetProperty("line").GetInt64(), cause)
+            : RecordBatch.DuplicateRejected("The record was rejected", cause);
+        return new PartialWriteException(rejected.RejectedSamples, rejected.Errors, duplicate);
+    }
 
     private static JsonElement? FindReport(ApiResponse response) =>
         response.FindObject() is { } root && root.TryGetProperty("written", out _) && root.TryGetProperty("errors", out _) ? root : null;

@@ -8,8 +8,7 @@ namespace Tsdb.Client.Writing;
 /// <summary>The bounded queue between the writing threads and the one sender, and the callers that wait for it to drain. Thread-safe.</summary>
 /// <param name="options">The settings.</param>
 /// <param name="connection">Explains why samples are not acknowledged.</param>
-/// <param name="stored">Tells which records the sender must compare with stored rows.</param>
-internal sealed class SampleBuffer(TsdbClientOptions options, Connection connection, StoredRows stored) : IDisposable
+internal sealed class SampleBuffer(TsdbClientOptions options, Connection connection) : IDisposable
 {
     private const long LineBytesPerSample = 64; // the size of a record is unbounded, so a count alone would not limit the memory
 
@@ -65,18 +64,12 @@ internal sealed class SampleBuffer(TsdbClientOptions options, Connection connect
     public void Add(string database, RecordLine line)
     {
         ReadOnlySpan<byte> text = line.Text;
-        RecordLine? unsettled = stored.MayChange(line, database) ? line.Copy() : null;
         lock (_gate)
         {
             WaitForSpace();
             while (!_open.TryAdd(database, text, line)) // an empty batch accepts any record
             {
                 CloseFullBatch();
-            }
-
-            if (unsettled is not null)
-            {
-                _open.Lines[database].MarkUnsettled(unsettled);
             }
 
             _lineBytes += text.Length;

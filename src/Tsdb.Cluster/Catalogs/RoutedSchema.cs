@@ -115,9 +115,13 @@ internal sealed class RoutedSchema(TenantStore tenant, CatalogClient client, Cat
     protected override ValueTask ApplyAsync(SchemaEdit[] edits, CancellationToken cancellationToken)
     {
         tenant.Writer.ThrowIfClosed();
-        bool affectsWriters = Array.Exists(edits, edit => edit.Change.Entry is not (ContinuousQueryEntry or DashboardEntry or MappingEntry));
+        bool affectsWriters = Array.Exists(
+            edits, edit => edit.Change is { Entry: DuplicatesEntry { Rule: null }, IsRemoval: false } ? HasRule(edit.Change)
+                : edit.Change.Entry is not (ContinuousQueryEntry or DashboardEntry or MappingEntry));
         return cache.ChangeAsync(Catalog.PartsOf(edits), affectsWriters, cancellationToken);
     }
+
+    private bool HasRule(SchemaChange change) => SchemaTable.Find(Read(change.Database), change.Entry) is DuplicatesEntry { Rule: not null };
 
     private Catalog Fetch() => Fixed ?? client.ExchangeAsync(new CatalogRequest(), CancellationToken.None).GetAwaiter().GetResult();
 }

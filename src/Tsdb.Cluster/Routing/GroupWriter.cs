@@ -3,6 +3,7 @@ using Tsdb.Cluster.Following;
 using Tsdb.Cluster.Groups;
 using Tsdb.Cluster.Placement;
 using Tsdb.Cluster.Protocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Metadata;
@@ -147,7 +148,11 @@ internal sealed class GroupWriter(GroupContext context)
             }
 
             reply.Writers = (uint)storage.Stored.Appender.ShardCount;
-            if (request is { Samples: not null, Operations.Count: 0 })
+            if (request.Rows is not null)
+            {
+                acknowledged = AppendRows(storage, request, reply, cancellationToken);
+            }
+            else if (request is { Samples: not null, Operations.Count: 0 })
             {
                 acknowledged = Append(storage, request, reply, cancellationToken);
             }
@@ -190,6 +195,15 @@ internal sealed class GroupWriter(GroupContext context)
             decoder.Uncounted.Clear();
             _decoders.Return(decoder);
         }
+    }
+
+    private static Task AppendRows(StorageEngine storage, ShardWrite request, ShardWriteReply reply, CancellationToken cancellationToken)
+    {
+        RowBatch rows = RowMessages.Read(request.Rows, Resolve(storage, request, reply, colocated: []), reply);
+        var batch = new WriteBatch(storage.Stored.Appender.ShardCount);
+        storage.Stored.Rows.Append(new TenantId(request.Tenants[0]), rows, batch);
+        reply.Outcome = RowMessages.ToMessage(batch.Outcome);
+        return storage.Stored.Appender.WaitAsync(batch, (Durability)request.Durability, cancellationToken).AsTask();
     }
 
     private static bool IsAllOf(TenantId tenant, Deletion deletion) =>

@@ -39,6 +39,9 @@ internal sealed class PendingWrite : RoutedWrite
     /// <summary>The tenants that have appended.</summary>
     public HashSet<TenantStore> Tenants { get; } = [];
 
+    /// <summary>The rows that have a rule, in order. They are sent after the samples.</summary>
+    public List<PendingRows> Rows { get; } = [];
+
     /// <summary>True if the placement decides the virtual shard of any of its series.</summary>
     public bool FollowsRows => new Route(_routeBits).FollowsRow;
 
@@ -116,6 +119,23 @@ internal sealed class PendingWrite : RoutedWrite
         RouteGeneration generation = table.GenerationOf(copy);
         Keep(generation);
         return (copy, generation[copy]);
+    }
+
+    /// <summary>Returns the route of a series, whose labels it then has.</summary>
+    /// <param name="series">The series.</param>
+    /// <param name="table">Its table.</param>
+    /// <param name="generation">That of the call before; null for the first.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public Route RouteOf(uint series, RouteTable table, ref RouteGeneration? generation)
+    {
+        if (generation is null || !generation.Contains(series))
+        {
+            Keep(generation = table.GenerationOf(series));
+        }
+
+        Route route = generation[series];
+        Include(route);
+        return route;
     }
 
     /// <summary>Returns the labels of a pending series.</summary>
@@ -225,19 +245,6 @@ internal sealed class PendingWrite : RoutedWrite
         }
 
         return _generations[index];
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private Route RouteOf(uint series, RouteTable table, ref RouteGeneration? generation)
-    {
-        if (generation is null || !generation.Contains(series))
-        {
-            Keep(generation = table.GenerationOf(series));
-        }
-
-        Route route = generation[series];
-        Include(route);
-        return route;
     }
 
     private void Include(Route route)

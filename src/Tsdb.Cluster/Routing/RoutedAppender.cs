@@ -1,7 +1,10 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Tenants;
 
@@ -16,6 +19,9 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
 {
     private const int StackBytes = 1024;
     private const int MaxPendingBytes = 4 << 20;
+
+    /// <summary>Reads the tenant's values in all groups; null for the typed namespace, whose rows go through the main one.</summary>
+    public ValueSources? Stored { private get; init; }
 
     /// <inheritdoc/>
     public TenantId Tenant => tenant.Id;
@@ -87,11 +93,40 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
     }
 
     /// <inheritdoc/>
+    public void AppendRows(RowBatch rows, WriteBatch batch)
+    {
+        PendingWrite pending = PendingOf(batch);
+        if (rows.OnlyOverwrites && pending.Rows.Count == 0)
+        {
+            rows.CopyTo(batch);
+            Append(batch);
+            return;
+        }
+
+        var part = new PendingRows(rows, table, batch.Outcome);
+        if (writer.HasRowOwners)
+        {
+            pending.Rows.Add(part);
+            tenant.Writer.Count(rows.Cells.Length);
+            return;
+        }
+
+        // Until a cluster of 0.7.0 has gathered its rows, no node has a whole one. So this node compares them, which is not one step with their append.
+        var labels = new ArrayBufferWriter<byte>();
+        var comparison = RowComparison.Of(rows, series => SeriesNamespace.AsWritten(part.Labels.LabelsOf(series.Series.Value, labels)), Stored!.Value);
+        comparison.CopyTo(batch);
+        batch.Outcome.Add(comparison.Outcome);
+        Append(batch);
+    }
+
+    /// <inheritdoc/>
     public void Defer(WriteBatch batch, SeriesHandle series, byte[] operation) => PendingOf(batch).Add(series.Series.Value, operation, table);
 
     /// <inheritdoc/>
     public ValueTask SendIfLargeAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
-        batch.Routed is PendingWrite { SizeBytes: >= MaxPendingBytes } ? WaitAsync(batch, durability, cancellationToken) : ValueTask.CompletedTask;
+        batch.Routed is PendingWrite pending && pending.SizeBytes + pending.Rows.Sum(part => part.SizeBytes) >= MaxPendingBytes
+            ? WaitAsync(batch, durability, cancellationToken)
+            : ValueTask.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken)
@@ -100,6 +135,12 @@ internal sealed class RoutedAppender(TenantStore tenant, SeriesNamespace space, 
         {
             long before = Correction(pending);
             await writer.SendAsync(pending, table, durability, cancellationToken).ConfigureAwait(false);
+            foreach (PendingRows part in pending.Rows)
+            {
+                await writer.SendAsync(part, tenant, pending, durability, cancellationToken).ConfigureAwait(false);
+            }
+
+            pending.Rows.Clear();
             tenant.Writer.Count(Correction(pending) - before);
         }
     }

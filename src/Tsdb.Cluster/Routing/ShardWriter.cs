@@ -28,6 +28,34 @@ internal sealed class ShardWriter(GroupContext context, GroupWriter local)
     private readonly BufferPool<WriteSplitter> _splitters = new();
     private uint _lastTag;
 
+    /// <summary>True once all values of a row are in one group, whose nodes can compare it. That never changes back.</summary>
+    public bool HasRowOwners => context.Map.Rows.IsByRow;
+
+    /// <summary>Sends rows that have a rule, and adds the owners' decisions to their outcome and the rejected series to a report.</summary>
+    public Task SendAsync(PendingRows part, TenantStore tenant, RoutedWrite report, Durability durability, CancellationToken cancellationToken)
+    {
+        return new ShardFanOut(context, AttemptAsync, cancellationToken).RunAsync(part.Labels.Shards);
+
+        async Task AttemptAsync(GroupView group, ShardSet shards)
+        {
+            context.Health.ThrowIfUnreachable(group);
+            List<ShardWriteReply> replies = [];
+            foreach (ShardWrite message in RowMessages.Split(part, shards))
+            {
+                tenant.Writer.ThrowIfClosed();
+                message.Durability = (uint)durability;
+                message.Tenants.Add(tenant.Id.Value);
+                replies.Add(await CallAsync(group, shards, message, cancellationToken).ConfigureAwait(false));
+            }
+
+            lock (report.Errors)
+            {
+                replies.ForEach(reply => report.Add(ReportOf(reply)));
+                replies.ForEach(reply => part.Outcome.Add(RowMessages.ToOutcome(reply.Outcome)));
+            }
+        }
+    }
+
     /// <summary>Sends what is pending, and adds the owners' reports to it. After a failure, the unacknowledged samples count as rejected.</summary>
     public Task SendAsync(PendingWrite pending, RouteTable table, Durability durability, CancellationToken cancellationToken) =>
         pending.FollowsRows && !context.Map.Rows.IsByRow

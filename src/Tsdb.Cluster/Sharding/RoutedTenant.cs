@@ -16,6 +16,7 @@ using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
 using Tsdb.Storage;
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.State;
 using Exemplar = Tsdb.Model.Exemplars.Exemplar;
@@ -37,7 +38,12 @@ internal sealed class RoutedTenant(TenantStore tenant, RoutedTenant.Shared parts
     private readonly RoutedSchema _schema =
         new(tenant, parts.CatalogClient, parts.CatalogCache, parts.Latest, new ClusterSeriesSource(parts.Reader, allowsPartial: true, tenant.Id));
 
-    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer);
+    public IAppender Appender { get; } = new RoutedAppender(tenant, tenant.Labels, parts.Table, parts.Writer)
+    {
+        Stored = new ValueSources(
+            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id),
+            new ClusterSeriesSource(parts.Reader, allowsPartial: false, tenant.Id) { IsTyped = true }),
+    };
 
     public ISeriesSource Series { get; } = new ClusterSeriesSource(parts.Reader, allowsPartial, tenant.Id);
 

@@ -2,6 +2,7 @@ using System.Text;
 using Tsdb.Import.Lines;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
@@ -37,11 +38,16 @@ public sealed record ImportRequest
     /// <summary>Labels added to every series, overriding labels of the same name. Default none.</summary>
     public IReadOnlyList<Label> ExtraLabels { get; init; } = [];
 
-    /// <summary>
-    /// Whether rows of one series with equal times get successive nanoseconds instead of overwriting each other. The samples are then held in memory until the
-    /// body ends. Default false.
-    /// </summary>
-    public bool KeepsDuplicates { get; init; }
+    /// <summary>The rule for a sample with the series and time of another; null, the default, to overwrite.</summary>
+    /// <remarks>Without it, the points of annotated CSV follow the rule of their table.</remarks>
+    public TsdbDuplicates? Duplicates { get; init => field = RuleChoice.Checked(value, nameof(value)); }
+
+    /// <summary>Whether <see cref="Duplicates"/> is <see cref="TsdbDuplicates.Keep"/>. Default false.</summary>
+    public bool KeepsDuplicates
+    {
+        get => Duplicates == TsdbDuplicates.Keep;
+        init => Duplicates = value ? TsdbDuplicates.Keep : KeepsDuplicates ? null : Duplicates;
+    }
 
     /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }

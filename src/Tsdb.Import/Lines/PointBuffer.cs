@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using Tsdb.Ingest;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -13,18 +14,17 @@ internal delegate ValueTask<WriteReport> PointWriter(PipeReader lines, LineProto
 /// <summary>Passes the typed points of an import to the line protocol writer.</summary>
 internal static class PointBuffer
 {
-    public static DivertedLines For(PointWriter writer, ImportRequest request, int maxErrors)
-    {
-        return new DivertedLines((lines, database, stop) => writer(lines, RequestFor(database), stop), maxErrors, request.ReserveMemory);
+    public static DivertedLines For(PointWriter writer, ImportRequest request, RuleChoice rules, int maxErrors) => new(
+        (lines, database, stop) => writer(lines, RequestFor(request, rules, database), stop), maxErrors, request.ReserveMemory);
 
-        LineProtocolRequest RequestFor(ResolvedDatabase? database) => new()
-        {
-            ReceivedNs = long.CreateSaturating((Int128)request.TimestampMs * Timestamps.NsPerMillisecond),
-            Database = database ?? request.Databases?.Resolve(request.Database, DatabaseRoute.Tables) ?? ResolvedDatabase.OfLabel(request.Database),
-            RetentionPolicy = request.RetentionPolicy,
-            Durability = request.Durability,
-            KeepsDuplicates = request.KeepsDuplicates,
-            ReserveMemory = request.ReserveMemory,
-        };
-    }
+    /// <summary>Returns the request for the points of an import, in its own database unless another is given.</summary>
+    public static LineProtocolRequest RequestFor(ImportRequest request, RuleChoice rules, ResolvedDatabase? database = null) => new()
+    {
+        ReceivedNs = long.CreateSaturating((Int128)request.TimestampMs * Timestamps.NsPerMillisecond),
+        Database = database ?? request.Databases?.Resolve(request.Database, DatabaseRoute.Tables) ?? ResolvedDatabase.OfLabel(request.Database),
+        RetentionPolicy = request.RetentionPolicy,
+        Durability = request.Durability,
+        Rules = rules,
+        ReserveMemory = request.ReserveMemory,
+    };
 }

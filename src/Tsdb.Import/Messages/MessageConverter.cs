@@ -5,7 +5,7 @@ using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
-using Tsdb.Model.Collections;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -14,10 +14,8 @@ namespace Tsdb.Import.Messages;
 /// <summary>Converts the messages of one topic pattern to line protocol, each alone. Not thread-safe.</summary>
 /// <param name="pattern">The pattern.</param>
 /// <param name="limits">The limits of values.</param>
-/// <param name="times">Keeps rows with equal times apart.</param>
 /// <param name="openTable">Returns the table of a measurement.</param>
-internal sealed class MessageConverter(
-    TopicPattern pattern, MessageLimits limits, MessageTimes times, Func<string, CancellationToken, Task<IStoredTable>> openTable)
+internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limits, Func<string, CancellationToken, Task<IStoredTable>> openTable)
 {
     private const long RefreshNs = 10 * Timestamps.NsPerSecond; // how soon a corrected mapping or a dropped table is noticed
     private const int MaxTables = 1000;
@@ -26,7 +24,8 @@ internal sealed class MessageConverter(
     private long _refreshedNs;
 
     /// <summary>Writes the lines and faults of a message. It throws only if a table is unavailable, and can then be repeated.</summary>
-    public async ValueTask ConvertAsync(TopicMatch topic, ReadOnlyMemory<byte> payload, MessageLines output, CancellationToken cancellationToken)
+    public async ValueTask ConvertAsync(
+        TopicMatch topic, ReadOnlyMemory<byte> payload, bool isRedelivery, MessageLines output, CancellationToken cancellationToken)
     {
         payload = payload[(ByteOrderMark.IsAt(payload.Span, 0) ? ByteOrderMark.Length : 0)..].Trim(" \t\r\n"u8).TrimEnd((byte)0);
         if (payload.IsEmpty)
@@ -40,21 +39,24 @@ internal sealed class MessageConverter(
         }
         else if (topic.Field is null && !pattern.HasBareValues && LinePayload.IsLineProtocol(payload.Span))
         {
+            output.IsLineProtocol = true;
             LinePayload.Write(payload.Span, topic.Tags, pattern.Request.Import.Precision, output);
         }
         else
         {
             MessageTable table = await TableOfAsync(topic.Measurement, output.ReceivedNs, cancellationToken).ConfigureAwait(false);
             List<TableRow> rows = pattern.HasBareValues ? MessageRows.OfValue(payload, topic.Field) : MessageRows.Of(payload, topic.Field, table.Source);
-            RowPlacer? ownRows = rows.Count > 1 ? new RowPlacer(new RecentPoints(rows.Count), overwrites: false) : null;
-            times.BeginMessage();
+
+            // Several rows are like a post: they are numbered, and so compared with all rows of their keys.
+            EqualRows? equal = rows.Count > 1 ? new EqualRows() : null;
             foreach (TableRow row in rows)
             {
                 (MessageShape? shape, string? fault) =
                     row.Cells.Length == 0 ? (null, row.Error?.Reason) : await table.ShapeOfAsync(row, cancellationToken).ConfigureAwait(false);
-                if (shape?.Write(row, topic.Tags, limits, output) is { } timed)
+                if (shape?.Write(row, topic.Tags, limits, output) is { } timeNs)
                 {
-                    output.EndLine(await PlaceAsync(timed, table, ownRows, output, cancellationToken).ConfigureAwait(false));
+                    int? ordinal = equal?.Next(XxHash3.HashToUInt64(output.Line.WrittenSpan, seed: timeNs));
+                    output.EndLine(timeNs, new LineNote(Ordinal: ordinal, IsRedelivery: isRedelivery && ordinal is null));
                 }
 
                 output.Faults.AddRange(fault is null ? [] : [(MessageFault.Invalid, fault)]);
@@ -70,33 +72,6 @@ internal sealed class MessageConverter(
         : !LineSyntax.IsMeasurement(topic.Measurement) ? $"\"{topic.Measurement}\" cannot be the name of a measurement"
         : !topic.Tags.TrueForAll(tag => LineSyntax.IsTagValue(tag.Value)) ? "a level of the topic has a line break or a final backslash, which a tag cannot"
         : null;
-
-    private static long Place(MessageRow row, RowPlacer placer, MessageLines output)
-    {
-        ulong series = XxHash3.HashToUInt64(output.Line.WrittenSpan[..^row.Fields.Length]);
-        return placer.Place(series, row.TimeNs, new PointUse(row.FieldBits, XxHash3.HashToUInt64(row.Fields)));
-    }
-
-    // ownRows spreads the rows of one message first, so that thousands with one time need no search each.
-    private async ValueTask<long> PlaceAsync(MessageRow row, MessageTable table, RowPlacer? ownRows, MessageLines output, CancellationToken cancellationToken)
-    {
-        row = ownRows is null ? row : row with { TimeNs = Place(row, ownRows, output) };
-        if (pattern.Request.Overwrites)
-        {
-            long before = table.Overwrites.DifferentRows;
-            Place(row, table.Overwrites, output);
-            output.Overwrites += table.Overwrites.DifferentRows - before;
-            return row.TimeNs;
-        }
-
-        if (await times.PlaceAsync(pattern.Database, table, row, cancellationToken).ConfigureAwait(false) is { } timeNs)
-        {
-            return timeNs;
-        }
-
-        output.Faults.Add((MessageFault.ReplacedTime, "too many other rows have its time, so the device's clock seems to stand still"));
-        return output.NextTimeNs();
-    }
 
     private async ValueTask<MessageTable> TableOfAsync(string measurement, long nowNs, CancellationToken cancellationToken)
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Tsdb.Import.Tables.Converting;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -34,14 +35,14 @@ internal sealed class MessageLines
 
     public List<(MessageFault Kind, string Reason)> Faults { get; } = [];
 
-    /// <summary>The rows that overwrite other values of a recent one, as their pattern asks.</summary>
-    public long Overwrites { get; set; }
+    /// <summary>True if the message is line protocol, which has the rules of that protocol.</summary>
+    public bool IsLineProtocol { get; set; }
 
     public long ReceivedNs { get; private set; }
 
     public void Begin(long receivedNs)
     {
-        (ReceivedNs, Overwrites) = (receivedNs, 0);
+        (ReceivedNs, IsLineProtocol) = (receivedNs, false);
         Text.ResetWrittenCount();
         Faults.Clear();
     }
@@ -52,11 +53,12 @@ internal sealed class MessageLines
     public long NextTimeNs() => _lastAssignedNs =
         _lastAssignedNs - ReceivedNs is >= 0 and < Timestamps.NsPerSecond ? _lastAssignedNs + 1 : ReceivedNs;
 
-    /// <summary>Appends a time to <see cref="Line"/>, and that to <see cref="Text"/>.</summary>
-    public void EndLine(long timeNs)
+    /// <summary>Appends a time and a note to <see cref="Line"/>, and that to <see cref="Text"/>.</summary>
+    public void EndLine(long timeNs, LineNote note = default)
     {
         Line.Write(" "u8);
         FieldWriter.Format(timeNs, Line);
+        Line.Advance(note.Write(Line.GetSpan(LineNote.MaxBytes)));
         Line.Write("\n"u8);
 
         // An open string would swallow the lines of other messages.

@@ -19,7 +19,6 @@ internal sealed class MessageShape
     private readonly FieldWriter _values;
     private readonly byte[] _measurement;
     private readonly int[] _undecided;
-    private readonly ulong _fieldBits;
     private readonly ArrayBufferWriter<byte> _value = new();
     private Func<CsvTimeReader>? _timeReaders;
 
@@ -46,7 +45,6 @@ internal sealed class MessageShape
         _cells = _mapping.Columns.ShapeOf(row);
         _values = new FieldWriter(_mapping.Notation.Options.DecimalSeparator, prefersPoint: true);
         _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(request.Measurement));
-        _fieldBits = _cells.Fields.Aggregate(0UL, (bits, field) => bits | (1UL << (int)(XxHash3.HashToUInt64(field.Prefix) % 64)));
         _undecided = [.. _mapping.Columns.Samples.Index().Where(column => _mapping.Columns.IsUndecided(column.Item)).Select(column => column.Index)];
     }
 
@@ -61,13 +59,12 @@ internal sealed class MessageShape
     /// <param name="tags">The tags of the topic.</param>
     /// <param name="limits">The limits of values.</param>
     /// <param name="output">Receives the line.</param>
-    public MessageRow? Write(TableRow row, List<Label> tags, MessageLimits limits, MessageLines output)
+    public long? Write(TableRow row, List<Label> tags, MessageLimits limits, MessageLines output)
     {
         ArrayBufferWriter<byte> line = output.Line;
         line.ResetWrittenCount();
         line.Write(_measurement);
         tags.ForEach(output.WriteTag);
-        List<Label> allTags = _cells.Tags.Length == 0 ? tags : [.. tags];
         foreach ((int index, TableColumn column, _) in _cells.Tags)
         {
             string value = row.Cells[index].ToString();
@@ -78,8 +75,7 @@ internal sealed class MessageShape
 
             if (LineSyntax.IsTagValue(value) && row.Cells[index].Text.Length <= limits.MaxTagBytes)
             {
-                allTags.Add(new Label(column.StoredName, value));
-                output.WriteTag(allTags[^1]);
+                output.WriteTag(new Label(column.StoredName, value));
             }
             else
             {
@@ -98,7 +94,7 @@ internal sealed class MessageShape
         {
             if (ReadTime(row, limits, output) is { } timeNs)
             {
-                return new MessageRow(allTags, line.WrittenSpan[(fieldsStart + 1)..].ToArray(), _fieldBits, timeNs);
+                return timeNs;
             }
 
             output.EndLine(output.NextTimeNs());
@@ -221,13 +217,6 @@ internal sealed class MessageShape
         return null;
     }
 }
-
-/// <summary>A row that has its own time.</summary>
-/// <param name="Tags">All its tags.</param>
-/// <param name="Fields">Its fields in line protocol.</param>
-/// <param name="FieldBits">See <see cref="Model.Collections.PointUse.Fields"/>.</param>
-/// <param name="TimeNs">Its time.</param>
-internal readonly record struct MessageRow(List<Label> Tags, byte[] Fields, ulong FieldBits, long TimeNs);
 
 /// <summary>The limits beyond which a value would reject its whole line.</summary>
 internal sealed record MessageLimits(int MaxTagBytes, int MaxStringBytes);

@@ -3,7 +3,6 @@ using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;
-using Tsdb.Model.Collections;
 
 namespace Tsdb.Import.Messages;
 
@@ -13,19 +12,15 @@ namespace Tsdb.Import.Messages;
 internal sealed class MessageTable(IStoredTable table, TableRequest request)
 {
     private const int MaxRememberedCells = 20_000;
-    private const int RecentRows = 1000;
 
     private readonly Dictionary<string, MessageShape> _shapes = [];
     private int _rememberedCells;
 
-    public SourceOptions Source { get; } = request.Source;
-
-    public IStoredTable Stored => table;
-
-    public string Measurement => request.Measurement;
-
-    /// <summary>Counts the rows that overwrite a recent one, for a pattern that asks for that.</summary>
-    public RowPlacer Overwrites => field ??= new(new RecentPoints(RecentRows), overwrites: true);
+    /// <summary>A table that has the elements of an array as columns keeps them so.</summary>
+    public SourceOptions Source => field ??= request.Source with
+    {
+        MayListSources = path => !Array.Exists(request.Stored.Mapping.Columns, column => column.Source.StartsWith($"{path}.0.", StringComparison.Ordinal)),
+    };
 
     /// <summary>Returns the shape of a row, or else why it has none.</summary>
     public async ValueTask<(MessageShape? Shape, string? Fault)> ShapeOfAsync(TableRow row, CancellationToken cancellationToken)

@@ -11,6 +11,7 @@ using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Metadata;
@@ -134,15 +135,10 @@ internal sealed class ImportWriter
                 request = request with { Schema = new ImportedSchema(catalog, databases, generation) };
             }
 
-            request = request with { Points = Points is null ? null : PointBuffer.For(Points, request, _options.MaxReportedErrors) };
-            if (request is not { KeepsDuplicates: true, IsAnnotated: false })
-            {
-                return await WriteLinesAsync(text, request, null, cancellationToken).ConfigureAwait(false);
-            }
-
-            var held = new HeldRows(_target.Appender, request.ReserveMemory);
-            var writer = new ImportWriter(_target with { Appender = held }, _options, _metrics, isTransient: true);
-            return await writer.WriteLinesAsync(text, request, held, cancellationToken).ConfigureAwait(false);
+            // The strings of an export belong to its samples, which ignore the rule of their table.
+            var rules = new RuleChoice(RowSource.Lines, request.Duplicates ?? (request.IsAnnotated ? null : TsdbDuplicates.Overwrite));
+            request = request with { Points = Points is null ? null : PointBuffer.For(Points, request, rules, _options.MaxReportedErrors) };
+            return await WriteLinesAsync(text, request, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -150,7 +146,7 @@ internal sealed class ImportWriter
     internal ImportWriter Into(IAppender buffer, IMetadataStore metadata) =>
         new(_target with { Appender = buffer, Metadata = metadata }, _options, _metrics, isTransient: true);
 
-    private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, HeldRows? held, CancellationToken cancellationToken)
+    private async ValueTask<WriteReport> WriteLinesAsync(ImportText text, ImportRequest request, CancellationToken cancellationToken)
     {
         IdleSessions<ImportSession> idle = _sessions[(int)request.Format];
         ImportSession session = idle.Rent();
@@ -181,23 +177,17 @@ internal sealed class ImportWriter
 
             session.Finish();
             await (request.Schema?.SaveAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
-            if (held is not null)
-            {
-                await held.ReleaseAsync(session.Sink.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);
-            }
-
             await session.Sink.WaitAsync(request.Durability, cancellationToken).ConfigureAwait(false);
             await (request.Points?.FlushAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             return request.Points?.Plus(session.Report()) ?? session.Report();
         }
-        catch (Exception error)
-            when (((held?.HasAppended ?? !_isTransient) ? session.Sink.Tally.ValuesWritten : 0) + (request.Points?.ValuesWritten ?? 0) is > 0 and long written)
+        catch (Exception error) when ((_isTransient ? 0 : session.Sink.Tally.ValuesWritten) + (request.Points?.ValuesWritten ?? 0) is > 0 and long written)
         {
             throw InterruptedWrite.Describe(error, written, session.Sink.Batch);
         }
         finally
         {
-            _metrics.Record(Protocol(request.Format), held is { IsReleased: false } ? default : session.Sink.Tally);
+            _metrics.Record(Protocol(request.Format), session.Sink.Tally);
             session.End();
             if (idle.Count >= MaxLargeIdleSessions)
             {
@@ -221,7 +211,7 @@ internal sealed class ImportWriter
             for (int at = 0; at < segment.Length; at += step)
             {
                 session.Feed(segment.Span.Slice(at, Math.Min(step, segment.Length - at)));
-                if (request is { KeepsDuplicates: false, Points: { IsFull: true } points }) // duplicates are found only within one write
+                if (request is { KeepsDuplicates: false, Points: { IsFull: true } points }) // identical rows are counted within one write
                 {
                     await points.FlushAsync(cancellationToken).ConfigureAwait(false);
                 }
@@ -239,8 +229,8 @@ internal sealed class ImportWriter
 
     private IdleSessions<ImportSession> Sessions(ImportFormat format, LineProtocolOptions options)
     {
-        int samplesPerAppend = _target.Appender is HeldRows ? 1 : options.SamplesPerAppend;
-        var limits = new SeriesLimits(options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, samplesPerAppend, options.MaxReportedErrors);
+        var limits = new SeriesLimits(
+            options.MaxLabels, options.MaxLabelNameBytes, options.MaxLabelValueBytes, options.SamplesPerAppend, options.MaxReportedErrors);
         var known = new CacheGenerations<KeyTable>(_target.Appender, options.SeriesCacheBytes);
         if (!_isTransient)
         {
@@ -253,8 +243,7 @@ internal sealed class ImportWriter
             var cache = new SeriesHandleCache(known);
             var sink = new SampleSink(_target, limits, cache)
             {
-                // As a held row, a start zero would compete with the received samples for its time.
-                Starts = format == ImportFormat.OpenMetrics && _target.Appender is not HeldRows ? LazyInitializer.EnsureInitialized(ref starts) : null,
+                Starts = format == ImportFormat.OpenMetrics ? LazyInitializer.EnsureInitialized(ref starts) : null,
             };
             var series = new ImportedSeries(sink, limits, cache);
             var results = new LineResults(sink, options.MaxReportedErrors);

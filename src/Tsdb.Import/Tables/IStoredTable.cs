@@ -20,14 +20,17 @@ internal interface IStoredTable
     /// <exception cref="UnreadableTableException">The query was refused, or has failed.</exception>
     IAsyncEnumerable<StoredRow> SelectAsync(string query, CancellationToken cancellationToken);
 
+    /// <summary>Returns what the rule for equal keys would do with lines, which needs no right to read; null if that is not known.</summary>
+    Task<RowCheck?> CheckAsync(ReadOnlyMemory<byte> lines, TableRequest request, CancellationToken cancellationToken) => Task.FromResult<RowCheck?>(null);
+
     /// <summary>Deletes rows, and then forgets the fields without values that are named like their tags.</summary>
     Task DeleteAsync(RowSelection rows, CancellationToken cancellationToken);
 }
 
-/// <summary>A row of a result, with its values after the time.</summary>
-internal sealed record StoredRow(IReadOnlyList<Label> Tags, long TimeNs, FieldValue[] Values);
+/// <summary>The key of a row of a result.</summary>
+internal sealed record StoredRow(IReadOnlyList<Label> Tags, long TimeNs);
 
-/// <summary>The stored rows cannot be compared. That does not stop an import, which may write without the right to read.</summary>
+/// <summary>The stored rows cannot be counted. That does not stop an import, which may write without the right to read.</summary>
 internal sealed class UnreadableTableException(string reason) : Exception(reason)
 {
     /// <summary>Returns true for the error of a query whose database or policy the import is about to create.</summary>

@@ -22,12 +22,6 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     private const int MaxRejectedShare = 10; // a footer may be rejected, but a damaged file must not replace a sound one
     private const long LiveNs = 600 * Timestamps.NsPerSecond;
 
-    /// <summary>Null if no other import can run at the same time.</summary>
-    public SeriesTurns? Turns { get; init; }
-
-    /// <summary>Sees the plan just before the table is changed, and may throw to prevent that.</summary>
-    public Func<TablePlan, Task> Verify { get; init; } = _ => Task.CompletedTask;
-
     /// <summary>Does everything but write the rows. Nothing is changed unless the result <see cref="TablePlan.IsReady"/>.</summary>
     /// <exception cref="MalformedMessageException">The input is no table, or the request does not fit it.</exception>
     public async Task<TablePlan> PrepareAsync(TableRequest request, CancellationToken cancellationToken)
@@ -41,9 +35,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
             TablePlan plan = await ReadAsync(request with { Stored = stored, Import = labeled }, cancellationToken).ConfigureAwait(false);
             try
             {
-                SourceColumns? sources = FindPossibleSources(plan);
-                plan = plan with { Turn = await WaitForTurnAsync(plan, sources, cancellationToken).ConfigureAwait(false) };
-                if (await TryPrepareAsync(plan, sources, cancellationToken).ConfigureAwait(false) is { } prepared)
+                if (await TryPrepareAsync(plan, cancellationToken).ConfigureAwait(false) is { } prepared)
                 {
                     return prepared;
                 }
@@ -107,14 +99,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 return new TablePlan(mapping, [mapping.Columns.AskForTime($"{doubt} {outcome.FirstTimeFault}.")]);
             }
 
-            TablePlan plan = await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
-            if (request.Stored.IsUnreadable && FindPossibleSources(plan)?.Ask() is { } question)
-            {
-                plan.Dispose();
-                return new TablePlan(plan.Mapping, [question]);
-            }
-
-            return plan;
+            return await WithLaterTagsAsync(new TablePlan(mapping, []) { Rows = rows }, cancellationToken).ConfigureAwait(false);
         }
         catch (TableQuestionException asked)
         {
@@ -128,7 +113,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         foreach (string key in plan.Mapping!.IsAllSampled ? [] : plan.Mapping.Columns.ConstantTexts.ToArray())
         {
             RowConverter before = plan.Rows!.Outcome;
-            if (MinEqualRowsShare * before.Placer.DifferentRows < before.Extent.Rows)
+            if (MinEqualRowsShare * before.Keys.DifferentRows < before.Extent.Rows)
             {
                 break;
             }
@@ -138,7 +123,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
             TableMapping mapping = await TableMapping.InferAsync(input, tagged, cancellationToken).ConfigureAwait(false);
             CheckedTable rows = await CheckedTable.CheckAsync(mapping, createScratch, cancellationToken).ConfigureAwait(false);
             bool isTag = rows.Outcome.Extent.Rows == before.Extent.Rows
-                && MinEqualRowsShare * (before.Placer.DifferentRows - rows.Outcome.Placer.DifferentRows) >= before.Extent.Rows;
+                && MinEqualRowsShare * (before.Keys.DifferentRows - rows.Outcome.Keys.DifferentRows) >= before.Extent.Rows;
             (isTag ? plan.Rows : rows).Dispose();
             plan = isTag ? new TablePlan(mapping, []) { Rows = rows } : plan;
         }
@@ -146,47 +131,17 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         return plan;
     }
 
-    private SourceColumns? FindPossibleSources(TablePlan plan) =>
-        plan.Rows is { } rows && !mode.Replaces && new SourceColumns(rows.Mapping, table.MayRead) is var sources && sources.Names.Any() ? sources : null;
-
-    // Devices that share a clock post at the same moment. A large file would keep them waiting for too long.
-    private async Task<IDisposable?> WaitForTurnAsync(TablePlan plan, SourceColumns? sources, CancellationToken cancellationToken)
-    {
-        if (Turns is null || sources is null || mode.IsDryRun || plan.Rows is not { Mapping: { IsAllSampled: true, Request: var request } } rows)
-        {
-            return null;
-        }
-
-        string tags = string.Concat(rows.Outcome.Extent.ToSelection(request.Import.ExtraLabels).TagConditions([]).Order(StringComparer.Ordinal));
-        return await Turns.WaitAsync(HashCode.Combine(request.Import.Database, request.Measurement, tags), cancellationToken).ConfigureAwait(false);
-    }
-
     // Returns null if the import must start over.
-    private async Task<TablePlan?> TryPrepareAsync(TablePlan plan, SourceColumns? sources, CancellationToken cancellationToken)
+    private async Task<TablePlan?> TryPrepareAsync(TablePlan plan, CancellationToken cancellationToken)
     {
         if (plan.Rows is not { Outcome.Extent.Rows: > 0 } rows)
         {
             return plan with { IsReady = plan.Rows is not null && !mode.IsDryRun };
         }
 
-        // The import before this one may have written the first rows with such a field.
-        ILookup<string, FieldType> fields = rows.Mapping.Request.Stored.Fields;
-        if (plan.Turn is not null && !sources!.Names.All(fields.Contains)
-            && (await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false)).Fields.Count > fields.Count)
-        {
-            return null;
-        }
-
         SavedImport? import = Describe(rows);
         var replaced = new ReplacedRows(rows, import);
-        TablePlan compared = await CompareAsync(plan with { Place = replaced.Own }, replaced, sources, cancellationToken).ConfigureAwait(false);
-        if (compared.Questions is [_, ..])
-        {
-            plan.Dispose();
-            return compared;
-        }
-
-        plan = compared;
+        plan = await CountStoredAsync(plan with { Place = replaced.Own }, replaced, cancellationToken).ConfigureAwait(false);
         if (mode.Replaces && plan.Stored?.Rows > rows.Outcome.Extent.Rows && MaxRejectedShare * rows.Outcome.RejectedRows > rows.Outcome.Extent.Rows)
         {
             throw new MalformedMessageException(
@@ -194,18 +149,20 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
                 $"was changed. Line {rows.Outcome.Errors[0].Line}: {rows.Outcome.Errors[0].Reason}.");
         }
 
-        if (!mode.Replaces && await new OtherParts(table, CheckAsync, cancellationToken).FindConflictAsync(plan).ConfigureAwait(false) is { } conflict)
+        // A caller that asked for an empty place gets the count of the rows there, and chooses the rule next.
+        bool mayGoOn = mode.Allows(replaced.Own is null ? 0 : plan.Stored?.Rows);
+        plan = plan with { Check = await CheckKeysAsync(plan, cancellationToken).ConfigureAwait(false) };
+        if (mayGoOn && plan.Check?.Ask(plan.Stored) is { } question)
         {
             plan.Dispose();
-            return conflict;
+            return plan with { Rows = null, Questions = [question] };
         }
 
-        if (mode.IsDryRun || !mode.Allows(replaced.Own is null ? 0 : plan.Stored?.Rows))
+        if (mode.IsDryRun || !mayGoOn)
         {
             return plan;
         }
 
-        await Verify(plan).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
 
         // The earlier imports are forgotten only after their rows are gone, so this can be repeated after a crash at any point.
@@ -230,7 +187,7 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
     {
         try
         {
-            foreach (RowSelection part in await new StoredComparison(table, rows).NarrowAsync(selection, cancellationToken).ConfigureAwait(false))
+            foreach (RowSelection part in await new StoredPlace(table, rows).NarrowAsync(selection, cancellationToken).ConfigureAwait(false))
             {
                 await table.DeleteAsync(part, cancellationToken).ConfigureAwait(false);
             }
@@ -241,54 +198,41 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         }
     }
 
-    private async Task<TablePlan> CompareAsync(TablePlan plan, ReplacedRows replaced, SourceColumns? sources, CancellationToken cancellationToken)
+    private async Task<TablePlan> CountStoredAsync(TablePlan plan, ReplacedRows replaced, CancellationToken cancellationToken)
     {
-        const string notAllowed = "that needs the read permission.";
-        if (replaced.Own is not { } own)
-        {
-            return plan;
-        }
-
         CheckedTable rows = plan.Rows!;
-        if (!table.MayRead && (sources is null || mode.IsDryRun))
-        {
-            return NotCompared(notAllowed);
-        }
-
         try
         {
-            StoredOverlap stored = await CountAsync().ConfigureAwait(false);
-            string[] remarks = mode.Replaces ? [.. replaced.Remarks] : [];
-            for (string[] fields = []; sources?.Find(stored, fields) is [_, ..] further;)
+            return replaced.Own is null ? plan : !table.MayRead ? NotCounted("that needs the read permission.") : plan with
             {
-                fields = [.. fields, .. further];
-                StoredSources others = await new StoredComparison(table, rows).ReadSourcesAsync(own, fields, cancellationToken).ConfigureAwait(false);
-                await rows.PlaceBesideAsync(others, createScratch, cancellationToken).ConfigureAwait(false);
-                stored = await CountAsync().ConfigureAwait(false);
-                remarks = rows.Outcome.RowsBesideOthers is > 0 and long moved ? [DescribeMoved(moved, fields)] : [];
-            }
-
-            if (sources?.AskAbout(stored) is { } question)
-            {
-                return new TablePlan(plan.Mapping, [question]);
-            }
-
-            return table.MayRead ? plan with { Stored = stored, Remarks = remarks, HasNeighbors = rows.Outcome.RowsBesideOthers > 0 } : NotCompared(notAllowed);
+                Stored = await new StoredPlace(table, rows).CountAsync(replaced.Selections, cancellationToken).ConfigureAwait(false),
+                Remarks = mode.Replaces ? [.. replaced.Remarks] : [],
+            };
         }
         catch (UnreadableTableException unreadable)
         {
-            return NotCompared(table.MayRead ? unreadable.Message : notAllowed);
+            return NotCounted(unreadable.Message);
         }
 
-        Task<StoredOverlap> CountAsync() => new StoredComparison(table, rows).CompareAsync(own, replaced.Selections, cancellationToken);
-
         // A device's token may usually only write, and the device has no use for the note.
-        TablePlan NotCompared(string reason) => plan with { Remarks = rows.Outcome.Extent.Rows > 1 ? [$"The stored rows were not compared: {reason}"] : [] };
+        TablePlan NotCounted(string reason) => plan with { Remarks = rows.Outcome.Extent.Rows > 1 ? [$"The stored rows were not counted: {reason}"] : [] };
     }
 
-    private static string DescribeMoved(long rows, string[] fields) =>
-        $"{Counted.Of(rows, "row is", "rows are")} stored beside rows with another {string.Join(" or ", fields)}, at the next free nanosecond. " +
-        "To delete those rows, use replace=true.";
+    // Under overwrite, the check only counts changes, for a caller who may read.
+    private async Task<RowCheck?> CheckKeysAsync(TablePlan plan, CancellationToken cancellationToken)
+    {
+        TableRequest request = plan.Mapping!.Request;
+        bool mayMeetStored = plan.Place is not null && (plan.Stored is { } stored ? stored.Rows > 0 || !stored.IsExact : !request.Overwrites);
+        RowCheck? all = await RowCheck.OfAsync(table, plan.Rows!, mayMeetStored, cancellationToken).ConfigureAwait(false);
+        if (all is not { RefusedRows: > 0 } || !mayMeetStored || !(mode.Replaces || request.IsPreview))
+        {
+            return all;
+        }
+
+        // The rows that replacing deletes are no obstacle, and after a preview the user may still choose that.
+        RowCheck? own = await RowCheck.OfAsync(table, plan.Rows!, mayMeetStored: false, cancellationToken).ConfigureAwait(false);
+        return all with { RefusedRows = own?.RefusedRows ?? 0, Errors = own?.Errors ?? [] };
+    }
 
     // The posts of a device are not remembered, since each would change the catalog. A wrong zone would put their rows at least half an hour off.
     private static bool IsPost(CheckedTable rows)

@@ -1,6 +1,7 @@
 using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
+using Tsdb.Model.Duplicates;
 
 namespace Tsdb.Import.Tables;
 
@@ -32,29 +33,26 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
     /// <summary>Null if the stored rows were not compared.</summary>
     public StoredOverlap? Stored { get; init; }
 
-    /// <summary>Whether rows are stored beside those of another source, which a remark says.</summary>
-    public bool HasNeighbors { get; init; }
+    /// <summary>Null if no row is known to have the key of another.</summary>
+    public RowCheck? Check { get; init; }
+
+    /// <summary>The rule for such rows; null if it is not known.</summary>
+    public TsdbDuplicates? Rule => RuleChoice.ParseRule(Check?.Rule) ?? Mapping?.Request.Import.Duplicates;
 
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
     /// <summary>True once the table is prepared, so that the caller must write the rows.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>Keeps other imports into its series waiting. The caller may end it once the rows are written.</summary>
-    public IDisposable? Turn { get; init; }
-
     /// <summary>Returns what the user should know.</summary>
-    public IEnumerable<string> Notes(TableMode mode) => [.. Rows?.Outcome.Notes() ?? [], .. Rows?.Mapping.Notes() ?? [], .. DescribeStored(mode), .. Remarks];
+    public IEnumerable<string> Notes(TableMode mode) =>
+        [.. Rows?.Outcome.Notes(Rule) ?? [], .. Rows?.Mapping.Notes() ?? [], .. DescribeStored(mode), .. Remarks];
 
-    public void Dispose()
-    {
-        Turn?.Dispose();
-        Rows?.Dispose();
-    }
+    public void Dispose() => Rows?.Dispose();
 
     private IEnumerable<string> DescribeStored(TableMode mode)
     {
-        if (Stored is not { Rows: > 0 } stored || (HasNeighbors && stored.ChangedValues == 0))
+        if (Stored is not { Rows: > 0 } stored)
         {
             yield break;
         }
@@ -63,9 +61,11 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
         yield return mode.Replaces
             ? $"{bound}{Counted.Of(stored.Rows, "stored row is", "stored rows are")} replaced, {range}."
             : $"{bound}{Counted.Of(stored.Rows, "row was", "rows were")} already there, {range}. To delete them first, use replace=true.";
-        if (!mode.Replaces && stored.ChangedValues > 0)
+        if (Check is { DifferentValues: > 0 and long values } && Rule != TsdbDuplicates.Reject)
         {
-            yield return $"{bound}{Counted.Of(stored.ChangedValues, "stored value is", "stored values are")} overwritten with other data.";
+            yield return Rule == TsdbDuplicates.Overwrite
+                ? $"{Counted.Of(values, "stored value is", "stored values are")} overwritten with other data."
+                : $"{Counted.Of(values, "stored value differs", "stored values differ")}, so both rows are kept.";
         }
     }
 }

@@ -181,7 +181,7 @@ internal sealed class TableSuggestions(ITableInput input, CancellationToken canc
                     Turns = rows.Turns,
                     HasDottedDates = mapping.Notation.HasDottedDates,
                     InvalidTimes = table.Outcome.InvalidTimes,
-                    EqualRows = table.Outcome.Placer.DifferentRows + table.Outcome.Placer.IdenticalRows,
+                    EqualRows = table.Outcome.Keys.DifferentRows + table.Outcome.Keys.IdenticalRows,
                 });
             }
         }

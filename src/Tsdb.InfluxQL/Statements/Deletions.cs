@@ -84,11 +84,12 @@ internal sealed class Deletions(StatementContext context)
             bool dropsAllFields = found.Scope.Schema.FieldsOf(found.Name).Keys.All(found.Fields.ContainsKey);
             IEnumerable<SchemaEntry> columns = dropsAllFields ? RecordedTags(found.Scope).Where(own => own.Measurement == found.Name) : [];
             IEnumerable<SchemaEntry> mapping = found.Scope.Schema.Mappings.Values.Where(own => dropsAllFields && own.Measurement == found.Name);
+            IEnumerable<SchemaEntry> rule = found.Scope.Schema.Duplicates.Values.Where(own => dropsAllFields && own.Measurement == found.Name);
             var shared = new SharedSeries(found.Scope, context.Database, context);
             selectors.AddRange(shared.Confine(found.DeletionSelectors(), TimeRange.All));
             if (!shared.IsUsedByOthers(found))
             {
-                removals = removals.Concat(Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns).Concat(mapping)));
+                removals = removals.Concat(Removals(found.Scope, found.Fields.Values.Concat(tag).Concat(columns).Concat(mapping).Concat(rule)));
             }
         }
 

@@ -68,6 +68,9 @@ internal sealed class DivertedLines(
         RefusedLines = _report.RefusedLines + other.RefusedLines,
         RefusedSeries = _report.RefusedSeries + other.RefusedSeries,
         SkippedStringFields = _report.SkippedStringFields + other.SkippedStringFields,
+        DuplicateLines = _report.DuplicateLines + other.DuplicateLines,
+        MovedRows = _report.MovedRows + other.MovedRows,
+        DifferentValues = _report.DifferentValues + other.DifferentValues,
         RoundedIntegers = _report.RoundedIntegers + other.RoundedIntegers,
         Errors = _report.Errors.Count == 0 ? other.Errors : [.. _report.Errors.Concat(other.Errors).OrderBy(error => error.Line).Take(maxErrors)],
     };

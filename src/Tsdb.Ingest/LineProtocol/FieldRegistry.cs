@@ -18,10 +18,12 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     private readonly ArrayBufferWriter<byte> _labelNames = new(128); // of the current line's series, each with a terminator
     private readonly ArrayBufferWriter<byte> _scratch = new(128);
     private ISchemaCatalog? _catalog;
+    private bool _isDry;
 
-    /// <summary>Starts a line for a tenant's catalog; null for none.</summary>
-    public void Select(ISchemaCatalog? catalog)
+    /// <summary>Starts a line for a tenant's catalog; null for none. A dry line registers nothing.</summary>
+    public void Select(ISchemaCatalog? catalog, bool isDry)
     {
+        _isDry = isDry;
         if (_catalog != catalog)
         {
             _catalog = catalog;
@@ -50,7 +52,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     public void Register(ReadOnlySpan<byte> key, ref FieldToken field, long timestampNs)
     {
         field.Lifetime = FieldLifetime.Always;
-        if (_catalog is null || field.Kind > FieldKind.String || field.IsUnlisted)
+        if (_catalog is null || _isDry || field.Kind > FieldKind.String || field.IsUnlisted)
         {
             return;
         }
@@ -97,7 +99,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     public void RegisterTags()
     {
         KeyDigest digest = DigestOf(_labelNames.WrittenSpan, default);
-        if (_catalog is null || _registeredTags.Contains(digest))
+        if (_catalog is null || _isDry || _registeredTags.Contains(digest))
         {
             return;
         }
@@ -138,7 +140,7 @@ internal sealed class FieldRegistry(SeriesMapper mapper)
     /// <summary>Records the label for the measurement's tag <c>db</c>, once a line needs it or restricts its choice.</summary>
     public void RegisterDatabaseTag()
     {
-        if (!mapper.RenamedDatabaseTag.IsEmpty)
+        if (!mapper.RenamedDatabaseTag.IsEmpty && !_isDry)
         {
             _catalog?.RegisterDatabaseTag(
                 mapper.Scope.Database, Encoding.UTF8.GetString(mapper.Measurement), Encoding.UTF8.GetString(mapper.RenamedDatabaseTag));

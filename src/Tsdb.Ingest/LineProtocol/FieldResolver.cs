@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Tsdb.Ingest.SeriesKeys;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Labels;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
@@ -21,8 +22,8 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
     private readonly ScopeLabeler _labeler = new();
     private FieldTemplate _template = FieldTemplate.Empty; // the most recent template; consecutive new series usually have the same fields
 
-    /// <summary>Why the last series was rejected.</summary>
-    public string? RejectionReason { get; private set; }
+    /// <summary>Why the last line was rejected with <see cref="LineFault.RejectedByEngine"/>.</summary>
+    public string? RejectionReason { get; set; }
 
     /// <summary>Starts a piece of a request, in which a line that the series limit has rejected before is rejected at once.</summary>
     public void Begin(LineProtocolTarget target) => _rejected.Reset(relabeler is null && target.Scope is null ? target.Appender : null);
@@ -57,7 +58,7 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         LineFault fault = mapper.Begin(text, reader.Scope, out faultAt);
         if (fault == LineFault.None)
         {
-            _registry.Select(target.Schema);
+            _registry.Select(target.Schema, target.IsDry);
             fault = _registry.ApplyDatabaseTag();
             fault = fault == LineFault.None ? CheckFields(text, ref faultAt) : fault;
         }
@@ -85,6 +86,16 @@ internal sealed class FieldResolver(LineReader reader, PrefixTokens prefixTokens
         }
 
         return LineFault.None;
+    }
+
+    /// <summary>Returns the labels that the fields of the current line share, which was resolved, and a metric name.</summary>
+    public LabelSet TagsOf(ReadOnlySpan<byte> text, LineProtocolTarget target)
+    {
+        PrefixParser.Parse(text, reader.Prefix, prefixTokens, out _);
+        mapper.Begin(text, reader.Scope, out _);
+        _registry.Select(target.Schema, target.IsDry);
+        _registry.ApplyDatabaseTag();
+        return LabelSet.FromTrusted(mapper.LabelsOf("value"u8, ownsMetricName: true));
     }
 
     private bool ResolveLooseFields(ReadOnlySpan<byte> text, long timestampNs)

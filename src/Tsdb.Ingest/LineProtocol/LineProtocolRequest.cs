@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -39,11 +40,25 @@ public sealed record LineProtocolRequest
     /// </summary>
     internal bool TakesPoliciesFromComments { get; init; }
 
-    /// <summary>
-    /// Whether rows of one series with equal times get successive nanoseconds instead of overwriting each other. The samples are then held in memory until the
-    /// body ends. Default false.
-    /// </summary>
-    public bool KeepsDuplicates { get; init; }
+    /// <summary>The rule for a line with the tags and time of another row; null, the default, for that of its table, or else to overwrite.</summary>
+    public TsdbDuplicates? Duplicates
+    {
+        get => Rules.Stated;
+        init => Rules = Rules with { Stated = RuleChoice.Checked(value, nameof(value)) };
+    }
+
+    /// <summary>Whether <see cref="Duplicates"/> is <see cref="TsdbDuplicates.Keep"/>. Default false.</summary>
+    public bool KeepsDuplicates
+    {
+        get => Duplicates == TsdbDuplicates.Keep;
+        init => Duplicates = value ? TsdbDuplicates.Keep : KeepsDuplicates ? null : Duplicates;
+    }
+
+    /// <summary><see cref="Duplicates"/>, and the interface that the lines come from.</summary>
+    internal RuleChoice Rules { get; init; }
+
+    /// <summary>A random number that every attempt to send this body has, so that its events are stored once; null if it is not repeated.</summary>
+    internal ulong? BatchId { get; init; }
 
     /// <summary>The durability to wait for. Default <see cref="Model.Writing.Durability.Always"/>.</summary>
     public Durability Durability { get; init; }
@@ -61,7 +76,7 @@ public sealed record LineProtocolRequest
         init;
     }
 
-    /// <summary>Called with the bytes that held samples or text take; throws to reject the request. Null: no budget.</summary>
+    /// <summary>Called with the bytes that long lines and the hashes of kept rows take; throws to reject the request. Null: no budget.</summary>
     internal Action<long>? ReserveMemory { get; init; }
 
     /// <summary>Tags to add to each line, overriding those of the same name.</summary>

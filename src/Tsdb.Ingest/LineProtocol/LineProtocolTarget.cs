@@ -1,4 +1,5 @@
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Reading;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -20,7 +21,9 @@ internal sealed record LineProtocolTarget(IAppender Appender, IAppender? TypedAp
     /// <inheritdoc cref="WriteTarget.Scope"/>
     public DataScope? Scope { get; init; }
 
-    /// <summary>Returns this target with its samples held back.</summary>
-    public LineProtocolTarget Through(HeldRows held) =>
-        this with { Appender = held, TypedAppender = TypedAppender is null ? null : held.Beside(TypedAppender) };
+    /// <summary>The sources of its numbers and of its strings, for <see cref="FormerTags"/>.</summary>
+    public ISeriesSource[] Stored { get; init; } = [];
+
+    /// <summary>True to follow the catalog without adding to it, for lines that are only checked.</summary>
+    public bool IsDry { get; init; }
 }

@@ -65,7 +65,7 @@ internal sealed class LineProtocolWriter
         ArgumentNullException.ThrowIfNull(request);
         ISchemaCatalog? schema = _target.Schema;
         long generation = schema is null ? 0 : await schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
-        LineSession session = Rent(request, out HeldRows? held);
+        LineSession session = Rent(request);
         try
         {
             bool isCompleted;
@@ -93,7 +93,7 @@ internal sealed class LineProtocolWriter
                 }
 
                 isCompleted = result.IsCompleted;
-                if (!isCompleted && held is null && _target.Appender is IRoutingAppender router)
+                if (!isCompleted && _target.Appender is IRoutingAppender router)
                 {
                     if (schema is not null)
                     {
@@ -112,22 +112,17 @@ internal sealed class LineProtocolWriter
                 await schema.SaveAsync(generation, cancellationToken).ConfigureAwait(false);
             }
 
-            if (held is not null)
-            {
-                await held.ReleaseAsync(session.Batch, _options.SamplesPerAppend, request.Durability, cancellationToken).ConfigureAwait(false);
-            }
-
             await _target.Appender.WaitAsync(session.Batch, request.Durability, cancellationToken).ConfigureAwait(false);
             await (session.Context.Comments?.FlushAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             return ReportOf(session);
         }
-        catch (Exception error) when (CountWritten(session, held) is > 0 and long written)
+        catch (Exception error) when (CountWritten(session) is > 0 and long written)
         {
             throw InterruptedWrite.Describe(error, written, session.Batch);
         }
         finally
         {
-            Return(session, held);
+            Return(session);
         }
     }
 
@@ -144,28 +139,26 @@ internal sealed class LineProtocolWriter
     private WriteReport Write(ReadOnlySpan<byte> body, LineProtocolRequest request, Action<LineSession, ReadOnlySpan<byte>> finish)
     {
         ArgumentNullException.ThrowIfNull(request);
-        LineSession session = Rent(request, out HeldRows? held);
+        LineSession session = Rent(request);
         try
         {
             finish(session, body);
-            held?.Release(session.Batch, _options.SamplesPerAppend);
             session.Context.Comments?.FlushAsync(CancellationToken.None).GetAwaiter().GetResult();
             return ReportOf(session);
         }
-        catch (Exception error) when (CountWritten(session, held) is > 0 and long written)
+        catch (Exception error) when (CountWritten(session) is > 0 and long written)
         {
             throw InterruptedWrite.Describe(error, written, session.Batch);
         }
         finally
         {
-            Return(session, held);
+            Return(session);
         }
     }
 
     private static WriteReport ReportOf(LineSession session) => session.Context.Comments?.Plus(session.Report()) ?? session.Report();
 
-    private static long CountWritten(LineSession session, HeldRows? held) =>
-        (held is { HasAppended: false } ? 0 : session.Tally.ValuesWritten) + (session.Context.Comments?.ValuesWritten ?? 0);
+    private static long CountWritten(LineSession session) => session.Tally.ValuesWritten + (session.Context.Comments?.ValuesWritten ?? 0);
 
     private static void Feed(LineSession session, in ReadOnlySequence<byte> buffer, LineProtocolRequest request)
     {
@@ -183,29 +176,21 @@ internal sealed class LineProtocolWriter
     private LineSession NewSession(IAppender appender, LineProtocolOptions options, CacheGenerations<CacheGeneration> cache) =>
         new(appender, options, new SeriesKeyCache(cache), _target.Relabeling) { StringFields = _skipped is null ? null : new StringFieldCollector(_skipped) };
 
-    private LineSession Rent(LineProtocolRequest request, out HeldRows? held)
+    private LineSession Rent(LineProtocolRequest request)
     {
-        held = request.KeepsDuplicates ? new HeldRows(_target.Appender, request.ReserveMemory) : null;
-        LineSession session = held is null
-            ? _sessions.Rent()
-            : NewSession(held, _options with { SamplesPerAppend = 1 }, new CacheGenerations<CacheGeneration>(held, _options.SeriesCacheBytes));
-        session.Begin(request, held is null ? _target : _target.Through(held));
+        LineSession session = _sessions.Rent();
+        session.Begin(request, _target);
         return session;
     }
 
-    private void Return(LineSession session, HeldRows? held)
+    private void Return(LineSession session)
     {
-        _metrics.Record(Protocol, held is { IsReleased: false } ? default : session.Tally);
+        _metrics.Record(Protocol, session.Tally);
         session.End();
         session.Context.End();
-        if (held is not null)
-        {
-            return; // its cache serves one request
-        }
-
         if (_sessions.Count >= MaxLargeIdleSessions)
         {
-            session.Batch.Trim();
+            session.Trim();
         }
 
         _sessions.Return(session);

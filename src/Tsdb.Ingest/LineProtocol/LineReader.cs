@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Unicode;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Records;
 
@@ -44,6 +45,12 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
     /// <summary>The last line's timestamp in the unit of the text.</summary>
     public long Timestamp { get; private set; }
+
+    /// <summary>What follows the last line's timestamp.</summary>
+    public LineNote Note { get; private set; }
+
+    /// <summary>Whether a line may have a <see cref="LineNote"/>.</summary>
+    public bool ReadsNotes { get; set; }
 
     /// <summary>Why the last line was rejected.</summary>
     public LineFault Fault { get; private set; }
@@ -135,6 +142,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
         Prefix = new TextRange(RecordRow.HeaderBytes, row.SeriesKey.Length);
         (GroupId, IsResolved, HasTimestamp, Timestamp) = (group.Id, true, true, row.TimestampNs);
+        Note = new LineNote(row.Rule);
         return true;
     }
 
@@ -299,10 +307,13 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
 
         if ((uint)at < (uint)text.Length && text[at] == '\n')
         {
-            Consumed = at + 1;
+            (Consumed, Note) = (at + 1, default);
             return LineStatus.Point;
         }
 
+        LineNote note = default;
+        at += ReadsNotes && HasTimestamp ? LineNote.Read(text[at..], out note) : 0;
+        Note = note;
         LineStatus? end = BlankText.TakeLineEnd(text, isFinal, ref at);
         Consumed = at;
         return end switch
@@ -321,7 +332,7 @@ internal sealed class LineReader(SeriesKeyCache cache, PrefixTokens prefixTokens
             return null;
         }
 
-        Consumed = at;
+        (Consumed, Note) = (at, default);
         return LineStatus.PointBeforeMark;
     }
 

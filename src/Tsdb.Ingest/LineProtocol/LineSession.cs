@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Records;
 using Tsdb.Model.Time;
@@ -22,9 +23,12 @@ internal sealed class LineSession
     private readonly ErrorList _errors;
     private readonly LineCarry _carry;
     private readonly OpaqueWriter _opaque = new();
+    private readonly RuledLines _ruled = new();
 
     private LineProtocolTarget _target;
     private TimestampScale _scale;
+    private RowSource _source;
+    private bool _isOneStep; // the body must be appended whole or not at all
     private long _oldestNs;
     private long _line;         // number of the line to read next, 1-based
     private bool _isDiscarding; // in a rejected line
@@ -68,6 +72,8 @@ internal sealed class LineSession
         _scale = new TimestampScale(request);
         _cache.CheckEvictions();
         Context.Begin(request, target);
+        _ruled.Begin(request);
+        (_source, _isOneStep, _reader.ReadsNotes) = (request.Rules.Source, false, request.Rules != default && request.Rules != RuleChoice.Overwrite);
         UpdateScope();
         _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
         _opaque.Reset();
@@ -121,6 +127,7 @@ internal sealed class LineSession
     public void FinishRows(ReadOnlySpan<byte> rows)
     {
         RowPrinter? printer = null;
+        _isOneStep = true; // so that the caller can repeat events after a failure
         while (!rows.IsEmpty)
         {
             var row = new RecordRow(rows);
@@ -145,6 +152,14 @@ internal sealed class LineSession
         _reader.ReleaseCursor();
         _opaque.Encoder.Trim();
         _carry.Clear();
+        _ruled.End();
+    }
+
+    /// <summary>Frees the buffers that have grown large.</summary>
+    public void Trim()
+    {
+        Batch.Trim();
+        _ruled.Rows.Trim();
     }
 
     /// <summary>Builds the request's report.</summary>
@@ -157,6 +172,8 @@ internal sealed class LineSession
             _tally.StringsWritten -= Math.Min(_tally.StringsWritten, routed.RejectedHistograms); // the owners count all opaque values as histograms
         }
 
+        RowOutcome? outcome = Batch.HasOutcome ? Batch.Outcome : null;
+        _tally.Correct(outcome);
         IReadOnlyList<WriteError> errors = _errors.Take();
         string? bodyError = null;
         if (_bodyFault != LineFault.None && _tally.LinesAccepted == 0)
@@ -177,7 +194,7 @@ internal sealed class LineSession
             Databases = Context.Databases,
             Misconception = bodyError,
             Errors = errors,
-        }.With(Batch.Routed);
+        }.With(outcome, _source, _options.MaxReportedErrors).With(Batch.Routed);
     }
 
     // Reads complete lines and returns the number of bytes consumed.
@@ -258,6 +275,7 @@ internal sealed class LineSession
     {
         CacheScope scope = _reader.Scope = Context.CurrentScope();
         long byPolicyNs = _target.Schema?.OldestKeptNs(scope.Database, scope.Policy) ?? long.MinValue;
+        _ruled.Update(_target.Schema, scope.Database);
         _oldestNs = Context.LacksPolicy ? long.MaxValue : Math.Max(Math.Max(_target.Appender.OldestAcceptedTimestampNs, byPolicyNs), Timestamps.EarliestNs);
     }
 
@@ -305,9 +323,24 @@ internal sealed class LineSession
             {
                 UpdateScope(); // a field has changed its type, so the cache must no longer hide values of its former type
             }
+            else if (_ruled.IsOn)
+            {
+                _ruled.Update(_target.Schema, _reader.Scope.Database); // its table may have a new field
+            }
         }
 
-        if (fields.HasOpaque)
+        if (_ruled.IsOn && _ruled.RuleOf(_reader.Prefix.Of(text), _reader.Note) is { } rule)
+        {
+            if (_ruled.FindFormerTags(_target) is { } former && former.MayBeAt(timestampNs)
+                && former.Find(timestampNs, _resolver.TagsOf(text, _target)) is { } tag)
+            {
+                _resolver.RejectionReason = $"its field {tag} is a tag of a stored row with its time and other tags; write it as a tag, or delete that row";
+                return LineFault.RejectedByEngine;
+            }
+
+            AddRow(text, timestampNs, rule);
+        }
+        else if (fields.HasOpaque)
         {
             AddMixed(text, timestampNs);
         }
@@ -318,7 +351,7 @@ internal sealed class LineSession
 
         _tally.IntegersRounded += fields.RoundedCount;
         _tally.LinesAccepted++;
-        if (Batch.Count >= _options.SamplesPerAppend)
+        if ((Batch.Count + _ruled.Rows.Cells.Length >= _options.SamplesPerAppend || _opaque.LengthBytes >= MaxOpaqueBytesPerAppend) && !_isOneStep)
         {
             Append();
         }
@@ -338,17 +371,31 @@ internal sealed class LineSession
         }
 
         Add(fields.Series[start..], timestampNs, fields.Values[start..]);
-        if (!_reader.StoresOpaque)
+        AddOpaque(text, timestampNs, openRow: null);
+    }
+
+    private void AddRow(ReadOnlySpan<byte> text, long timestampNs, RowRule rule)
+    {
+        _tally.SamplesDropped += _ruled.AddFloats(_reader.Fields);
+        if (_reader.Fields.HasOpaque)
+        {
+            AddOpaque(text, timestampNs, _ruled.Rows);
+        }
+
+        _ruled.EndRow(timestampNs, rule, _reader.Note, _line);
+    }
+
+    private void AddOpaque(ReadOnlySpan<byte> text, long timestampNs, RowBatch? openRow)
+    {
+        LineFields fields = _reader.Fields;
+        if (_reader.StoresOpaque)
+        {
+            _tally.SamplesDropped += _opaque.Add(Batch, openRow, text, fields, timestampNs);
+        }
+        else
         {
             _tally.StringsSkipped += fields.Opaque.Length;
             StringFields?.Collect(text, _reader.Prefix, fields.Tokens);
-            return;
-        }
-
-        _tally.SamplesDropped += _opaque.Add(Batch, text, fields, timestampNs);
-        if (_opaque.LengthBytes >= MaxOpaqueBytesPerAppend)
-        {
-            Append();
         }
     }
 
@@ -366,10 +413,20 @@ internal sealed class LineSession
 
     private void Append()
     {
-        int count = Batch.Count;
+        int count = Batch.Count + _ruled.Rows.Cells.Length;
         if (count > 0)
         {
-            _target.Appender.Append(Batch);
+            if (Batch.Count > 0)
+            {
+                _target.Appender.Append(Batch);
+            }
+
+            if (!_ruled.Rows.Rows.IsEmpty)
+            {
+                _target.Appender.AppendRows(_ruled.Rows, Batch);
+                _ruled.Rows.Clear();
+            }
+
             _tally.SamplesWritten += count - _opaque.Count;
             _tally.StringsWritten += _opaque.StringCount;
             _opaque.Reset();

@@ -1,4 +1,5 @@
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest;
@@ -41,6 +42,15 @@ public sealed record WriteReport
     /// <summary>If no line was accepted because the body is not line protocol, a message that identifies its format; otherwise null.</summary>
     internal string? Misconception { get; init; }
 
+    /// <summary>The rejected lines that would have changed another row, under <see cref="TsdbDuplicates.Reject"/>.</summary>
+    internal long DuplicateLines { get; init; }
+
+    /// <inheritdoc cref="RowOutcome.MovedRows"/>
+    internal long MovedRows { get; init; }
+
+    /// <inheritdoc cref="RowOutcome.DifferentValues"/>
+    internal long DifferentValues { get; init; }
+
     /// <summary>True if nothing was rejected.</summary>
     public bool IsComplete => RefusedLines + RefusedSeries == 0;
 
@@ -75,10 +85,21 @@ public sealed record WriteReport
         }
     }
 
+    /// <summary>Adds what the comparison of rows has found. The counts of lines and samples include that already.</summary>
+    internal WriteReport With(RowOutcome? outcome, RowSource source, int maxErrors) => outcome is null ? this : this with
+    {
+        DuplicateLines = outcome.RefusedRows,
+        MovedRows = outcome.MovedRows,
+        DifferentValues = outcome.DifferentValues,
+        Errors = [.. Errors.Concat(outcome.Refusals.Select(row => new WriteError(row.Line, row.Key, row.Explain(source)))).OrderBy(LineOf).Take(maxErrors)],
+    };
+
     /// <summary>Adds the series that their owners rejected.</summary>
     internal WriteReport With(RoutedWrite? routed) => routed is not { RejectedSeries: > 0 } ? this : this with
     {
-        RefusedSeries = routed.RejectedSeries,
+        RefusedSeries = RefusedSeries + routed.RejectedSeries,
         Errors = [.. Errors, .. routed.Errors.Select(error => new WriteError(Line: 0, error.Series, error.Reason))],
     };
+
+    private static long LineOf(WriteError error) => error.Line;
 }

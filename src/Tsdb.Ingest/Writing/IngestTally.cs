@@ -1,3 +1,4 @@
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Writing;
 
 namespace Tsdb.Ingest.Writing;
@@ -24,6 +25,16 @@ internal struct IngestTally
 
     /// <summary>The appended values of all types.</summary>
     public readonly long ValuesWritten => SamplesWritten + StringsWritten + HistogramsWritten;
+
+    /// <summary>Corrects the counts of line protocol by the rows that were refused.</summary>
+    public void Correct(RowOutcome? outcome)
+    {
+        if (outcome is not null)
+        {
+            (LinesAccepted, LinesRejected) = (LinesAccepted - outcome.RefusedRows, LinesRejected + outcome.RefusedRows);
+            (SamplesWritten, StringsWritten) = (SamplesWritten - outcome.RefusedFloats, StringsWritten - outcome.RefusedOthers);
+        }
+    }
 
     /// <summary>Corrects the counts by what the owners of the series have reported.</summary>
     public void Correct(RoutedWrite routed)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.SeriesKeys;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Exemplars;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Metadata;
@@ -28,6 +29,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     private readonly List<SeriesError> _errors = [];
     private readonly List<(SeriesHandle Series, long StartMs)> _starts = []; // in the batch
     private readonly List<(SeriesHandle Series, long StartMs)> _appendedStarts = []; // cached once they are stored, so that a retry has its zeros
+    private (RowRule Rule, RowBatch Rows, EqualRows Equal)? _ruled;
     private readonly RejectedKeys _rejected = new();
     private readonly ScopeLabeler _labeler = new();
     private WriteTarget _target = target;
@@ -51,7 +53,8 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     public IExemplarStore? Exemplars => _target.Exemplars;
 
     /// <summary>The counter start times already written; null to ignore start times.</summary>
-    public StartTimes? Starts { get; init; }
+    /// <remarks>Also null under another rule than to overwrite, where a start zero would compete with the received samples for its time.</remarks>
+    public StartTimes? Starts { get => _ruled is null ? field : null; init; }
 
     /// <summary>The request's counts so far.</summary>
     public ref IngestTally Tally => ref _tally;
@@ -65,7 +68,7 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
     /// <summary>Starts a request, resetting all state.</summary>
     public void Begin(WriteTarget into)
     {
-        _target = into;
+        (_target, _ruled) = (into, null);
         _rejected.Reset(into is { Relabeling: null, Scope: null } ? into.Appender : null);
         foreach (TwoGenerationCache<KeyTable> cache in caches)
         {
@@ -86,6 +89,11 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         Batch.Reset();
         CheckEvictions();
     }
+
+    /// <summary>Has the owners compare each sample of this request with the stored one, unless the rule is to overwrite.</summary>
+    public void Follow(TsdbDuplicates? rule, Action<long>? reserveMemory) => _ruled = rule is null or TsdbDuplicates.Overwrite
+        ? null
+        : (rule == TsdbDuplicates.Keep ? RowRule.Keep : RowRule.Reject, new RowBatch(), new EqualRows(reserveMemory));
 
     /// <summary>Relabels a series, and finds or creates it in the engine. The handle may be <see cref="NoSeries.Dropped"/>.</summary>
     public SeriesFault Resolve(ReadOnlySpan<byte> canonicalLabels, out SeriesHandle series) => Resolve(canonicalLabels, out series, out _);
@@ -319,7 +327,17 @@ internal sealed class SampleSink(WriteTarget target, SeriesLimits limits, params
         int count = Batch.Count;
         if (count > 0)
         {
-            _target.Appender.Append(Batch);
+            if (_ruled is var (rule, rows, equal))
+            {
+                rows.TakeSamples(Batch, rule, equal);
+                _target.Appender.AppendRows(rows, Batch);
+                rows.Clear();
+            }
+            else
+            {
+                _target.Appender.Append(Batch);
+            }
+
             _tally.SamplesWritten += count - _histogramCount - _starts.Count;
             _tally.HistogramsWritten += _histogramCount;
             _histogramCount = 0;

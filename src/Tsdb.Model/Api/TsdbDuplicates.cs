@@ -1,20 +1,15 @@
 namespace Tsdb;
 
-/// <summary>What happens to a record with the measurement, tags and time of an earlier one.</summary>
-/// <remarks>
-/// A record is compared with the rows that earlier runs of the program have stored, and with at least the last 100,000 records of its client or open
-/// database. Two programs that write at the same time are not compared with each other.
-/// </remarks>
+/// <summary>What happens to a row with the measurement, tags and time of another.</summary>
+/// <remarks>The database compares it with the stored rows, whoever wrote them. A row that only adds fields is merged, unless it is kept as a record.</remarks>
 public enum TsdbDuplicates
 {
-    /// <summary>The call ends at that record with a <see cref="TsdbRecordException"/>.</summary>
-    /// <remarks>A record that only repeats one of an earlier call is accepted, and so is a dictionary that only adds fields to another.</remarks>
+    /// <summary>It is rejected if it would change a field. For a record, the error has the code <c>DuplicateRecord</c>.</summary>
     Reject,
 
-    /// <summary>It gets the next free nanosecond, even if its fields are equal.</summary>
-    /// <remarks>The repetition of a call that failed adds no rows, and neither does a later run that writes the same records.</remarks>
+    /// <summary>It gets the next free nanosecond. A record always adds a row, even if its fields are equal.</summary>
     Keep,
 
-    /// <summary>Its fields replace those of the earlier record.</summary>
+    /// <summary>Its fields replace those of the other row.</summary>
     Overwrite,
 }

@@ -19,8 +19,8 @@ public sealed class TsdbWriteOptions
     public string? TimeKey { get; init; }
 
     /// <summary>
-    /// What happens to records that would overwrite each other. If it is not set, the type's <see cref="TsdbDuplicatesAttribute"/> decides, and otherwise
-    /// they are rejected.
+    /// What happens to records that would overwrite each other. If it is not set, the type's <see cref="TsdbDuplicatesAttribute"/> decides, then the rule
+    /// of the table, and otherwise they are rejected.
     /// </summary>
     public TsdbDuplicates Duplicates
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Model.Records;
@@ -23,8 +24,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
     {
         string measurement = Options.Measurement ?? throw new ArgumentException(
             $"A {Values.GetType().Name} has no measurement. Pass it to WriteRow or WriteRecordsAsync, with the option Measurement.");
-        var line = RecordLine.Rent(DuplicateGuard.Checked(Options.Duplicates, "options"), namingType: null);
-        line.AddsFields = true;
+        var line = RecordLine.Rent(RuleChoice.Checked(Options.ChosenDuplicates, "options"), namingType: null);
         if (!line.Measurement(measurement))
         {
             throw new ArgumentException(RecordLine.MeasurementRule);
@@ -48,7 +48,7 @@ internal sealed record DictionaryRow(object Values, TsdbWriteOptions Options)
         }
 
         line.EndFields(Subject);
-        line.MoveTo(time is { } own ? Timestamps.FromDateTimeOffset(own) : clock.NextNs());
+        line.End(time is { } own ? Timestamps.FromDateTimeOffset(own) : clock.NextNs());
         return line;
     }
 

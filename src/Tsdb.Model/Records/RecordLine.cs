@@ -31,36 +31,21 @@ internal sealed class RecordLine : IDisposable
     /// <summary>The complete record as line protocol, printed at each call.</summary>
     public ReadOnlySpan<byte> Text => _printer.Print(new RecordRow(Row));
 
-    /// <summary>The measurement and the sorted tags.</summary>
-    public ReadOnlySpan<byte> SeriesKey => _bytes.AsSpan(RecordRow.HeaderBytes, _seriesKeyLength);
-
-    /// <summary>The keys and values of the fields. Equal fields have equal bytes.</summary>
-    public ReadOnlySpan<byte> Fields => Row[(RecordRow.HeaderBytes + _seriesKeyLength)..];
-
-    public long TimestampNs { get; private set; }
-
-    /// <summary>What happens if an earlier record has its series and time.</summary>
-    public TsdbDuplicates Duplicates { get; private set; }
+    /// <summary>The rule of its call or its type; null for that of its table.</summary>
+    public TsdbDuplicates? Duplicates { get; private set; }
 
     /// <summary>The type whose name is the measurement; null if the measurement is stated.</summary>
     public Type? NamingType { get; private set; }
 
-    /// <summary>True for a dictionary, which may add fields to the row of an earlier one.</summary>
-    public bool AddsFields { get; set; }
-
     /// <summary>The number of lines of <see cref="Text"/>.</summary>
     public int LineCount { get; private set; }
 
-    /// <summary>What to withdraw if the record is rejected; the default for nothing.</summary>
-    public Claim Claim { get; set; }
-
     /// <summary>Returns an empty line.</summary>
-    public static RecordLine Rent(TsdbDuplicates duplicates, Type? namingType)
+    public static RecordLine Rent(TsdbDuplicates? duplicates, Type? namingType)
     {
         RecordLine line = _idle ?? new RecordLine();
         (_idle, line._length) = (null, RecordRow.HeaderBytes); // a property's getter may write a record too
-        (line.Duplicates, line.NamingType) = (duplicates, namingType);
-        (line.AddsFields, line.LineCount, line.Claim) = (false, 1, default);
+        (line.Duplicates, line.NamingType, line.LineCount) = (duplicates, namingType, 1);
         return line;
     }
 
@@ -69,19 +54,6 @@ internal sealed class RecordLine : IDisposable
     public static byte[] KeyOf(string name, string subject) => LineSyntax.IsKey(name)
         ? Encoding.UTF8.GetBytes($",{LineSyntax.EscapeName(name)}=")
         : throw new ArgumentException($"The name of {subject} must not be empty, contain a control character, or end with a backslash.");
-
-    /// <summary>Returns a copy of a complete line, which needs no disposal.</summary>
-    public RecordLine Copy() => new()
-    {
-        _bytes = Row.ToArray(),
-        _length = _length,
-        _seriesKeyLength = _seriesKeyLength,
-        TimestampNs = TimestampNs,
-        Duplicates = Duplicates,
-        AddsFields = AddsFields,
-        LineCount = LineCount,
-        Claim = Claim,
-    };
 
     public void Dispose() => _idle = _bytes.Length <= MaxKeptBytes ? this : null;
 
@@ -149,12 +121,8 @@ internal sealed class RecordLine : IDisposable
 
     public bool Field(byte[] key, bool? value) => value is not { } flag || Add(key, FieldType.Bool, flag ? 1UL : 0);
 
-    /// <summary>Completes a line with its time, or replaces that.</summary>
-    public void MoveTo(long timestampNs)
-    {
-        TimestampNs = timestampNs;
-        MemoryMarshal.Write(_bytes, new RecordRow.Header(_length, _seriesKeyLength, timestampNs));
-    }
+    /// <summary>Completes a line with its time.</summary>
+    public void End(long timestampNs) => MemoryMarshal.Write(_bytes, new RecordRow.Header(_length, _seriesKeyLength, timestampNs, Duplicates));
 
     private static ArgumentException Invalid(string message, string parameter = "record") => new(message, parameter);
 

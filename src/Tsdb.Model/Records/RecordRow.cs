@@ -10,7 +10,7 @@ namespace Tsdb.Model.Records;
 /// </remarks>
 internal ref struct RecordRow
 {
-    public const int HeaderBytes = 16;
+    public const int HeaderBytes = 24;
     public const int CellBytes = 16;
 
     /// <summary>The most by which a line is longer than its row, as a factor.</summary>
@@ -34,6 +34,9 @@ internal ref struct RecordRow
     public readonly ReadOnlySpan<byte> SeriesKey => Bytes.Slice(HeaderBytes, _header.SeriesKeyLength);
 
     public readonly long TimestampNs => _header.TimestampNs;
+
+    /// <inheritdoc cref="RecordLine.Duplicates"/>
+    public readonly TsdbDuplicates? Rule => _header.Rule;
 
     /// <summary>The current field's key, with its equals sign.</summary>
     public readonly ReadOnlySpan<byte> Key => Bytes.Slice(_keyAt, _cell.KeyLength);
@@ -62,7 +65,7 @@ internal ref struct RecordRow
         return true;
     }
 
-    internal readonly record struct Header(int Length, int SeriesKeyLength, long TimestampNs);
+    internal readonly record struct Header(int Length, int SeriesKeyLength, long TimestampNs, TsdbDuplicates? Rule);
 
     /// <param name="Bits">The bits of a number, 0 or 1 for a Boolean, or the length of a string.</param>
     /// <param name="KeyLength">The length of the key, with its equals sign.</param>

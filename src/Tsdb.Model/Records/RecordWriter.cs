@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
@@ -20,7 +21,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
     private readonly RecordProperty? _timeProperty;
     private readonly Type _measurementType;
     private readonly Type? _namingType;
-    private readonly TsdbDuplicates _duplicates;
+    private readonly TsdbDuplicates? _duplicates;
     private byte[]? _measurement; // found at its first use, because a type that is always written under a given name needs none
     private RecordProperty[]? _unchecked; // those of a type without a time, until a record has shown that none of them is a Unix time
 
@@ -38,7 +39,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
         MappingChecks.Check(actual, properties);
         _namingType = RecordAttributes.Find<TsdbMeasurementAttribute>(_measurementType) is null ? _measurementType : null;
         TsdbDuplicatesAttribute? stated = RecordAttributes.Find<TsdbDuplicatesAttribute>(actual) ?? RecordAttributes.Find<TsdbDuplicatesAttribute>(typeof(T));
-        _duplicates = DuplicateGuard.Checked(stated?.Duplicates ?? TsdbDuplicates.Reject, "record");
+        _duplicates = RuleChoice.Checked(stated?.Duplicates, "record");
         _tags = [.. properties.Where(property => property.IsTag).OrderBy(property => property.Column, StringComparer.Ordinal).Select(ColumnOf)];
         _fields = [.. properties.Where(property => property.IsField).Select(ColumnOf)];
         _timeProperty = properties.SingleOrDefault(property => property.IsTime);
@@ -80,7 +81,7 @@ internal sealed class RecordWriter<[DynamicallyAccessedMembers(ApiArguments.Reco
             _unchecked = null;
         }
 
-        line.MoveTo(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock));
+        line.End(_time(record) is { } time ? TimestampOf(time) : TimestampOfTheWrite(clock));
         return line;
     }
 

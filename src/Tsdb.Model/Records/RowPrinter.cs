@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Model.Records;
@@ -23,7 +24,11 @@ internal sealed class RowPrinter
         }
 
         line[length++] = (byte)' ';
-        return line[..(length + PrintInteger(row.TimestampNs, '\n', line[length..]))];
+        Utf8Formatter.TryFormat(row.TimestampNs, line[length..], out int digits);
+        length += digits;
+        length += new LineNote(row.Rule).Write(line[length..]);
+        line[length++] = (byte)'\n';
+        return line[..length];
     }
 
     private static int PrintValue(in RecordRow field, Span<byte> text)

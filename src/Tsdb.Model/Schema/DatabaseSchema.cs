@@ -34,6 +34,16 @@ internal sealed record DatabaseSchema
     /// <summary>By measurement.</summary>
     public ImmutableDictionary<string, MappingEntry> Mappings { get; private init; } = [];
 
+    /// <summary>By measurement.</summary>
+    public ImmutableDictionary<string, DuplicatesEntry> Duplicates
+    {
+        get;
+        private init => (field, HasRules) = (value, value.Values.Any(entry => entry.Rule is not (null or TsdbDuplicates.Overwrite)));
+    } = [];
+
+    /// <summary>True if a table's rule differs from that of line protocol.</summary>
+    public bool HasRules { get; private init; }
+
     public ImmutableDictionary<string, ContinuousQueryEntry> ContinuousQueries { get; private init; } = [];
 
     /// <summary>By ID.</summary>
@@ -56,7 +66,8 @@ internal sealed record DatabaseSchema
     /// <summary>Every stored entry.</summary>
     public IEnumerable<SchemaEntry> Entries =>
         Measurements.Values.SelectMany(fields => fields.Values).Concat<SchemaEntry>(DatabaseTags.Values).Concat(DeclaredPolicies.Values)
-            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values).Concat(Tags.Values.SelectMany(tags => tags)).Concat(Mappings.Values);
+            .Concat(ContinuousQueries.Values).Concat(Dashboards.Values).Concat(Tags.Values.SelectMany(tags => tags)).Concat(Mappings.Values)
+            .Concat(Duplicates.Values);
 
     public ImmutableSortedDictionary<string, FieldEntry> FieldsOf(string measurement) => Measurements.GetValueOrDefault(measurement, NoFields);
 
@@ -105,6 +116,7 @@ internal sealed record DatabaseSchema
         DatabaseTagEntry tag => this with { DatabaseTags = DatabaseTags.SetItem(tag.Measurement, tag) },
         TagEntry tag => this with { Tags = Tags.SetItem(tag.Measurement, TagsOf(tag.Measurement).Add(tag)) },
         MappingEntry mapping => this with { Mappings = Mappings.SetItem(mapping.Measurement, mapping) },
+        DuplicatesEntry rule => this with { Duplicates = Duplicates.SetItem(rule.Measurement, rule) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.SetItem(policy.Key, policy) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.SetItem(dashboard.Id, dashboard) },
         _ => this with { ContinuousQueries = ContinuousQueries.SetItem(((ContinuousQueryEntry)entry).Name, (ContinuousQueryEntry)entry) },
@@ -126,6 +138,7 @@ internal sealed record DatabaseSchema
             Tags = TagsOf(tag.Measurement).Remove(tag) is { IsEmpty: false } rest ? Tags.SetItem(tag.Measurement, rest) : Tags.Remove(tag.Measurement),
         },
         MappingEntry mapping => this with { Mappings = Mappings.Remove(mapping.Measurement) },
+        DuplicatesEntry rule => this with { Duplicates = Duplicates.Remove(rule.Measurement) },
         PolicyEntry policy => this with { DeclaredPolicies = DeclaredPolicies.Remove(policy.Key) },
         DashboardEntry dashboard => this with { Dashboards = Dashboards.Remove(dashboard.Id) },
         _ => this with { ContinuousQueries = ContinuousQueries.Remove(((ContinuousQueryEntry)entry).Name) },

@@ -19,6 +19,11 @@ internal sealed record TagEntry(string Measurement, string Policy, string Label)
 /// <summary>How the columns of imported tables become those of a measurement, as JSON.</summary>
 internal sealed record MappingEntry(string Measurement, string Json) : SchemaEntry;
 
+/// <summary>A table's own rule for rows with equal keys.</summary>
+/// <param name="Measurement">The table.</param>
+/// <param name="Rule">Null for none. The entry then says only that no release before 0.8.0 saved the table's mapping.</param>
+internal sealed record DuplicatesEntry(string Measurement, TsdbDuplicates? Rule) : SchemaEntry;
+
 /// <summary>A continuous query.</summary>
 /// <param name="Name">The name.</param>
 /// <param name="Text">The statement that created it.</param>

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Placement;
 
 namespace Tsdb.Model.Writing;
@@ -67,6 +68,11 @@ internal interface IAppender
     /// Memory is full, disk writes fail, or a handle is stale. The batch may be partially applied; retrying is idempotent.
     /// </exception>
     void Append(WriteBatch batch);
+
+    /// <summary>Like <see cref="Append"/>, for rows that their owner compares with the stored ones. Only the appenders of tenants can.</summary>
+    /// <param name="rows">The rows, which the caller clears afterwards.</param>
+    /// <param name="batch">An empty batch. It keeps the WAL positions, and has the <see cref="WriteBatch.Outcome"/> once it was awaited.</param>
+    void AppendRows(RowBatch rows, WriteBatch batch) => throw new NotSupportedException("This appender cannot compare rows.");
 
     /// <summary>Completes when everything appended from <paramref name="batch"/> has reached the requested durability.</summary>
     /// <exception cref="Errors.UnavailableException">The WAL write or fsync failed; treat the samples as not written.</exception>

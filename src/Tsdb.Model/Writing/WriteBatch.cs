@@ -1,3 +1,4 @@
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Histograms;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
@@ -8,6 +9,7 @@ namespace Tsdb.Model.Writing;
 internal sealed class WriteBatch
 {
     private readonly ShardColumns[] _shards;
+    private RowOutcome? _outcome;
 
     /// <summary>Creates an empty batch for an engine with <paramref name="shardCount"/> shards.</summary>
     public WriteBatch(int shardCount)
@@ -28,6 +30,12 @@ internal sealed class WriteBatch
 
     /// <summary>The state of the request at an <see cref="IRoutingAppender"/>; null for any other appender.</summary>
     internal RoutedWrite? Routed { get; set; }
+
+    /// <summary>What has become of the rows of <see cref="IAppender.AppendRows"/>.</summary>
+    internal RowOutcome Outcome => _outcome ??= new RowOutcome();
+
+    /// <summary>False while no row was compared.</summary>
+    internal bool HasOutcome => _outcome is not null;
 
     /// <summary>True if the samples are copies from another shard group, which has received them from clients.</summary>
     internal bool IsMoved { get; set; }
@@ -161,7 +169,7 @@ internal sealed class WriteBatch
     /// <summary>Empties the batch and clears its pending WAL positions, for reuse by another request.</summary>
     public void Reset()
     {
-        Routed = null;
+        (Routed, _outcome) = (null, null);
         ClearSamples();
         foreach (ShardColumns shard in _shards)
         {

@@ -5,6 +5,7 @@ using Tsdb.Embedded;
 using Tsdb.Import.Messages;
 using Tsdb.Import.Tables;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Server.Configuration;
 using Tsdb.Server.Hosting;
 using Tsdb.Server.Transport;
@@ -26,15 +27,14 @@ internal sealed class MessageWriter
     private readonly TimeProvider _time;
     private readonly MessageConverter[] _converters; // by pattern
     private readonly MessageLines _lines = new();
-    private readonly MessageTimes _times = new();
-    private readonly ArrayBufferWriter<byte>[] _pending; // by pattern
+    private readonly ArrayBufferWriter<byte>[] _pending; // by pattern: its rows, and then the line protocol of its messages
 
     public MessageWriter(MqttOptions options, ServerOptions server, DatabaseHost host, InProcessWriter writer, MqttReport report, TimeProvider time)
     {
         (_options, _host, _writer, _report, _time) = (options, host, writer, report, time);
         var limits = new MessageLimits(server.Write.Lines.MaxLabelValueBytes, server.Write.Lines.MaxStringBytes);
-        _converters = Array.ConvertAll(options.Patterns, one => new MessageConverter(one, limits, _times, (name, stop) => OpenTableAsync(one, name, stop)));
-        _pending = Array.ConvertAll(options.Patterns, _ => new ArrayBufferWriter<byte>());
+        _converters = Array.ConvertAll(options.Patterns, one => new MessageConverter(one, limits, (name, stop) => OpenTableAsync(one, name, stop)));
+        _pending = [.. Enumerable.Range(0, 2 * options.Patterns.Length).Select(_ => new ArrayBufferWriter<byte>())];
     }
 
     /// <summary>Returns once each message is stored or counted as lost. Failed writes are repeated without limit, with the same times.</summary>
@@ -47,20 +47,17 @@ internal sealed class MessageWriter
             if (_report.Admit(delivery, topic is null ? null : pattern))
             {
                 await ConvertAsync(delivery, pattern, topic!, cancellationToken);
-                await (_pending[pattern].WrittenCount >= MaxRequestBytes ? FlushAsync(pattern, cancellationToken) : Task.CompletedTask);
+                int list = (2 * pattern) + (_lines.IsLineProtocol ? 1 : 0);
+                _pending[list].Write(_lines.Text.WrittenSpan);
+                await (_pending[list].WrittenCount >= MaxRequestBytes ? FlushAsync(list, cancellationToken) : Task.CompletedTask);
             }
         }
 
-        for (int pattern = 0; pattern < _pending.Length; pattern++)
+        for (int list = 0; list < _pending.Length; list++)
         {
-            await FlushAsync(pattern, cancellationToken);
+            await FlushAsync(list, cancellationToken);
         }
-
-        _times.Trim();
     }
-
-    /// <inheritdoc cref="MessageTimes.Reset"/>
-    public void ForgetRows() => _times.Reset();
 
     private (int Pattern, TopicMatch? Topic) Match(string topic)
     {
@@ -83,7 +80,8 @@ internal sealed class MessageWriter
             try
             {
                 _lines.Begin(delivery.ReceivedNs);
-                await _converters[pattern].ConvertAsync(topic, payload.IsSingleSegment ? payload.First : payload.ToArray(), _lines, cancellationToken);
+                await _converters[pattern].ConvertAsync(
+                    topic, payload.IsSingleSegment ? payload.First : payload.ToArray(), delivery.Message.Dup, _lines, cancellationToken);
                 break;
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
@@ -94,29 +92,31 @@ internal sealed class MessageWriter
         }
 
         _report.Converted(pattern, delivery.Message, _lines);
-        _pending[pattern].Write(_lines.Text.WrittenSpan);
     }
 
-    private async Task FlushAsync(int pattern, CancellationToken cancellationToken)
+    private async Task FlushAsync(int list, CancellationToken cancellationToken)
     {
-        if (MemoryMarshal.TryGetArray(_pending[pattern].WrittenMemory, out ArraySegment<byte> lines) && lines.Count > 0)
+        if (MemoryMarshal.TryGetArray(_pending[list].WrittenMemory, out ArraySegment<byte> lines) && lines.Count > 0)
         {
-            await WriteAsync(pattern, lines, cancellationToken);
-            _pending[pattern] = lines.Count > 2 * MaxRequestBytes ? new ArrayBufferWriter<byte>() : _pending[pattern];
-            _pending[pattern].ResetWrittenCount();
+            (int pattern, int isLineProtocol) = Math.DivRem(list, 2);
+            var rules = new RuleChoice(isLineProtocol == 1 ? RowSource.Lines : RowSource.Mqtt, _options.Patterns[pattern].Request.Import.Duplicates);
+            await WriteAsync(pattern, rules, lines, cancellationToken);
+            _pending[list] = lines.Count > 2 * MaxRequestBytes ? new ArrayBufferWriter<byte>() : _pending[list];
+            _pending[list].ResetWrittenCount();
         }
     }
 
-    private async Task WriteAsync(int pattern, ArraySegment<byte> lines, CancellationToken cancellationToken)
+    private async Task WriteAsync(int pattern, RuleChoice rules, ArraySegment<byte> lines, CancellationToken cancellationToken)
     {
+        QueryString ofRows = QueryString.Create(RuleChoice.Parameter, $"{rules}").Add(BatchId.Parameter, $"{BatchId.Draw():x}");
         for (int failures = 1; ; failures++)
         {
-            InProcessResponse response = await _writer.WriteAsync(WriteOf(_options.Patterns[pattern], lines), cancellationToken);
+            InProcessResponse response = await _writer.WriteAsync(WriteOf(_options.Patterns[pattern], lines, ofRows), cancellationToken);
             bool isTooLarge = response.Status == StatusCodes.Status413PayloadTooLarge;
             if (isTooLarge && MiddleOf(lines) is var middle && middle < lines.Count)
             {
-                await WriteAsync(pattern, lines[..middle], cancellationToken);
-                await WriteAsync(pattern, lines[middle..], cancellationToken);
+                await WriteAsync(pattern, rules, lines[..middle], cancellationToken);
+                await WriteAsync(pattern, rules, lines[middle..], cancellationToken);
                 return;
             }
 
@@ -147,16 +147,13 @@ internal sealed class MessageWriter
     {
         OpenDatabase? open = null;
         InProcessResponse response = await _writer.WriteAsync(
-            WriteOf(pattern, ArraySegment<byte>.Empty) with { OnSuccess = context => open = _host.For(context).Open }, cancellationToken);
-        return new ImportedTable(open ?? throw new IOException(response.Describe(MqttSettings.Token)), pattern.Database, policy: null, measurement)
-        {
-            AllowsPartial = true, // the broker's queue would overflow while messages wait for tsdb repair
-        };
+            WriteOf(pattern, ArraySegment<byte>.Empty, QueryString.Empty) with { OnSuccess = context => open = _host.For(context).Open }, cancellationToken);
+        return new ImportedTable(open ?? throw new IOException(response.Describe(MqttSettings.Token)), pattern.Database, policy: null, measurement);
     }
 
-    private InProcessWrite WriteOf(TopicPattern pattern, ArraySegment<byte> lines)
+    private InProcessWrite WriteOf(TopicPattern pattern, ArraySegment<byte> lines, QueryString query)
     {
-        QueryString query = QueryString.Create("precision", "ns").Add("durability", "always");
+        query = query.Add("precision", "ns").Add("durability", "always");
         return new InProcessWrite(lines, pattern.Database is { } database ? query.Add("db", database) : query, _options.Token, "MQTT", IPAddress.Loopback);
     }
 

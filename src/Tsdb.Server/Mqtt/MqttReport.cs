@@ -44,7 +44,6 @@ internal sealed partial class MqttReport
         Count("mqtt_lines_rejected", "Lines of messages that the database has rejected.", now => now.Patterns.Sum(one => one.RejectedLines));
         Count("mqtt_members_skipped", "Values that were left out of their rows.", now => now.Patterns.Sum(one => one.SkippedMembers));
         Count("mqtt_times_replaced", "Rows whose time could not be read.", now => now.Patterns.Sum(one => one.ReplacedTimes));
-        Count("mqtt_overwrites", "Rows that overwrote a recent one, as duplicates=overwrite asks.", now => now.Patterns.Sum(one => one.Overwrites));
         Count("mqtt_sessions_lost", "Connections at which the broker had lost the session, or may have.", now => now.SessionsLost);
 
         void Count(string name, string description, Func<MqttStatus, long> read) => meter.CreateObservableCounter(name, () => read(Read()), null, description);
@@ -193,7 +192,6 @@ internal sealed partial class MqttReport
             MqttPatternStatus status = _status.Patterns[pattern];
             status.LastMessage = ExampleOf(message, Excerpt(new ReadOnlySequence<byte>(lines.Text.WrittenMemory)).TrimEnd('\n'));
             status.Invalid += lines.Faults.Exists(fault => fault.Kind == MessageFault.Invalid) ? 1 : 0;
-            status.Overwrites += lines.Overwrites;
             foreach ((MessageFault kind, string reason) in lines.Faults)
             {
                 status.SkippedMembers += kind == MessageFault.SkippedMember ? 1 : 0;

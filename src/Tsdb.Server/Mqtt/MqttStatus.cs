@@ -53,9 +53,6 @@ internal sealed record MqttPatternStatus(string Pattern)
     [Description("Rows whose own time could not be read, and which have the time of receipt.")]
     public long ReplacedTimes { get; set; }
 
-    [Description("Rows that overwrote a recent one, as duplicates=overwrite asks.")]
-    public long Overwrites { get; set; }
-
     public MqttExample? LastMessage { get; set; }
 
     public MqttExample? LastError { get; set; }

@@ -150,7 +150,6 @@ internal sealed class Subscription : IDisposable
     private async Task StoreAsync()
     {
         int unacknowledged = 0;
-        _writer.ForgetRows();
         while (await _queue.TakeAsync(_aborted) is [_, ..] batch)
         {
             await _writer.StoreAsync(batch, _aborted);

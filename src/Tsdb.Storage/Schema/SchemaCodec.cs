@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Tsdb.Codecs.Bits;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
@@ -16,6 +17,7 @@ namespace Tsdb.Storage.Schema;
 ///  2 database tag:      measurement | label
 ///    or tag:            its TagText | an empty text
 ///    or mapping:        its TagText | JSON
+///    or rule:           its TagText | the name of the rule
 ///  3 policy:            name | duration | shard duration | replication | is default | is base | position
 ///  4 continuous query:  name | text | completed
 ///  5 dashboard:         ID | JSON
@@ -140,6 +142,7 @@ internal static class SchemaCodec
             DatabaseTagEntry tag => (Kind.DatabaseTag, [tag.Measurement, tag.Label], []),
             TagEntry tag => (Kind.DatabaseTag, [TagText.Write(tag), ""], []),
             MappingEntry mapping => (Kind.DatabaseTag, [TagText.Write(mapping), mapping.Json], []),
+            DuplicatesEntry rule => (Kind.DatabaseTag, [TagText.Write(rule), rule.Rule is { } own ? RuleChoice.NameOf(own) : ""], []),
             PolicyEntry policy => (Kind.Policy, [policy.Key],
                 [policy.DurationNs, policy.ShardDurationNs, policy.Replication, Of(policy.IsDefault), Of(policy.IsBase), policy.Position]),
             ContinuousQueryEntry query => (Kind.ContinuousQuery, [query.Name, query.Text], [query.CompletedNs]),

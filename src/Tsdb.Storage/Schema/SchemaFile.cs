@@ -23,6 +23,7 @@ internal static class SchemaFile
             DatabaseTagEntry tag => tag with { Label = "" },
             TagEntry tag => tag,
             MappingEntry mapping => mapping with { Json = "" },
+            DuplicatesEntry rule => rule with { Rule = null },
             PolicyEntry policy => new PolicyEntry(policy.Key, 0, 0, 0, IsDefault: false, IsBase: false, 0),
             DashboardEntry dashboard => dashboard with { Json = "" },
             var query => (ContinuousQueryEntry)query with { Text = "", CompletedNs = 0 },

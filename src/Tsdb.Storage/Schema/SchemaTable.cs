@@ -67,6 +67,7 @@ internal sealed record SchemaTable
         .Concat<SchemaEntry>(schema.DatabaseTags.Values).Concat(schema.DeclaredPolicies.Values).Concat(schema.ContinuousQueries.Values)
         .Concat(ReferenceEquals(schema.Dashboards, other.Dashboards) ? [] : schema.Dashboards.Values)
         .Concat(ReferenceEquals(schema.Mappings, other.Mappings) ? [] : schema.Mappings.Values)
+        .Concat(ReferenceEquals(schema.Duplicates, other.Duplicates) ? [] : schema.Duplicates.Values)
         .Concat(schema.Tags.Where(tags => !ReferenceEquals(tags.Value, other.TagsOf(tags.Key))).SelectMany(tags => tags.Value));
 
     public static SchemaEntry? Find(DatabaseSchema schema, SchemaEntry entry) => entry switch
@@ -75,6 +76,7 @@ internal sealed record SchemaTable
         DatabaseTagEntry tag => schema.DatabaseTags.GetValueOrDefault(tag.Measurement),
         TagEntry tag => schema.Has(tag) ? tag : null,
         MappingEntry mapping => schema.Mappings.GetValueOrDefault(mapping.Measurement),
+        DuplicatesEntry rule => schema.Duplicates.GetValueOrDefault(rule.Measurement),
         PolicyEntry policy => schema.DeclaredPolicies.GetValueOrDefault(policy.Key),
         DashboardEntry dashboard => schema.Dashboards.GetValueOrDefault(dashboard.Id),
         _ => schema.ContinuousQueries.GetValueOrDefault(((ContinuousQueryEntry)entry).Name),
@@ -88,7 +90,7 @@ internal sealed record SchemaTable
     // Writers that cached a field stay right as long as it keeps its types, periods and labels, and no further policy needs periods.
     private bool AffectsWriters(SchemaChange change) => (change.Entry, Find(Read(change.Database), change.Entry)) switch
     {
-        (ContinuousQueryEntry or DashboardEntry or MappingEntry, _) => false,
+        (ContinuousQueryEntry or DashboardEntry or MappingEntry or DuplicatesEntry, _) => false,
         (PolicyEntry policy, _) => policy != PolicyEntry.Autogen || !Read(change.Database).Policies.SequenceEqual([policy]) || change.IsRemoval,
         (FieldEntry field, FieldEntry known) when !change.IsRemoval =>
             known.Types.Except(field.Types).Any() || (field.OwnsMetricName != known.OwnsMetricName && known.Types is not [FieldType.Text])

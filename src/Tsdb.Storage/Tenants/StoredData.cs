@@ -1,5 +1,6 @@
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Elections;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Head.Shards;
@@ -30,6 +31,9 @@ internal sealed record StoredData(
 {
     /// <summary>The default retention and its rules.</summary>
     public required RetentionPolicy Periods { get; init; }
+
+    /// <summary>Writes the rows that have a rule.</summary>
+    public required RowOwner Rows { get; init; }
 
     /// <summary>Whether the tenant views accept writes and deletions.</summary>
     public DirectWrites Direct { get; } = new();

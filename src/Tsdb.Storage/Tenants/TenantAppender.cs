@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
@@ -12,11 +14,13 @@ namespace Tsdb.Storage.Tenants;
 
 /// <summary>Writes and counts the samples of one tenant, and enforces its series limit. Thread-safe.</summary>
 /// <param name="stored">The appender for series in stored form.</param>
+/// <param name="owner">Writes the rows that have a rule.</param>
 /// <param name="tenant">The tenant. This appender resolves series in its main namespace.</param>
 /// <param name="retention">The per-tenant retention limits.</param>
 /// <param name="direct">Closed once writes must be routed.</param>
 /// <param name="deleted">Counts the series that no longer hold the limit.</param>
-internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, TenantRetention retention, DirectWrites direct, DeletedCounts deleted)
+internal sealed class TenantAppender(
+    EngineAppender stored, RowOwner owner, TenantId tenant, TenantRetention retention, DirectWrites direct, DeletedCounts deleted)
     : IAppender, ISeriesLimit, IMonitoringAppender
 {
     /// <summary>The reason for rejecting labels that <see cref="SeriesNamespace.MayWrite"/> does not accept.</summary>
@@ -96,22 +100,10 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
         TryResolve(_namespaces[0], canonicalLabels, priority, isRetried: false, out series, out rejection);
 
     /// <inheritdoc/>
-    public void Append(WriteBatch batch)
-    {
-        int count = batch.Count;
-        Interlocked.Increment(ref _appending);
-        try
-        {
-            ThrowIfClosed();
-            direct.ThrowIfClosed();
-            stored.Append(batch);
-            Count(count);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _appending);
-        }
-    }
+    public void Append(WriteBatch batch) => Append(rows: null, batch);
+
+    /// <inheritdoc/>
+    public void AppendRows(RowBatch rows, WriteBatch batch) => Append(rows, batch);
 
     /// <inheritdoc/>
     public ValueTask WaitAsync(WriteBatch batch, Durability durability, CancellationToken cancellationToken) =>
@@ -152,6 +144,31 @@ internal sealed class TenantAppender(EngineAppender stored, TenantId tenant, Ten
 
     /// <summary>Returns once no append is in flight.</summary>
     public void WaitForAppends() => SpinWait.SpinUntil(() => Volatile.Read(ref _appending) == 0);
+
+    private void Append(RowBatch? rows, WriteBatch batch)
+    {
+        int count = rows?.Cells.Length ?? batch.Count;
+        Interlocked.Increment(ref _appending);
+        try
+        {
+            ThrowIfClosed();
+            direct.ThrowIfClosed();
+            if (rows is null)
+            {
+                stored.Append(batch);
+            }
+            else
+            {
+                owner.Append(tenant, rows, batch);
+            }
+
+            Count(count);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _appending);
+        }
+    }
 
     private SeriesHandle Resolve(SeriesNamespace space, ReadOnlySpan<byte> canonicalLabels) =>
         TryResolve(space, canonicalLabels, out SeriesHandle series, out string? rejection) ? series

@@ -28,12 +28,12 @@ public sealed class MessageConverterTests
         {
             var pattern = new TopicPattern(round % 2 == 0 ? "m/{device}?timezone=Europe/Berlin&columns=id:tag" : "m/{field}");
             var table = new MappingOnly();
-            var converter = new MessageConverter(pattern, new MessageLimits(100, 100), new(), (_, _) => Task.FromResult<IStoredTable>(table));
+            var converter = new MessageConverter(pattern, new MessageLimits(100, 100), (_, _) => Task.FromResult<IStoredTable>(table));
             for (int i = 0; i < 100; i++)
             {
                 string payload = Mutate(Seeds[random.Next(Seeds.Length)], random);
                 lines.Begin(NowNs);
-                await converter.ConvertAsync(pattern.Match(i % 10 == 0 ? "m/" : "m/a b")!, System.Text.Encoding.UTF8.GetBytes(payload), lines, default);
+                await converter.ConvertAsync(pattern.Match(i % 10 == 0 ? "m/" : "m/a b")!, System.Text.Encoding.UTF8.GetBytes(payload), false, lines, default);
 
                 for (ReadOnlyMemory<byte> rest = lines.Text.WrittenMemory; !rest.IsEmpty; rest = rest[LineEnd.Find(rest.Span, isFinal: false)..])
                 {
@@ -41,6 +41,21 @@ public sealed class MessageConverterTests
                 }
             }
         }
+    }
+
+    [TestCase("", 2)]
+    [TestCase("""{"source":"meters.0.kwh","key":"meters_0_kwh","role":"field"}""", 1)]
+    public async Task Convert_ArrayOfMeters_GivesARowForEach_UnlessTheTableHasThemAsColumns(string column, int rows)
+    {
+        (var table, var pattern, var lines) = (new MappingOnly(), new TopicPattern("m"), new MessageLines());
+        await table.TrySaveMappingAsync(null, $$"""{"version":1,"time":[],"options":{},"columns":[{{column}}],"imports":[]}""", default);
+        var converter = new MessageConverter(pattern, new MessageLimits(100, 100), (_, _) => Task.FromResult<IStoredTable>(table));
+        byte[] payload = """{"ts":1700000000,"meters":[{"id":"a","kwh":1},{"id":"b","kwh":2}]}"""u8.ToArray();
+
+        lines.Begin(NowNs);
+        await converter.ConvertAsync(pattern.Match("m")!, payload, isRedelivery: false, lines, default);
+
+        Assert.That(lines.Text.WrittenSpan.Count((byte)'\n'), Is.EqualTo(rows));
     }
 
     [Test]

@@ -26,7 +26,7 @@ internal sealed partial record Caller(Uri Address)
         long start = Stopwatch.GetTimestamp();
         while (true)
         {
-            using var message = new HttpRequestMessage(request.Body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(Address, request.Path));
+            using var message = new HttpRequestMessage(request.Method, new Uri(Address, request.Path));
             message.Content = ContentOf(request);
             (string, string?)[] headers =
                 [("Authorization", Token is null ? null : $"Bearer {Token}"), ("X-Tsdb-Tenant", Tenant), ("X-Tsdb-Bootstrap-Secret", BootstrapSecret)];

@@ -9,6 +9,10 @@ internal sealed record Request(string Path, byte[]? Body = null, string? Content
 {
     public const string ProtobufType = "application/x-protobuf";
 
+    public bool IsPut { get; init; }
+
+    public HttpMethod Method => Body is null ? HttpMethod.Get : IsPut ? HttpMethod.Put : HttpMethod.Post;
+
     public static Request Get(string path, params (string Name, string? Value)[] parameters) => new(PathOf(path, parameters));
 
     public static Request Post(string path, params (string Name, string? Value)[] parameters) => new(PathOf(path, parameters), []);

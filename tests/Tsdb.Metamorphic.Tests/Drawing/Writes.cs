@@ -58,6 +58,33 @@ internal static class Writes
         return Lines(draw, [.. earlier.Where(row => row.Place == earlier[0].Place).Select(row => row with { Fields = isWhole ? Whole(draw) : Numeric(draw) })]);
     }
 
+    /// <summary>Repeats, extends and contradicts earlier rows and each other, under a rule that compares them.</summary>
+    public static Change EqualKeys(Draw draw)
+    {
+        Row[] earlier = [.. draw.Rows.Where(row => row.Table == "meter").TakeLast(draw.Pick(2, 20, 200))];
+        if (earlier is [])
+        {
+            return Numbers(draw);
+        }
+
+        Place place = draw.Pick(earlier).Place;
+        Row[] rows = draw.Some(10, () => draw.Pick(earlier) is var row && draw.OneIn(3) ? row : row with { Fields = draw.Pick([.. Fields(draw), Whole(draw)]) });
+        return Lines(draw, [.. rows.Select(row => row with { Place = place })], draw.Pick("keep", "reject"));
+    }
+
+    public static Change TableRule(Draw draw)
+    {
+        (string, string?)[] rule = [("db", draw.Pick(draw.Databases)), ("measurement", "meter"), ("rule", draw.Pick("keep", "reject", "default"))];
+        return Change.Of(Request.Post("/api/v1/tables/duplicates", rule) with { IsPut = true }, onlyWrites: false);
+    }
+
+    /// <summary>Writes <c>zone</c>, which other rows have as a tag, as a field.</summary>
+    public static Change ChangingColumns(Draw draw)
+    {
+        Place place = draw.Place();
+        return Lines(draw, draw.Some(6, () => new Row(place, "mix", $"id={draw.Id()},site={draw.Site}", $"{Numeric(draw)},zone=\"z1\"", draw.NextTime())));
+    }
+
     /// <summary>Writes long series, or so many short ones that they are packed.</summary>
     public static Change Many(Draw draw)
     {
@@ -75,15 +102,22 @@ internal static class Writes
     public static Change Fresh(Draw draw, Place place, string table) => Lines(draw, draw.Some(
         draw.Pick(5, 400), () => new Row(place, table, Tags(draw), draw.OneIn(3) ? Numeric(draw) : Whole(draw), draw.FreshTime())));
 
-    public static Change Records(Draw draw)
+    public static Change Records(Draw draw) => Records(draw, draw.Pick(TsdbDuplicates.Overwrite, TsdbDuplicates.Reject));
+
+    /// <summary>Writes records that always add rows, so unlike other writes they cannot be repeated.</summary>
+    public static Change Events(Draw draw) => Records(draw, TsdbDuplicates.Keep);
+
+    public static Change Records(Draw draw, TsdbDuplicates rule)
     {
-        var options = new TsdbWriteOptions { Database = draw.Pick(draw.Databases), Duplicates = TsdbDuplicates.Overwrite };
+        var options = new TsdbWriteOptions { Database = draw.Pick(draw.Databases), Duplicates = rule };
         draw.Tables.Add((new Place(options.Database, null), "meter"));
         Meter[] records = draw.Some(8, () => new Meter(
             draw.Site, draw.Id(), Zone: null, Meter.TimeOf(draw.OneIn(4) ? draw.LateTime() : draw.NextTime()), draw.Float(), draw.Random.Next(100),
             draw.Pick<bool?>(null, true, false), draw.Pick(null, "on", "off"), draw.Pick<long?>(null, WideInteger + draw.Random.Next(9))));
         return Change.OfEach(records, part => Change.Of(
-            $"WriteRecordsAsync to {options.Database}{Change.Describe(part)}", database => database.WriteRecordsAsync(part, options), onlyWrites: true));
+            $"WriteRecordsAsync to {options.Database} under {rule}{Change.Describe(part)}",
+            database => database.WriteRecordsAsync(part, options),
+            onlyWrites: rule != TsdbDuplicates.Keep));
     }
 
     public static Change File(Draw draw)
@@ -91,7 +125,8 @@ internal static class Writes
         (Place place, bool isJson) = (draw.Place(), draw.OneIn(2));
         draw.Tables.Add((place, "meter"));
         const string Columns = "time:time,site:tag,id:tag,kw:float,n:integer,state:string";
-        var request = Request.Post("/api/v1/import/table", [.. place.Parameters, ("measurement", "meter"), ("duplicates", "overwrite"), ("columns", Columns)]);
+        string? rule = draw.Pick("overwrite", "keep", null);
+        var request = Request.Post("/api/v1/import/table", [.. place.Parameters, ("measurement", "meter"), ("duplicates", rule), ("columns", Columns)]);
         string[] rows = draw.Some(8, () =>
         {
             var row = new { time = Draw.TextOf(draw.NextTime()), site = draw.Site, id = draw.Id(), kw = draw.Float(), n = draw.Random.Next(100), state = "on" };
@@ -150,11 +185,11 @@ internal static class Writes
         return Lines(draw, [.. draw.Some(10, next).Select(row => new Row(place, table, Tags(draw), row.Fields, row.TimeNs))]);
     }
 
-    private static Change Lines(Draw draw, Row[] rows)
+    private static Change Lines(Draw draw, Row[] rows, string? rule = null)
     {
         draw.Rows.AddRange(rows);
         draw.Tables.Add((rows[0].Place, rows[0].Table));
-        var request = Request.Post("/write", [.. rows[0].Place.Parameters, ("precision", "ns")]);
+        var request = Request.Post("/write", [.. rows[0].Place.Parameters, ("precision", "ns"), ("duplicates", rule)]);
         return Change.OfEach(rows, part => Change.Of(request.With(string.Join<Row>('\n', part)), onlyWrites: true, Change.Describe(part)));
     }
 }

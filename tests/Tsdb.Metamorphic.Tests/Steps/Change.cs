@@ -18,7 +18,7 @@ internal sealed record Change(string Text, Func<Caller, Task<string>> Send, bool
     private IEnumerable<Change> Parts { get; init; } = [];
 
     public static Change Of(Request request, bool onlyWrites, string body = "") =>
-        new($"POST {request}{body}", async caller => OutcomeOf(await caller.SendAsync(request)), onlyWrites) { Request = request };
+        new($"{request.Method} {request}{body}", async caller => OutcomeOf(await caller.SendAsync(request)), onlyWrites) { Request = request };
 
     public static Change Of(string text, Func<ITsdb, Task> change, bool onlyWrites) => new(text, caller => OutcomeOfAsync(caller.UseAsync(change)), onlyWrites);
 

@@ -106,11 +106,13 @@ public sealed class RoutePermissionTests
             POST /api/v1/import/native write
             POST /api/v1/import/prometheus write
             POST /api/v1/import/table write
+            POST /api/v1/import/table/check write
             POST /api/v1/import/table/delete admin
             DELETE /api/v1/import/table/mapping write
             PUT /api/v1/import/table/mapping write
             POST /api/v1/import/table/preview write
             POST /api/v1/otlp/v1/metrics write
+            PUT /api/v1/tables/duplicates admin
             POST /api/v1/webhooks/test rules
             POST /api/v1/write write
             POST /api/v2/buckets write
@@ -151,6 +153,7 @@ public sealed class RoutePermissionTests
         Assert.That(
             tenantScoped.Distinct(),
             Is.EquivalentTo(
-                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha"]));
+                ["queries", "delete_series", "delete", "access", "active_queries", "buildinfo", "tenant", "tsdb", "unread_metrics", "reads", "ha",
+                    "duplicates"]));
     }
 }

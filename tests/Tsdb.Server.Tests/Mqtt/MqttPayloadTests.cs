@@ -43,6 +43,10 @@ public sealed class MqttPayloadTests : MqttFixture
         ("total/a", """{"ts":1700000000,"kwh":2}""", ["total,topic=a kwh=2 1700000000000"]),
         ("any/batch", """[{"sensor":"a","v":1,"ts":1700000000},{"sensor":"b","v":2,"ts":1700000000}]""",
             ["""batch sensor="a",v=1 1700000000000""", """batch sensor="b",v=2 1700000000000"""]),
+        ("any/site", """{"ts":1700000000,"meters":[{"name":"a","kwh":1},{"name":"b","kwh":2}]}""",
+            ["""site kwh=1,name="a" 1700000000000""", """site kwh=2,name="b" 1700000000000"""]),
+        ("any/lora", """{"ts":1700000000,"v":1,"rx_metadata":[{"gateway":"a"},{"gateway":"b"}]}""",
+            ["""lora rx_metadata_0_gateway="a",rx_metadata_1_gateway="b",v=1 1700000000000"""]),
         ("lines/a", "# CONTEXT-DATABASE: other\ncpu,host=x load=1i 1700000000\r\ncpu,site=own load=2i\nlog text=\"a 1\nb\" 1700000000000",
             ["cpu,host=x,site=a load=1 1700000000000", "cpu,site=own load=2 now", """log,site=a text="a 1\nb" 1700000000000"""]),
     ];
@@ -68,7 +72,6 @@ public sealed class MqttPayloadTests : MqttFixture
         Assert.That(await Subscriber.RowsAsync(server), Is.EquivalentTo(Messages.SelectMany(message => message.Rows)), server.Output);
         Assert.That(await Subscriber.SumAsync(server, "skippedMembers"), Is.EqualTo(2));
         Assert.That(await Subscriber.SumAsync(server, "replacedTimes"), Is.EqualTo(2));
-        Assert.That(await Subscriber.SumAsync(server, "overwrites"), Is.EqualTo(1));
         Assert.That(await Subscriber.SumAsync(server, "invalid"), Is.Zero);
         Assert.That(server.Output, Does.Contain("add ?timezone=ZONE to the pattern"));
     }

@@ -151,7 +151,8 @@ public sealed class CsrfGuardTests
         Assert.That(readOnly, Is.EqualTo(new[]
         {
             "/api/v1/alertmanagers", "/api/v1/alerts", "/api/v1/explain", "/api/v1/export", "/api/v1/export/csv", "/api/v1/export/native",
-            "/api/v1/format_query", "/api/v1/import/table/preview", "/api/v1/labels", "/api/v1/metadata", "/api/v1/notifications", "/api/v1/parse_query",
+            "/api/v1/format_query", "/api/v1/import/table/check", "/api/v1/import/table/preview",
+            "/api/v1/labels", "/api/v1/metadata", "/api/v1/notifications", "/api/v1/parse_query",
             "/api/v1/query", "/api/v1/query_exemplars", "/api/v1/query_range",
             "/api/v1/read", "/api/v1/rules", "/api/v1/scrape_pools", "/api/v1/series", "/api/v1/stream", "/api/v1/stream/poll",
             "/api/v1/targets", "/api/v1/targets/metadata", "/api/v1/targets/relabel_steps", "/api/v2/query",

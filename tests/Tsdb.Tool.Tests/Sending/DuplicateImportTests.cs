@@ -4,6 +4,7 @@ using Tsdb.Embedded;
 using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Matching;
 using Tsdb.Testing.Files;
 using Tsdb.Tool.Sending;
@@ -17,29 +18,29 @@ public sealed class DuplicateImportTests
 
     private static readonly (string Text, string? Columns, string Kept)[] Files =
     [
-        ("m value=1 5\nm value=2 5\r\nm,a=b x=0 5\nm value=3 6\nm value=4,s=\"a\nb 7\" 5", null, "5=1 6=3 7=2 8=4"),
+        ("m value=1 5\nm value=2 5\r\nm,a=b x=0 5\nm value=3 6\nm value=4,s=\"a\nb 7\" 5", null, "5=1 6=2 7=3 8=4"),
+        ("m value=1 5\nm value=1 5\nm value=4 5\r\nm value=4 5", null, "5=1 6=1 7=4 8=4"),
         ("t,m\n5,1\n5,2\n" + Padding + "6,3\n5,4\n", "t:time,m:metric", "5=1 6=3 7=2 8=4"),
         ("m|measurement,value|double,at|dateTime\nm,1,5\nm,2,5\n" + Padding + "m,4,5\n", null, "5=1 6=2 7=4"),
-        ("m 1 5\nm 2 5\n" + Padding + "m 4 5\n", null, "5=1 6=2 7=4"),
+        ("m 4 5\nm 2 5\n" + Padding + "m 4 5\n", null, "5=4 6=2 7=4"),
         ("""{"metric":{"__name__":"m"},"values":[1,2,4],"timestamps":[5,5,5]}""", null, "5=1 6=2 7=4"),
     ];
 
     [TestCaseSource(nameof(Files))]
-    public async Task ReadAsync_Keep_MovesRowsAcrossRequests((string Text, string? Columns, string Kept) file)
-    {
-        (string samples, List<string> notes, _) = await ImportAsync(Bytes(file.Text), "keep", file.Columns);
-
-        Assert.That(samples, Is.EqualTo(file.Kept));
-        Assert.That(notes, Has.One.StartsWith("f: 2 rows repeated a time, and moved"));
-    }
+    public async Task ReadAsync_Keep_MovesRowsAcrossRequests((string Text, string? Columns, string Kept) file) =>
+        Assert.That((await ImportAsync(Bytes(file.Text), "keep", file.Columns)).Samples, Is.EqualTo(file.Kept));
 
     [TestCaseSource(nameof(Files))]
-    public async Task ReadAsync_ByDefault_ReportsOverwrittenRows((string Text, string? Columns, string Kept) file)
-    {
-        (string samples, List<string> notes, _) = await ImportAsync(Bytes(file.Text), "", file.Columns);
+    public async Task ReadAsync_ByDefault_Overwrites((string Text, string? Columns, string Kept) file) =>
+        Assert.That((await ImportAsync(Bytes(file.Text), "", file.Columns)).Samples, Does.StartWith("5=4"));
 
-        Assert.That(samples, Does.StartWith("5=4"));
-        Assert.That(notes, Has.One.Contains("f: 2 rows overwrote an earlier one"));
+    [TestCaseSource(nameof(Files))]
+    public async Task ReadAsync_Reject_KeepsTheFirstAndNamesTheOthers((string Text, string? Columns, string Kept) file)
+    {
+        (string samples, _, SendStats stats) = await ImportAsync(Bytes(file.Text), "reject", file.Columns);
+
+        Assert.That(samples, Does.StartWith(file.Kept[..3]));
+        Assert.That(stats.Errors, Is.Not.Empty.And.All.Contains("has a different value; add a tag that tells them apart, or use --duplicates keep"));
     }
 
     [Test]
@@ -63,17 +64,17 @@ public sealed class DuplicateImportTests
     }
 
     [Test]
-    public async Task ReadAsync_KeepInParquet_MovesTheColumnsOfARowTogether()
+    public async Task ReadAsync_KeepInParquet_MovesTheSamplesOfEachMetric()
     {
         DateTime time = DateTime.UnixEpoch.AddSeconds(1);
         using var file = new MemoryStream();
         await ParquetSerializer.SerializeAsync([new Trade(time, 1, 1), new Trade(time, 2, null), new Trade(time, 3, 3)], file);
 
-        Assert.That((await ImportAsync(file.ToArray(), "keep", "Time:time,Price:metric:p,Size:metric:m")).Samples, Is.EqualTo("1000000000=1 1000000002=3"));
+        Assert.That((await ImportAsync(file.ToArray(), "keep", "Time:time,Price:metric:p,Size:metric:m")).Samples, Is.EqualTo("1000000000=1 1000000001=3"));
     }
 
     [Test]
-    public async Task ReadAsync_KeepFromAPipeInSeconds_ReadsItTwice()
+    public async Task ReadAsync_KeepFromAPipeInSeconds_MovesByNanoseconds()
     {
         using var directory = new TemporaryDirectory();
         using var packed = new MemoryStream();
@@ -89,25 +90,13 @@ public sealed class DuplicateImportTests
         Assert.That(stats.Errors, Has.One.StartsWith("f, line 3: the timestamp"));
     }
 
-    [TestCase("http://h/write?db=d&precision=s", null, "http://h/write?db=d&precision=ns")]
-    [TestCase("http://h/x/api/v1/import/csv?precision=s&extra_label=a=b", ImportFormat.JsonLines, "http://h/x/api/v1/import?extra_label=a=b")]
-    public void For_RetimedLines_IgnoresTheFormatInTheAddress(string address, ImportFormat? format, string expected)
+    [TestCase("http://h/write?db=d&precision=s&duplicates=keep", "http://h/write?db=d&precision=ns&duplicates=files")]
+    [TestCase("http://h/x/api/v1/import/csv?precision=s&extra_label=a=b", "http://h/x/write?extra_label=a=b&precision=ns&duplicates=files")]
+    public void For_LinesOfATable_IgnoresTheFormatInTheAddress(string address, string expected)
     {
-        var origin = new ChunkOrigin("f", 0, LineProtocolPrecision.Nanoseconds, null) { Format = format, IsRetimed = true };
+        var origin = new ChunkOrigin("f", 0, LineProtocolPrecision.Nanoseconds, null) { SourceLines = [], Rules = new(RowSource.Files) };
 
         Assert.That(new WriteAddress(new Uri(address)).For(origin).ToString(), Is.EqualTo(expected));
-    }
-
-    [Test]
-    public void Count_MoreSamplesThanItRemembers_ReportsALowerBound()
-    {
-        var counter = new OverwriteCounter(minSamples: 10);
-        foreach (int time in Enumerable.Range(0, 100).Concat([0, 95, 99]))
-        {
-            counter.Count(group: 1, time, series: [2]);
-        }
-
-        Assert.That(counter.Describe(), Does.Contain("At least 2 rows overwrote"));
     }
 
     private static byte[] Bytes(string text) => System.Text.Encoding.UTF8.GetBytes(
@@ -132,7 +121,8 @@ public sealed class DuplicateImportTests
         string directory, Stream file, Dictionary<string, string> parameters, LineProtocolPrecision unit)
     {
         (List<string> notes, SendStats stats) = ([], new SendStats());
-        await using var target = new DirectoryLineTarget(await TimeSeriesDatabase.OpenAsync(directory), stats, TimeProvider.System);
+        TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory, new() { ThrowOnRejectedLines = false });
+        await using var target = new DirectoryLineTarget(database, stats, TimeProvider.System);
         var import = new LineImport(target, unit, linesPerRequest: 1, notes.Add) { Parameters = parameters };
         await import.ReadAsync(file, "f", null, CancellationToken.None);
         await import.CompleteAsync();

@@ -31,27 +31,6 @@ public sealed class TableFileTests
     public async Task Read_UnreadableTime_NamesTheRemedy(string table, string remedy) =>
         Assert.That((await Assert.ThrowsAsync<IOException>(() => ReadAsync(table)))!.Message, Does.Contain(remedy));
 
-    [Test]
-    public async Task Read_FilesForAnUnreadableTable_MayShareOnlyTheirEnds()
-    {
-        using var directory = new TemporaryDirectory();
-        await using var target = new FileTarget(directory["lines"], new SendStats());
-        var tables = new TargetTables(target);
-
-        await PrepareAsync("january", "time,v\n2024-01-01,1\n2024-02-01,2\n");
-        await PrepareAsync("february", "time,v\n2024-02-01,2\n2024-03-01,3\n");
-        IOException? refusal = await Assert.ThrowsAsync<IOException>(() => PrepareAsync("other", "time,v\n2024-02-01,7\n2024-03-01,8\n"));
-
-        Assert.That(refusal!.Message, Does.StartWith("other has the tags and times of february"));
-
-        async Task PrepareAsync(string name, string table)
-        {
-            var file = new TableFile(name, new Dictionary<string, string> { ["measurement"] = "m" }, [], _ => { }) { Tables = tables };
-            using var bytes = new MemoryStream(System.Text.Encoding.UTF8.GetBytes(table));
-            using TextChunk chunk = await file.ReadAsync(bytes, CancellationToken.None).SingleAsync();
-        }
-    }
-
     private static async Task<(string[] Lines, List<string> Notes)> ReadAsync(string table, string columns = "")
     {
         var notes = new List<string>();

@@ -57,7 +57,7 @@ public sealed class TableImportTests
         string filler = string.Concat(Enumerable.Repeat($"02.01.1970;;1;{new string('x', 1000)}\n", 1100));
         await File.WriteAllTextAsync(_directory["late.csv"], $"day;a;b;c\n02.01.1970;1.234;;\n{filler}13.01.1970;;0,5;\n14.01.1970;off;;\n");
 
-        Assert.That(await ImportAsync("late.csv", "--columns", "c:ignore"), Is.Zero);
+        Assert.That(await ImportAsync("late.csv", "--columns", "c:ignore", "--duplicates", "keep"), Is.Zero);
 
         Assert.That(await StoredAsync("late.csv"), Does.Match(@"a=1234\S* 86400000000000\n").And.Contain("b=1 86400000001099\n")
             .And.Contain("b=0.5 1036800000000000\n").And.Contain("a=\"off\" 1123200000000000\n"));
@@ -118,18 +118,17 @@ public sealed class TableImportTests
         Assert.That(await StoredAsync("old.csv"), Does.Contain("t=1").And.Contain("t=2").And.Contain("h=3").And.Contain("h=4").And.Not.Contain("stale="));
     }
 
-    [TestCase("plain", "")]
-    [TestCase("replacing", "--replace")]
-    public async Task Import_FilesWithOtherValuesAtEqualTimes_RefusesTheSecond(string database, string option)
+    [Test]
+    public async Task Import_FilesWithOtherValuesAtEqualTimes_RefusesTheSecond()
     {
         string[] files = ["ts,temp\n1713009600,1.5\n1713009660,2.5\n", "ts,temp\n1713009600,7.5\n1713009660,2.5\n1713009720,8.5\n"];
-        for (int run = 0; run < 2; run++)
-        {
-            string message = (await Assert.ThrowsAsync<IOException>(() => ImportTogetherAsync(database, option, files)))!.Message;
 
-            Assert.That(message, Does.Contain($"1.csv would overwrite 1 value of {_directory[database]}0.csv"));
-            Assert.That(await ValuesAsync(database, "temp"), Does.Contain("[[1713009600,1.5],[1713009660,2.5]]"));
-        }
+        string message = (await Assert.ThrowsAsync<IOException>(() => ImportTogetherAsync("plain", "", files)))!.Message;
+
+        Assert.That(message, Does.Contain("plain1.csv").And.Contain("has a different temp"));
+        Assert.That(await ValuesAsync("plain", "temp"), Does.Contain("[[1713009600,1.5],[1713009660,2.5]]"));
+        Assert.That(await ImportTogetherAsync("plain", "--replace", files), Is.EqualTo(1), "replacing spares the rows of an earlier file");
+        Assert.That(await ValuesAsync("plain", "temp"), Does.Contain("[[1713009600,1.5],[1713009660,2.5],"));
     }
 
     [TestCase("months", "", "ts,temp\n1713009660,2.5\n1713009720,3.5\n", "[[1713009600,1.5],[1713009660,2.5],[1713009720,3.5]]")]
@@ -144,23 +143,12 @@ public sealed class TableImportTests
         }
     }
 
-    [TestCase("later", "ts,room,temp\n1713009660,x,2.5\n1713009720,x,")]
-    [TestCase("field", "ts,room,rh\n1713009600,x,")]
-    [TestCase("series", "ts,room,temp\n1713009600,x,1.5\n1713009600,y,")]
-    public async Task Import_CorrectionBesideAnEarlierFile_Overwrites(string database, string second)
-    {
-        foreach (string value in (string[])["7.5", "8.5"])
-        {
-            Assert.That(await ImportTogetherAsync(database, "", "ts,room,temp\n1713009600,x,1.5\n1713009660,x,2.5\n", $"{second}{value}\n"), Is.Zero);
-        }
-
-        Assert.That(await StoredAsync(database), Does.Contain("=8.5").And.Not.Contain("=7.5"));
-    }
-
     [Test]
-    public async Task Import_FilesThatNameTheirSources_KeepsBoth()
+    public async Task Import_FilesOfTwoSourcesUnderKeep_StoresBoth()
     {
-        Assert.That(await ImportTogetherAsync("tanks", "", "ts,tank,level\n1713009600,north,1.5\n", "ts,tank,level\n1713009600,south,7.5\n"), Is.Zero);
+        string[] files = ["ts,tank,level\n1713009600,north,1.5\n", "ts,tank,level\n1713009600,south,7.5\n"];
+
+        Assert.That(await ImportTogetherAsync("tanks", "--duplicates keep", files), Is.Zero);
         Assert.That(await ValuesAsync("tanks", "level"), Does.Contain("[[1713009600,1.5],[1713009600,7.5]]"));
     }
 
@@ -196,7 +184,7 @@ public sealed class TableImportTests
     }
 
     [Test]
-    public async Task Import_SecondMemberAtTheSameTimes_IsSentToATableOfItsOwn()
+    public async Task Import_SecondMemberAtTheSameTimes_IsRefused()
     {
         await WriteRoomsAsync("rooms.json", kitchen: [21, 22, 23], cellar: [9, 22, 10]);
         Assert.That(await ImportAsync("rooms.json", "--rows", "kitchen", "--timezone", "+01:00"), Is.Zero);
@@ -204,22 +192,8 @@ public sealed class TableImportTests
 
         string message = (await Assert.ThrowsAsync<IOException>(() => ImportAsync("rooms.json", "--rows", "cellar")))!.Message;
 
-        Assert.That(message, Does.Contain("2 values of \"kitchen\" would be overwritten").And.Contain("Use --measurement rooms_cellar."));
-        Assert.That(await ImportVerb.Create().Parse(message.Split("tsdb import ")[^1].Replace('\'', '"')).InvokeAsync(), Is.Zero);
-        Assert.That(await StoredAsync("rooms.json"), Does.Contain("rooms t=21 82800000000000\n").And.Contain("rooms_cellar t=9 82800000000000\n"));
-    }
-
-    [TestCase("one.json", new[] { 21, 30, 23 })] // the cellar has the old value by chance
-    [TestCase("all.json", new[] { 31, 30, 33 })]
-    public async Task Import_CorrectedMember_Overwrites(string name, int[] corrected)
-    {
-        await WriteRoomsAsync(name, kitchen: [21, 22, 23], cellar: [9, 22, 10]);
-        Assert.That(await ImportAsync(name, "--rows", "kitchen", "--timezone", "UTC"), Is.Zero);
-        await WriteRoomsAsync(name, corrected, cellar: [9, 22, 10]);
-
-        Assert.That(await ImportAsync(name, "--rows", "kitchen"), Is.Zero);
-
-        Assert.That(await StoredAsync(name), Does.Contain("t=30 ").And.Not.Contain("t=22 "));
+        Assert.That(message, Does.Contain("At least 2 rows would change others."));
+        Assert.That(await StoredAsync("rooms.json"), Does.Contain("rooms t=21 82800000000000\n").And.Not.Contain("t=11"));
     }
 
     [Test]

@@ -45,30 +45,6 @@ internal sealed class RowGroupLines
         return rows;
     }
 
-    /// <summary>Gives each row that has a sample the time that the visitor returns.</summary>
-    public void Visit(RowVisitor visit)
-    {
-        ulong[] series = new ulong[_metrics.Count + 1];
-        ulong group = 0;
-        for (int row = 0; row < Count; row++)
-        {
-            group = row > 0 && HaveSameLabels(row - 1, row) ? group : HashLabels(row);
-            int count = 0;
-            for (int column = 0; column < _metrics.Count; column++)
-            {
-                series[count] = group + (ulong)column;
-                count += _metrics[column].Rows[row] is null ? 0 : 1;
-            }
-
-            if (count == 0 && HasHistogram(row))
-            {
-                series[count++] = group; // that of the only column of values
-            }
-
-            _timesNs[row] = count == 0 ? _timesNs[row] : visit(group, _timesNs[row], series.AsSpan(0, count));
-        }
-    }
-
     /// <summary>Writes consecutive rows that have the same labels, as a line per column of values.</summary>
     /// <param name="start">The first row.</param>
     /// <param name="output">Receives the lines.</param>
@@ -166,29 +142,6 @@ internal sealed class RowGroupLines
         }
 
         return areEqual;
-    }
-
-    private static ulong Hash(ReadOnlySpan<char> name, ReadOnlySpan<char> value) =>
-        value.IsEmpty ? 0 : XxHash3.HashToUInt64(MemoryMarshal.AsBytes(value), (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(name)));
-
-    // A sum, because the entries of a map can be in any order.
-    private ulong HashLabels(int row)
-    {
-        ulong hash = 0;
-        foreach ((string name, string?[] rows) in _labels)
-        {
-            hash += Hash(name, rows[row]);
-        }
-
-        foreach ((Entries[] keys, Entries[] values) in _maps)
-        {
-            for (int i = 0; i < keys[row].Count; i++)
-            {
-                hash += Hash(keys[row][i], values[row][i]);
-            }
-        }
-
-        return hash;
     }
 
     private bool HasHistogram(int row) => _histograms.Length > 0 && !string.IsNullOrEmpty(_histograms[row]);

@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using Tsdb.Import;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 
 namespace Tsdb.Tool.Sending;
 
@@ -27,11 +28,23 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <summary>The retention policy of line protocol; null if unspecified.</summary>
     public string? Policy { get; init; }
 
-    /// <summary>True if the lines were given other timestamps, so that a format or unit in the server's address does not apply to them.</summary>
-    public bool IsRetimed { get; init; }
+    /// <summary>What is stated about rows with equal keys, for line protocol.</summary>
+    public RuleChoice Rules { get; init; }
 
-    /// <summary>True if the lines are not those of the file, so that their numbers mean nothing to the user.</summary>
-    public bool IsConverted { get; init; }
+    /// <summary>True if lines may be numbered as the n-th of identical ones, so that the earlier chunks must have arrived.</summary>
+    public bool IsNumbered { get; init; }
+
+    /// <summary>True if the server counts its identical samples, so that it must not be divided.</summary>
+    public bool IsWhole => Format is not null && RuleChoice.ParseRule(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == TsdbDuplicates.Keep;
+
+    /// <exception cref="InvalidDataException">A file that <see cref="IsWhole"/> is too large for one request.</exception>
+    public static void CheckWholeSize(int bytes)
+    {
+        if (bytes >= 1 << 30)
+        {
+            throw new InvalidDataException("with duplicates=keep, a file of metrics is sent as one request of less than 1 GiB; split it by time or by series");
+        }
+    }
 
     /// <summary>Returns the origin of the lines that follow the first ones.</summary>
     public ChunkOrigin After(int lines) =>
@@ -42,7 +55,7 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     /// <param name="reason">Why it was rejected.</param>
     /// <param name="text">The line.</param>
     public string Describe(long line, string? reason, string? text) =>
-        IsConverted ? $"{File}, after line {Math.Max(0, LinesBefore)}: {reason}: {text}"
+        line == 0 ? $"{File}: {reason}: {text}"
         : FirstRows is null ? $"{File}, line {SourceLines?.ElementAtOrDefault((int)line - 1) ?? LinesBefore + line}: {reason}: {text}"
         : $"{File}, series in row {FirstRows.ElementAtOrDefault((int)line - 1)}: {reason}: {text}";
 }

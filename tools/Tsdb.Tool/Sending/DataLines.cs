@@ -9,7 +9,7 @@ internal static class DataLines
     public static int In(TextChunk chunk) => chunk.Origin switch
     {
         { SourceLines: { } rows } => rows.Count,
-        null or { IsConverted: true } or { FirstRows: not null } => chunk.LineCount,
+        null or { FirstRows: not null } => chunk.LineCount,
         { Format: ImportFormat.Csv } => Math.Max(0, chunk.LineCount - Count(chunk.Text.Span, isLineProtocol: false, IsBlank)), // a row may start with #
         { Format: var format } => Count(chunk.Text.Span, isLineProtocol: format is null, HasData),
     };

@@ -66,6 +66,7 @@ internal sealed class DirectoryLineTarget(TimeSeriesDatabase database, SendStats
             TakesDatabasesFromComments = !named.IsShared,
             RetentionPolicy = origin?.Policy,
             TakesPoliciesFromComments = true,
+            Rules = origin?.Rules ?? default,
             Durability = Durability.Interval,
         };
         WriteReport report = await database.WriteLineProtocolAsync(text, request, cancellationToken);

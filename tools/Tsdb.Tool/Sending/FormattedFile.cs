@@ -22,6 +22,7 @@ internal sealed class FormattedFile
     private readonly Dictionary<string, string> _parameters;
     private readonly CsvHeaders? _headers;
     private readonly ArrayBufferWriter<byte> _text = new();
+    private readonly bool _isWhole; // see ChunkOrigin.IsWhole
     private byte[] _context = []; // what the next chunk begins with
     private long _linesBefore;
 
@@ -35,8 +36,8 @@ internal sealed class FormattedFile
     {
         (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(specified));
         _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
-        _parameters.Remove(ImportParameters.Duplicates); // applied here, to the whole file
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
+        _isWhole = request.KeepsDuplicates;
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
         CsvLayout? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns).KeyName);
@@ -69,7 +70,7 @@ internal sealed class FormattedFile
         {
             count += await text.ReadAtLeastAsync(bytes.AsMemory(count), bytes.Length - count, throwOnEndOfStream: false, cancellationToken);
             isAtEnd = count < bytes.Length;
-            int end = isAtEnd ? count : FindEnd(bytes.AsSpan(0, count));
+            int end = isAtEnd ? count : _isWhole ? 0 : FindEnd(bytes.AsSpan(0, count));
             if (end > 0)
             {
                 yield return CreateChunk(bytes.AsSpan(0, end), isAtEnd);
@@ -78,7 +79,8 @@ internal sealed class FormattedFile
             }
             else if (!isAtEnd)
             {
-                if (bytes.Length > ImportSession.MaxLineBytes)
+                ChunkOrigin.CheckWholeSize(_isWhole ? bytes.Length : 0);
+                if (bytes.Length > ImportSession.MaxLineBytes && !_isWhole)
                 {
                     throw new InvalidDataException($"the next line is longer than {ImportSession.MaxLineBytes >> 20} MiB, or has an unclosed quote");
                 }

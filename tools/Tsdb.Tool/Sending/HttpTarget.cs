@@ -107,7 +107,8 @@ internal sealed class HttpTarget : ILineTarget
 
     private async Task PostInPartsAsync(TextChunk chunk, CancellationToken cancellationToken)
     {
-        if (chunk.Text.Length < _tooLargeBytes && await TryPostAsync(chunk, canShrink: true, cancellationToken))
+        bool canShrink = chunk.Origin?.IsWhole != true;
+        if ((chunk.Text.Length < _tooLargeBytes || !canShrink) && await TryPostAsync(chunk, canShrink, cancellationToken))
         {
             return;
         }

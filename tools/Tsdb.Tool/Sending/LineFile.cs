@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;
@@ -20,6 +21,9 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
 
     /// <summary>The retention policy that the user has stated; null for none.</summary>
     public string? StatedPolicy { get; init; }
+
+    /// <summary>The rule for equal keys that the user has stated; null for none.</summary>
+    public TsdbDuplicates? Duplicates { get; init; }
 
     /// <summary>The detected unit; null before the first timestamp, or if the unit was given.</summary>
     public LineProtocolPrecision? DetectedUnit { get; private set; }
@@ -89,7 +93,7 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
 
         _linesBefore -= addedLines;
         LineProtocolPrecision unit = specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds;
-        chunk.Origin = new ChunkOrigin(name, _linesBefore, unit, StatedDatabase ?? _database) { Policy = StatedPolicy };
+        chunk.Origin = new ChunkOrigin(name, _linesBefore, unit, StatedDatabase ?? _database) { Policy = StatedPolicy, Rules = new(RowSource.Lines, Duplicates) };
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }

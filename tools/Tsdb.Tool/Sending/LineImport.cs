@@ -9,6 +9,7 @@ using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;
@@ -52,7 +53,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
 
     private bool HasDestination => Parameters.ContainsKey(ImportParameters.Database) || Parameters.ContainsKey(ImportParameters.RetentionPolicy);
 
-    private bool KeepsDuplicates => ImportParameters.ParseKeepsDuplicates(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == true;
+    private TsdbDuplicates? Duplicates => RuleChoice.ParseRule(Parameters.GetValueOrDefault(ImportParameters.Duplicates));
 
     /// <summary>Sends a file.</summary>
     /// <param name="bytes">The file, from its beginning.</param>
@@ -64,7 +65,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     {
         double before = ReadBytes;
         (bool isCompressed, bool isArchive, bytes) = await PlainText.InspectAsync(bytes, cancellationToken);
-        bool mustSeek = KeepsDuplicates || isCompressed || isArchive;
+        bool mustSeek = isCompressed || isArchive;
         await using Stream? copy = mustSeek && !bytes.CanSeek ? await Scratch.CopyAsync(bytes, [], cancellationToken) : null;
         bytes = copy ?? bytes;
         bool isParquet = IsParquet || (Format is null && !IsLineProtocol && FileFormat.IsParquet(bytes, name));
@@ -96,17 +97,18 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
     private static string DescribeUnit(LineProtocolPrecision unit) =>
         $"The timestamps were read as {unit.ToString().ToLowerInvariant()}, as the first one suggests. For another unit, use --precision.";
 
-    private ValueTask SendAsync(TextChunk chunk, ImportProgress? progress, long start, long end, CancellationToken cancellationToken)
+    private async ValueTask SendAsync(TextChunk chunk, ImportProgress? progress, long start, long end, CancellationToken cancellationToken)
     {
         if (end <= progress?.Lines)
         {
             chunk.Dispose(); // it arrived when this file was sent before
-            return default;
+            return;
         }
 
         progress?.AddInFlight(start, end);
         chunk.OnAcknowledged = () => progress?.Acknowledge(start);
-        return target.SendAsync(chunk, cancellationToken);
+        await (chunk.Origin?.IsNumbered == true ? target.FlushAsync() : Task.CompletedTask);
+        await target.SendAsync(chunk, cancellationToken);
     }
 
     private async Task<IAsyncEnumerable<TextChunk>> SelectSourceAsync(
@@ -118,7 +120,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             ParquetFile file = bytes.CanSeek
                 ? await ParquetFile.OpenAsync(bytes, name, Parameters, cancellationToken)
                 : throw new InvalidDataException(ParquetNeedsFile);
-            return file.IsTable ? file.ReadTableAsync(table, cancellationToken) : ReadSamplesAsync(name, file.ReadMetricsAsync, rows: null);
+            return file.IsTable ? file.ReadTableAsync(table, cancellationToken) : OfSamples(file.ReadMetricsAsync(message => Note(name, message)));
         }
 
         if (isArchive && Workbook.IsWorkbook(bytes))
@@ -132,7 +134,7 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             Note(name, $"The encoding is {detected.WebName.ToUpperInvariant()}.");
         }
 
-        return IsTable(name, text.Sample) ? table.ReadAsync(bytes, text, cancellationToken) : ReadTextAsync(bytes, name, text, cancellationToken);
+        return IsTable(name, text.Sample) ? table.ReadAsync(bytes, text, cancellationToken) : OfSamples(ReadTextAsync(name, text, cancellationToken));
     }
 
     private async Task<ImportText> OpenTextAsync(Stream bytes, CancellationToken cancellationToken)
@@ -151,49 +153,29 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
         return text.Sample.Text.StartsWith("ARROW1\0\0"u8) ? throw new InvalidDataException(ParquetFooter.IsArrow) : text;
     }
 
-    private IAsyncEnumerable<TextChunk> ReadSamplesAsync(string name, Func<SamplePass, IAsyncEnumerable<TextChunk>> read, ChunkRows? rows) =>
-        Tables.Mode == new TableMode()
-            ? SampleFile.ReadAsync(read, KeepsDuplicates, message => Note(name, message), () => rows?.OmitsMetadata == true)
-            : throw new InvalidDataException("--dry-run and --replace apply only to tables");
+    private IAsyncEnumerable<TextChunk> OfSamples(IAsyncEnumerable<TextChunk> chunks) =>
+        Tables.Mode == new TableMode() ? chunks : throw new InvalidDataException("--dry-run and --replace apply only to tables");
 
-    private async IAsyncEnumerable<TextChunk> ReadTextAsync(Stream bytes, string name, ImportText opened, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<TextChunk> ReadTextAsync(string name, ImportText opened, [EnumeratorCancellation] CancellationToken stop)
     {
-        using var rows = new ChunkRows(Address, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()))
+        await using ImportText plain = opened;
+        await using Stream text = plain.Reader.AsStream();
+        var lines = new LineFile(name, specifiedUnit, TimeProvider.System)
         {
-            HasTimePerChunk = Address is not null && !KeepsDuplicates,
+            StatedDatabase = Parameters.GetValueOrDefault(ImportParameters.Database),
+            StatedPolicy = Parameters.GetValueOrDefault(ImportParameters.RetentionPolicy),
+            Duplicates = Duplicates,
         };
-        ImportText? unread = opened;
-        await foreach (TextChunk chunk in ReadSamplesAsync(name, ReadPassAsync, rows))
+        FormattedFile? formatted = OpenFormatted(name, plain.Sample, message => Note(name, message));
+        NumberedLines? numbered = formatted is null && Duplicates == TsdbDuplicates.Keep ? new NumberedLines() : null;
+        await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
         {
-            yield return chunk;
+            yield return numbered?.Number(chunk) ?? chunk;
         }
 
-        async IAsyncEnumerable<TextChunk> ReadPassAsync(SamplePass pass)
+        if (lines.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
         {
-            await using ImportText plain = unread ?? await ReopenAsync();
-            unread = null;
-            await using Stream text = plain.Reader.AsStream();
-            var lines = new LineFile(name, specifiedUnit, TimeProvider.System)
-            {
-                StatedDatabase = Parameters.GetValueOrDefault(ImportParameters.Database),
-                StatedPolicy = Parameters.GetValueOrDefault(ImportParameters.RetentionPolicy),
-            };
-            FormattedFile? formatted = OpenFormatted(name, plain.Sample, pass.Note);
-            await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
-            {
-                yield return await rows.VisitAsync(chunk, pass.Visit, pass.Retimes, stop);
-            }
-
-            if (lines.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)
-            {
-                pass.Note(DescribeUnit(unit));
-            }
-        }
-
-        Task<ImportText> ReopenAsync()
-        {
-            bytes.Position = 0;
-            return OpenTextAsync(bytes, stop);
+            Note(name, DescribeUnit(unit));
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class ParquetFile
         return opened;
     }
 
-    public IAsyncEnumerable<TextChunk> ReadMetricsAsync(SamplePass pass) => ReadMetrics(_metrics!, pass).ToAsyncEnumerable();
+    public IAsyncEnumerable<TextChunk> ReadMetricsAsync(Action<string> note) => ReadMetrics(_metrics!, note).ToAsyncEnumerable();
 
     public IAsyncEnumerable<TextChunk> ReadTableAsync(TableFile table, CancellationToken cancellationToken)
     {
@@ -63,6 +63,18 @@ internal sealed class ParquetFile
         TableRequest request = table.CreateRequest();
         request = request with { Columns = [.. partitions.Keys.Select(key => new TableColumn(key, ColumnRole.Tag)), .. request.Columns] };
         return table.ReadAsync(request, new ParquetTable(_file, _footer, partitions, _memory), cancellationToken);
+    }
+
+    private static (int End, int Lines, int Samples) WriteLines(RowGroupLines rows, int row, long number, ArrayBufferWriter<byte> text)
+    {
+        try
+        {
+            return rows.Write(row, text);
+        }
+        catch (JsonException failure)
+        {
+            throw new InvalidDataException($"a histogram of the series in row {number} is not JSON", failure);
+        }
     }
 
     private ColumnRoles? FindMetrics()
@@ -79,26 +91,31 @@ internal sealed class ParquetFile
         }
     }
 
-    private IEnumerable<TextChunk> ReadMetrics(ColumnRoles roles, SamplePass pass)
+    private IEnumerable<TextChunk> ReadMetrics(ColumnRoles roles, Action<string> note)
     {
-        if (_parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, ImportParameters.Duplicates, .. _destination.Keys]).Any())
+        if (_parameters.Keys.Except([ImportParameters.Columns, ImportParameters.Precision, .. _destination.Keys]).Any())
         {
             throw new InvalidDataException("of the options that describe a file, only --columns and --precision apply to Parquet that is read as metrics");
         }
 
         if (roles.PathLabels.Count > 0)
         {
-            pass.Note($"The path gives the labels {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}.");
+            note($"The path gives the labels {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}.");
         }
 
-        long rowsBefore = 0;
+        var origin = new ChunkOrigin(_name, 0, LineProtocolPrecision.Nanoseconds, null) { Format = ImportFormat.JsonLines, Parameters = _destination };
+        (var text, List<long> firstRows, long samples, long rowsBefore) = (new ArrayBufferWriter<byte>(), [], 0, 0);
         foreach (ColumnReader group in _groups)
         {
             var rows = RowGroupLines.Read(group, roles, UnitNs());
-            rows.Visit(pass.Visit);
             for (int row = 0; row < rows.Count;)
             {
-                if (TakeChunk(rows, rowsBefore, ref row) is { } chunk)
+                long number = rowsBefore + row + 1;
+                (row, int lines, int count) = WriteLines(rows, row, number, text);
+                firstRows.AddRange(Enumerable.Repeat(number, lines));
+                samples += count;
+                ChunkOrigin.CheckWholeSize(text.WrittenCount);
+                if ((text.WrittenCount >= ChunkBytes || row == rows.Count) && !origin.IsWhole && Take() is { } chunk)
                 {
                     yield return chunk;
                 }
@@ -106,46 +123,25 @@ internal sealed class ParquetFile
 
             rowsBefore += rows.Count;
         }
+
+        if (Take() is { } whole)
+        {
+            yield return whole;
+        }
+
+        // Null if the rows have no samples.
+        TextChunk? Take()
+        {
+            TextChunk? chunk = samples == 0 ? null : TextChunk.Copy(text.WrittenSpan, firstRows.Count, samples);
+            chunk?.Origin = origin with { FirstRows = firstRows };
+            (firstRows, samples) = ([], 0);
+            text.ResetWrittenCount();
+            return chunk;
+        }
     }
 
     private long? UnitNs() =>
         _parameters.TryGetValue(ImportParameters.Precision, out string? text) && LineProtocolPrecisions.TryParseV1(text, out LineProtocolPrecision unit)
             ? LineProtocolPrecisions.NsPerUnit(unit)
             : null;
-
-    // Null if the rows have no samples.
-    private TextChunk? TakeChunk(RowGroupLines rows, long rowsBefore, ref int row)
-    {
-        var text = new ArrayBufferWriter<byte>();
-        var firstRows = new List<long>();
-        long samples = 0;
-        while (row < rows.Count && text.WrittenCount < ChunkBytes)
-        {
-            long number = rowsBefore + row + 1;
-            try
-            {
-                (row, int lines, int count) = rows.Write(row, text);
-                firstRows.AddRange(Enumerable.Repeat(number, lines));
-                samples += count;
-            }
-            catch (JsonException failure)
-            {
-                throw new InvalidDataException($"a histogram of the series in row {number} is not JSON", failure);
-            }
-        }
-
-        if (samples == 0)
-        {
-            return null;
-        }
-
-        var chunk = TextChunk.Copy(text.WrittenSpan, firstRows.Count, samples);
-        chunk.Origin = new ChunkOrigin(_name, 0, LineProtocolPrecision.Nanoseconds, null)
-        {
-            Format = ImportFormat.JsonLines,
-            Parameters = _destination,
-            FirstRows = firstRows,
-        };
-        return chunk;
-    }
 }

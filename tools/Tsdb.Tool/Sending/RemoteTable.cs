@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Tsdb.Import.Tables;
@@ -52,15 +53,12 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
             string[][] tags = await ListAsync($"SHOW TAG KEYS FROM {name}", cancellationToken).ToArrayAsync(cancellationToken);
             string[][] fields = await ListAsync($"SHOW FIELD KEYS FROM {name}", cancellationToken).ToArrayAsync(cancellationToken);
             _hasScope = response.StatusCode == HttpStatusCode.Forbidden;
-            return new StoredColumns(tags.Select(row => row[0]).ToHashSet(), fields.ToLookup(row => row[0], row => TypeOf(row[1])), mapping)
-            {
-                IsUnreadable = _hasScope,
-            };
+            return new StoredColumns(tags.Select(row => row[0]).ToHashSet(), fields.ToLookup(row => row[0], row => TypeOf(row[1])), mapping);
         }
         catch (UnreadableTableException)
         {
-            note($"The stored rows cannot be read, and were not compared. To add further files to {request.Measurement}, use the same --columns.");
-            return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping) { IsUnreadable = true };
+            note($"The stored columns cannot be read. To add further files to {request.Measurement}, use the same --columns.");
+            return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping);
         }
     }
 
@@ -104,9 +102,26 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
                 : [];
             foreach (JsonElement row in RowsOf(series))
             {
-                yield return new StoredRow(tags, row[0].GetInt64(), [.. row.EnumerateArray().Skip(1).Select(ValueOf)]);
+                yield return new StoredRow(tags, row[0].GetInt64());
             }
         }
+    }
+
+    /// <inheritdoc/>
+    public async Task<RowCheck?> CheckAsync(ReadOnlyMemory<byte> lines, TableRequest request, CancellationToken cancellationToken)
+    {
+        using var content = new ReadOnlyMemoryContent(lines);
+        using HttpResponseMessage response = await ServerConnection.RetryAsync(
+            () => client.PostAsync(address.ForCheck(request), content, cancellationToken), waitsIfBusy: true, cancellationToken);
+        if ((int)response.StatusCode is >= 400 and < 500)
+        {
+            return null; // as from a proxy that passes only writes, or only small ones. If the write is refused too, that says why
+        }
+
+        await ServerError.ThrowIfFailedAsync(response, cancellationToken);
+        return response.Content.Headers.ContentType?.MediaType == "application/json"
+            ? await response.Content.ReadFromJsonAsync<RowCheck>(cancellationToken)
+            : null;
     }
 
     /// <inheritdoc/>
@@ -132,16 +147,6 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
         "string" => FieldType.Text,
         "boolean" => FieldType.Bool,
         _ => FieldType.Float64,
-    };
-
-    private static FieldValue ValueOf(JsonElement cell) => cell.ValueKind switch
-    {
-        JsonValueKind.Null => default,
-        JsonValueKind.String => FieldValue.From(cell.GetString()),
-        JsonValueKind.Number when cell.TryGetInt64(out long signed) => FieldValue.From(signed),
-        JsonValueKind.Number when cell.TryGetUInt64(out ulong unsigned) => FieldValue.From(unsigned),
-        JsonValueKind.Number => FieldValue.From(cell.GetDouble()),
-        _ => FieldValue.From(cell.GetBoolean()),
     };
 
     private static IEnumerable<JsonElement> RowsOf(JsonElement series) => series.TryGetProperty("values", out JsonElement rows) ? rows.EnumerateArray() : [];

@@ -47,7 +47,11 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
             throw new InvalidDataException("specify a name for its rows with --measurement");
         }
 
-        var request = TableRequest.Read(parameters.GetValueOrDefault, measurement, Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()));
+        string? ofAddress = Address is null ? null : new WriteAddress(Address).Duplicates;
+        var request = TableRequest.Read(
+            key => parameters.GetValueOrDefault(key) ?? (key == ImportParameters.Duplicates ? ofAddress : null),
+            measurement,
+            Timestamps.FromDateTimeOffset(TimeProvider.System.GetUtcNow()));
         return request with
         {
             LikelyZones = TimeZoneInfo.Local.Id.EndsWith("UTC", StringComparison.Ordinal) ? [] : [TimeZoneInfo.Local.Id],
@@ -89,7 +93,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
     /// <exception cref="IOException">The table is ambiguous.</exception>
     public async IAsyncEnumerable<TextChunk> ReadAsync(TableRequest request, ITableInput input, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using TablePlan plan = await Tables.PrepareAsync(name, request, input, note, cancellationToken);
+        using TablePlan plan = await Tables.PrepareAsync(request, input, note, cancellationToken);
         CheckedTable rows = plan.Rows ?? throw new IOException(new TableAdvice(name, target, parameters, request.Measurement).Describe(plan, Tables.Mode));
         RowConverter outcome = rows.Outcome;
         note(Describe(rows.Mapping));
@@ -115,7 +119,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
                 yield return held;
             }
 
-            held = ChunkOf(batch, request, sentLines);
+            held = ChunkOf(batch, request, sentLines, isNumbered: outcome.Keys.IdenticalRows > 0);
             sentLines = batch.SourceLines.LastOrDefault(sentLines);
         }
 
@@ -138,7 +142,7 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         return $"read as {TableAdvice.Options([new(TableRequest.MeasurementParameter, mapping.Request.Measurement), .. options])}{unlisted}";
     }
 
-    private TextChunk ChunkOf(LineBatch batch, TableRequest request, long sentLines)
+    private TextChunk ChunkOf(LineBatch batch, TableRequest request, long sentLines, bool isNumbered)
     {
         // An import resumes by these counts, so none may be 0, even within a JSON array on one line.
         var chunk = TextChunk.Copy(batch.Text.Span, int.CreateSaturating(Math.Max(1, batch.SourceLines.LastOrDefault() - sentLines)), sampleCount: 0);
@@ -146,7 +150,8 @@ internal sealed partial class TableFile(string name, IReadOnlyDictionary<string,
         {
             Policy = request.Import.RetentionPolicy,
             SourceLines = [.. batch.SourceLines],
-            IsRetimed = true,
+            Rules = request.Rules,
+            IsNumbered = isNumbered,
         };
         return chunk;
     }

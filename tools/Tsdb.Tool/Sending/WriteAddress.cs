@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
 using System.Web;
 using Tsdb.Import;
+using Tsdb.Import.Tables.Mapping;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
@@ -33,33 +35,14 @@ internal sealed partial class WriteAddress(Uri baseUri)
     /// <summary>The address for lines of some origin.</summary>
     public Uri For(ChunkOrigin? origin)
     {
-        if (origin is { IsRetimed: true })
-        {
-            return new WriteAddress(WithoutFormat(origin.Format is null ? V1 : Import)).For(origin with { IsRetimed = false });
-        }
-
-        if (origin?.Format is { } format)
-        {
-            return For(format, origin.Parameters);
-        }
-
-        LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
-        bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours || origin?.Policy is not null;
-        var address = new UriBuilder(OrDefault(isOnlyV1 ? V1 : V2));
-        bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
-        Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
-        if (origin?.Database is { Length: > 0 } database && HttpUtility.ParseQueryString(baseUri.Query)[isV2 ? "db" : "bucket"] is null)
-        {
-            Add(address, isV2 ? "bucket" : "db", database);
-        }
-
-        if (origin?.Policy is { } policy)
-        {
-            Add(address, ImportParameters.RetentionPolicy, policy);
-        }
-
-        return address.Uri;
+        // The lines of a table are converted, so a format or unit in the address does not apply to them.
+        return origin is { SourceLines: not null } ? new WriteAddress(WithoutFormat()).ForLines(origin)
+            : origin?.Format is { } format ? For(format, origin.Parameters)
+            : ForLines(origin);
     }
+
+    /// <summary>The rule that the address states; null for none.</summary>
+    public string? Duplicates => HttpUtility.ParseQueryString(baseUri.Query)[RuleChoice.Parameter];
 
     /// <summary>The tags that the server adds to each line.</summary>
     public IEnumerable<Label> ExtraTags =>
@@ -94,6 +77,40 @@ internal sealed partial class WriteAddress(Uri baseUri)
         return address.Uri;
     }
 
+    /// <summary>The address that checks the lines of a table, with the tags and the rule that their write will have.</summary>
+    public Uri ForCheck(TableRequest request)
+    {
+        (string, string)[] rule = request.Import.Duplicates is { } stated ? [(RuleChoice.Parameter, RuleChoice.NameOf(stated))] : [];
+        var address = new UriBuilder(Beside("api/v1/import/table/check", request.Import, [(TableRequest.MeasurementParameter, request.Measurement), .. rule]));
+        address.Query += string.Concat(ExtraTags.Select(tag => $"&extra_label={Uri.EscapeDataString($"{tag.Name}={tag.Value}")}"));
+        return address.Uri;
+    }
+
+    private Uri ForLines(ChunkOrigin? origin)
+    {
+        LineProtocolPrecision unit = origin?.Unit ?? LineProtocolPrecision.Nanoseconds;
+        bool isOnlyV1 = unit is LineProtocolPrecision.Minutes or LineProtocolPrecision.Hours || origin?.Policy is not null;
+        var address = new UriBuilder(OrDefault(isOnlyV1 ? V1 : V2));
+        bool isV2 = address.Path.EndsWith(V2, StringComparison.Ordinal);
+        Add(address, "precision", unit == LineProtocolPrecision.Microseconds && !isV2 ? "u" : FormatUnit(unit));
+        if (origin?.Database is { Length: > 0 } database && HttpUtility.ParseQueryString(baseUri.Query)[isV2 ? "db" : "bucket"] is null)
+        {
+            Add(address, isV2 ? "bucket" : "db", database);
+        }
+
+        if (origin?.Policy is { } policy)
+        {
+            Add(address, ImportParameters.RetentionPolicy, policy);
+        }
+
+        if (origin is not null && origin.Rules != default)
+        {
+            Add(address, RuleChoice.Parameter, $"{origin.Rules}");
+        }
+
+        return address.Uri;
+    }
+
     private Uri For(ImportFormat format, IReadOnlyDictionary<string, string> parameters)
     {
         string path = format switch
@@ -113,12 +130,13 @@ internal sealed partial class WriteAddress(Uri baseUri)
 
     private UriBuilder OfServer(string route) => new(baseUri) { Path = Endpoint().Replace(baseUri.AbsolutePath, "").TrimEnd('/') + route };
 
-    // Removes the stated unit, and replaces an import endpoint.
-    private Uri WithoutFormat(string endpoint)
+    // Removes the stated unit and rule, and replaces an import endpoint.
+    private Uri WithoutFormat()
     {
         var address = new UriBuilder(baseUri);
-        address.Query = string.Join('&', address.Query.TrimStart('?').Split('&').Where(parameter => parameter.Split('=')[0] != ImportParameters.Precision));
-        address.Path = address.Path.IndexOf(Import, StringComparison.Ordinal) is >= 0 and int at ? address.Path[..at] + endpoint : address.Path;
+        address.Query = string.Join(
+            '&', address.Query.TrimStart('?').Split('&').Where(one => one.Split('=')[0] is not (ImportParameters.Precision or RuleChoice.Parameter)));
+        address.Path = address.Path.IndexOf(Import, StringComparison.Ordinal) is >= 0 and int at ? address.Path[..at] + V1 : address.Path;
         return address.Uri;
     }
 

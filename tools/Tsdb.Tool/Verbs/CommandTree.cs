@@ -18,6 +18,7 @@ internal static class CommandTree
             ImportInfluxDbVerb.Create().ForTenant(),
             ImportPrometheusVerb.Create().ForTenant(),
             MappingVerb.Create(),
+            DuplicatesVerb.Create(),
             ExportVerb.Create().ForTenant(),
             QueryVerb.Create().ForTenant(),
             RulesVerb.Create(),

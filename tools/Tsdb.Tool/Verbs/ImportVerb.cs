@@ -61,8 +61,8 @@ internal static class ImportVerb
             + "Reads line protocol (including influx_inspect export dumps), JSON lines as exported by this server or VictoriaMetrics,\n"
             + "the Prometheus and OpenMetrics text formats, CSV (including InfluxDB's annotated CSV) and Parquet.\n"
             + "A table of CSV, JSON, .xlsx or Parquet becomes rows, and its mapping is printed: tsdb import room.csv --db home\n"
-            + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates is keep.\n"
-            + "A table that would overwrite the values of an earlier file of the command is refused.\n"
+            + "Files and their lines are applied in order, so the last value for a series and time is kept, unless --duplicates says otherwise.\n"
+            + "A table that would change a row with the same tags and time is refused, unless --duplicates or its own rule allows that.\n"
             + "Importing is idempotent. Run the command again to resume an interrupted import. Exits with 1 if any line was rejected.")
         {
             files, format, again, dryRun, replace,

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging.Abstractions;
 using Spectre.Console;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Schema;
 using Tsdb.Storage.Files;
@@ -95,6 +96,7 @@ internal static class InspectSchemaVerb
         ],
         TagEntry tag when tag == TagEntry.AllRecorded => ["tags", "", "all recorded"],
         TagEntry tag => ["tag", $"{FieldText.Quoted(tag.Measurement)} {FieldText.Quoted(tag.Label)}", $"in {FieldText.Quoted(tag.Policy)}"],
+        DuplicatesEntry rule => ["duplicates", FieldText.Quoted(rule.Measurement), rule.Rule is { } own ? RuleChoice.NameOf(own) : "default"],
         MappingEntry mapping => ["mapping", FieldText.Quoted(mapping.Measurement), $"{FieldText.Number(mapping.Json.Length)} characters"],
         DatabaseTagEntry tag => ["tag db", FieldText.Quoted(tag.Measurement), $"label {tag.Label}"],
         PolicyEntry policy =>

@@ -28,7 +28,7 @@ internal sealed class TextOptions
         ("--delimiter", ImportParameters.Delimiter, "comma, semicolon, tab, pipe, space, or one character [default: detected]"),
         ("--decimal", ImportParameters.DecimalSeparator, "Decimal separator: point or comma [default: detected]"),
         ("--duplicates", ImportParameters.Duplicates,
-            "Rows of a file with the same series and time: overwrite, or keep them at successive nanoseconds [default: overwrite; tables: keep]"),
+            "overwrite, reject or keep, for a row with the tags and time of another [default: the table's rule, or else overwrite; for tables reject]"),
         ("--repeated-hour", TableRequest.RepeatedHourParameter, "first or second, for times of a table in the repeated autumn hour [default: by their order]"),
         ("--sheet", SourceOptions.SheetParameter, "Sheet of a workbook that has several"),
         ("--rows", SourceOptions.RowsParameter, "Path of the JSON member with the rows of a table [default: detected]"),

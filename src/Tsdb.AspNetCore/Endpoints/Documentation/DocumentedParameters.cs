@@ -17,7 +17,7 @@ internal static class DocumentedParameters
         "durability", "The durability of the write: always, interval or os. A level below the server's requires Write:AllowWeakerDurability.");
 
     public static DocumentedParameter Duplicates { get; } = new(
-        "duplicates", "keep gives rows of the request with the same series and time successive nanoseconds. Default: overwrite, so that the last one remains.");
+        "duplicates", "overwrite, reject or keep: what happens to a row with the tags and time of another. Default: the table's rule, or else overwrite.");
 
     public static DocumentedParameter Start { get; } = new(
         "start", "Start of the time range: Unix seconds with optional decimals, or RFC 3339. Default: unbounded.");

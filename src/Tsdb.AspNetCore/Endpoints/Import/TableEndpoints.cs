@@ -30,13 +30,16 @@ namespace Tsdb.AspNetCore.Endpoints.Import;
 
 /// <summary><c>POST /api/v1/import/table</c> and its preview: CSV, JSON, workbooks and Parquet as rows of a measurement.</summary>
 internal sealed class TableEndpoints(
-    IDatabaseHost host, EndpointOptions options, IAccessPolicy access, StatementGuard guard, AuditLog audit, TimeProvider time) : IEndpoint
+    IDatabaseHost host, EndpointOptions options, IAccessPolicy access, StatementGuard guard, AuditLog audit, ConflictingPosts conflicts, TimeProvider time)
+    : IEndpoint
 {
     private const string PreviewMeasurement = "preview";
     private const string DryRun = "dry_run";
     private const string Replace = "replace";
     private const string ReplaceAtMost = "replace_at_most";
     private const string IfEmpty = "if_empty";
+    private const string Attended = "attended";
+    private const int MaxCheckedBytes = 64 << 20;
     private const int MaxDevicePostBytes = 1 << 20;
 
     private static readonly DocumentedBody Body = new(
@@ -53,7 +56,8 @@ internal sealed class TableEndpoints(
                 + "Others are inferred."),
         new(ImportParameters.TimeZone, "The time zone, such as UTC, America/Chicago or +01:00. Required for times of day without an offset."),
         new(ImportParameters.Precision, "The unit of numeric timestamps: s, ms, us or ns. Default: detected."),
-        new(ImportParameters.Duplicates, "keep (default) moves rows with the tags and time of an earlier row to later nanoseconds; overwrite does not."),
+        new(ImportParameters.Duplicates, "overwrite, reject or keep, for a row with the tags and time of another. Default: the table's rule, or else reject."),
+        new(Attended, "true if a person reads the response. A refusal is then not counted among those of the table's posts."),
         new(TableRequest.RepeatedHourParameter, "first or second: the meaning of local times in the repeated autumn hour, where the rows do not show it."),
         new(SourceOptions.SheetParameter, "The sheet of a workbook that has several."),
         new(SourceOptions.RowsParameter, "The path of the JSON member with the rows, where several could have them."),
@@ -64,8 +68,6 @@ internal sealed class TableEndpoints(
         .. ImportEndpoints.NotationParameters,
         .. WriteParameters.Documented,
     ];
-
-    private readonly SeriesTurns _turns = new();
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)
@@ -79,6 +81,15 @@ internal sealed class TableEndpoints(
             routes.MapPost("/api/v1/import/table/preview", context => ReceiveAsync(context, isPreview: true)),
             "Previews the import of a table",
             "Returns the mapping, the ambiguities and the rejected rows of the first MiB, and writes nothing. The first 4 MiB of CSV suffice.");
+        routes.MapPost("/api/v1/import/table/check", CheckAsync)
+            .WithMetadata(RoutePolicy.SeriesWrite, ErrorForm.Prometheus, WriteParameters.Accepted)
+            .Documented(
+                "Write",
+                "Checks rows for equal keys",
+                "Returns what the rule for equal keys would do with lines of one table, whose times are nanoseconds. Writes nothing. tsdb import uses it.",
+                [.. Parameters.Where(one => one.Name is TableRequest.MeasurementParameter or ImportParameters.Duplicates), .. WriteParameters.Documented])
+            .WithBody(DocumentedBody.LineProtocol)
+            .WithStatuses(StatusCodes.Status200OK, StatusCodes.Status400BadRequest, StatusCodes.Status413PayloadTooLarge);
     }
 
     private static void Map(IEndpointConventionBuilder route, string summary, string description) =>
@@ -143,12 +154,13 @@ internal sealed class TableEndpoints(
         }
     }
 
-    private static async Task<WriteReport> WriteAsync(CheckedTable rows, OpenDatabase open, ImportRequest import, CancellationToken cancellationToken)
+    private static async Task<WriteReport> WriteAsync(CheckedTable rows, OpenDatabase open, TableRequest table, CancellationToken cancellationToken)
     {
-        RequestLabels extra = import.ExtraLabels.Count > 0 ? new RequestLabels(import.ExtraLabels) : RequestLabels.None;
+        RequestLabels extra = table.ExtraTags;
         DivertedLines points = PointBuffer.For(
             (lines, request, stop) => open.Import.Points!(lines, request with { ExtraTags = extra }, stop),
-            import,
+            table.Import,
+            table.Rules,
             open.Options.LineProtocol.MaxReportedErrors);
         try
         {
@@ -174,10 +186,25 @@ internal sealed class TableEndpoints(
 
     private static string DescribeConflict(TablePlan plan, TableMode mode) => (plan.Stored, mode.Replaces) switch
     {
-        (null, _) => $"The stored rows cannot be compared ({(mode.Replaces ? ReplaceAtMost : IfEmpty)})",
+        (null, _) => $"The stored rows cannot be counted ({(mode.Replaces ? ReplaceAtMost : IfEmpty)})",
         (_, true) => $"The table has {plan.Stored.Rows} rows in their place, more than {mode.MaxReplacedRows} ({ReplaceAtMost})",
         _ => $"The table has rows in their place ({IfEmpty})",
     };
+
+    private async Task CheckAsync(HttpContext context)
+    {
+        OpenDatabase open = host.For(context).Open;
+        TableRequest request = await ReadAsync(context, open, isPreview: false);
+        long limitBytes = Math.Min(request.Import.MaxBodyBytes, MaxCheckedBytes);
+        await using RequestBody body = await RequestBody.OpenAsync(context, limitBytes, WriteSettings.MaxLineProtocolBytes);
+        using PooledBytes lines = await PooledBytes.ReadAsync(context, body.Reader, limitBytes)
+            ?? throw new RequestTooLargeException(limitBytes, WriteSettings.MaxLineProtocolBytes.Key);
+        var table = new ImportedTable(open, request.Import.Database, request.Import.RetentionPolicy, request.Measurement)
+        {
+            MayRead = access.RightsOf(context).HasFlag(AccessRights.Read),
+        };
+        await JsonOutput.RespondAsync(context, (await table.CheckAsync(lines.Memory, request, context.RequestAborted))!, TableJson.Default.RowCheck);
+    }
 
     private Task ReceiveAsync(HttpContext context, bool isPreview)
     {
@@ -220,14 +247,19 @@ internal sealed class TableEndpoints(
                 onDelete?.Invoke();
             },
         };
+        bool isAttended = isPreview || RequestParameters.Of(context).Flag(Attended);
+        request = isAttended ? request : request with { RowSource = table.ReadSourceOfPosts() };
         using Spool body = await ReadBodyAsync(context, request, CreateScratch);
 
         // A canceled upload looks like a half-close, and most would end within its grace period. A device that half-closes must not lose its post.
         using CancellationTokenRegistration stops = mode.Replaces || body.Bytes.Length > MaxDevicePostBytes ? HalfCloseFeature.AbortAtOnce(context) : default;
         using var input = new TableBytes(body.Bytes, CreateScratch) { ReserveMemory = request.Import.ReserveMemory };
-        using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch) { Turns = _turns }, request, context.RequestAborted);
-        WriteReport? written = plan.IsReady ? await WriteAsync(plan.Rows!, open, request.Import, context.RequestAborted) : null;
-        plan.Turn?.Dispose();
+        using TablePlan plan = await PrepareAsync(new TableImport(input, table, mode, CreateScratch), request, context.RequestAborted);
+        WriteReport? written = plan.IsReady ? await WriteAsync(plan.Rows!, open, request, context.RequestAborted) : null;
+        if (!isAttended && !mode.IsDryRun)
+        {
+            conflicts.Note(open.Tenant.Id, table, request, plan, written);
+        }
 
         var report = TableReport.Of(request.Measurement, plan, mode, written);
         if (plan is { Rows: not null, IsReady: false } && !mode.IsDryRun)

@@ -15,6 +15,8 @@ namespace Tsdb.AspNetCore.Endpoints.Import;
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(TableReport))]
 [JsonSerializable(typeof(SavedMapping))]
+[JsonSerializable(typeof(RowCheck))]
+[JsonSerializable(typeof(TableRule))]
 internal sealed partial class TableJson : JsonSerializerContext;
 
 [Description("A column of a table.")]
@@ -31,8 +33,8 @@ internal sealed record TableReportOverlap(
     long Rows,
     long? MinTimeMs,
     long? MaxTimeMs,
-    [property: Description("The stored values that the import overwrites with other ones.")] long ChangedValues,
-    [property: Description("False if both counts are lower bounds.")] bool Exact);
+    [property: Description("The stored values that the import has other ones for.")] long ChangedValues,
+    [property: Description("False if the number of rows is a lower bound.")] bool Exact);
 
 [Description("Parameters to add, and the rows that they give.")]
 internal sealed record TableReportSuggestion(Dictionary<string, string> Options, long Rows, long RejectedRows, long MinTimeMs, long MaxTimeMs);
@@ -86,9 +88,10 @@ internal sealed record TableReport(
             plan.Mapping?.ToParameters() ?? [],
             plan.Mapping is null ? [] : [.. ColumnsOf(plan.Mapping)])
         {
-            MergedRows = written?.RefusedLines is null or 0 && outcome?.Placer.MergedRows is > 0 and long merged ? merged : null,
+            MergedRows = written?.RefusedLines is null or 0 && outcome is { HasEqualKeys: true, Keys: var keys }
+                && keys.Rows - (plan.Rule == TsdbDuplicates.Keep ? keys.SharingRows : 0) is > 0 and long merged ? merged : null,
             Stored = plan.Stored is { } stored && InMilliseconds(stored.Range) is var (firstMs, lastMs)
-                ? new TableReportOverlap(stored.Rows, firstMs, lastMs, stored.ChangedValues, stored.IsExact)
+                ? new TableReportOverlap(stored.Rows, firstMs, lastMs, plan.Check?.DifferentValues ?? 0, stored.IsExact)
                 : null,
             Suggestions = plan.Questions is [] ? null : Array.ConvertAll(plan.Suggestions, SuggestionOf),
         };

@@ -27,6 +27,7 @@ internal sealed record InfluxDialect
             new("db", $"The database. {StoredAsLabel}"),
             new("rp", "The retention policy, which need not exist yet. Default: the default policy of the database."),
             new("separate", "true to give the database its own series, in an application whose older data directory shares them."),
+            new("batch", "Up to 16 random hexadecimal digits, with which the .NET client has the records of a request stored once, however often it is sent."),
             new("consistency", "Accepted and ignored."),
             new("u", "Accepted and ignored."),
             new("p", "Accepted and ignored."),

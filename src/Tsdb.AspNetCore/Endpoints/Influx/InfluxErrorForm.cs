@@ -88,7 +88,8 @@ internal sealed record InfluxError(
     string Error, Influx3Line[]? Data = null,
     [property: Description("The samples that a partial write stored.")] long? Written = null,
     IReadOnlyList<WriteError>? Errors = null,
-    [property: Description("The kind of a SQL query's error, as in the Prometheus API.")] string? ErrorType = null);
+    [property: Description("The kind of a SQL query's error, as in the Prometheus API.")] string? ErrorType = null,
+    [property: Description("The rejected lines that would have changed another row; absent if none.")] long? Duplicates = null);
 
 internal sealed record Influx3Line(
     [property: JsonPropertyName("line_number")] long Line,

@@ -11,6 +11,7 @@ using Tsdb.Import;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 using Tsdb.Model.Writing;
 
@@ -37,7 +38,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         WriteOptions write = cluster.Options.Write;
         Embedded.TimeSeriesDatabase open = host.For(context);
         (string database, string? policy) = await InfluxBucket.ReadAsync(context, open.Open);
-        bool keepsDuplicates = KeepsDuplicates(context.Request);
+        RuleChoice rules = DuplicatesParameter.Read(context.Request);
         DatabaseResolver databases = open.Open.Databases;
         if (IsFlag(context.Request, "separate", "true"))
         {
@@ -48,6 +49,7 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
         if (context.Request.Headers.TryGetValue(ExactHeader.Name, out StringValues sender))
         {
             CheckForwarded(isOwn: ExactHeader.SenderOf(sender.ToString()) == host.For(context.Tenant()).Open.Forwarder?.Cycles.Id, resolved, write);
+            rules = RuleChoice.Overwrite; // a copy must equal its source, whatever rule the table has here
         }
 
         await RouteProbes.ReceiveAsync(context, host);
@@ -67,7 +69,8 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             ExtraTags = ExtraLabelParameter.Read(context.Request) is { Count: > 0 } extra ? new RequestLabels(extra) : RequestLabels.None,
             TakesPoliciesFromComments = true,
             Durability = DurabilityOf(context.Request, dialect, write),
-            KeepsDuplicates = keepsDuplicates,
+            Rules = rules,
+            BatchId = DuplicatesParameter.ReadBatchId(context.Request),
             ReserveMemory = RequestMemory.Of(context).Reserve,
             MaxBodyBytes = write.MaxLineProtocolBytes,
             MaxBodySetting = WriteSettings.MaxLineProtocolBytes.Key,
@@ -108,13 +111,6 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
     private static bool IsFlag(HttpRequest request, string name, string value) =>
         string.Equals(request.Query[name], value, StringComparison.OrdinalIgnoreCase);
 
-    private static bool KeepsDuplicates(HttpRequest request)
-    {
-        string? text = request.Query[ImportParameters.Duplicates];
-        return ImportParameters.ParseKeepsDuplicates(text)
-            ?? throw RequestException.InvalidParameter(ImportParameters.Duplicates, $"expected {ImportParameters.DuplicatesSpellings}, got \"{text}\"");
-    }
-
     // Waiting for fsync anyway is a stronger guarantee, so no_sync never causes a rejection.
     private static Durability DurabilityOf(HttpRequest request, InfluxDialect dialect, WriteOptions write) =>
         dialect.HasWriteModes && write.AllowWeakerDurability && IsFlag(request, InfluxDialect.NoSyncName, "true")
@@ -122,11 +118,12 @@ internal sealed partial class LineProtocolReceiver(IDatabaseHost host, IClusterV
             : DurabilityParameter.Read(request, write);
 
     // All or nothing: validate every line before writing any.
-    private async Task<WriteReport> WriteAllOrNothingAsync(HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
+    private static async Task<WriteReport> WriteAllOrNothingAsync(
+        HttpContext context, Embedded.TimeSeriesDatabase open, PipeReader body, LineProtocolRequest request)
     {
         using PooledBytes text = await PooledBytes.ReadAsync(context, body, Math.Min(request.MaxBodyBytes, MaxBufferedBytes))
             ?? throw new RequestTooLargeException(Math.Min(request.MaxBodyBytes, MaxBufferedBytes), request.MaxBodySetting);
-        WriteReport check = LineCheck.Read(text.Memory.Span, request, cluster.Options.Write.Lines, open.Open.Data);
+        WriteReport check = new Embedded.LineChecker(open.Open).Check(text.Memory.Span, request).Report;
         return check.IsComplete
             ? await open.Open.LineProtocol.WriteAsync(PipeReader.Create(new ReadOnlySequence<byte>(text.Memory)), request, context.RequestAborted)
             : check;

@@ -25,6 +25,8 @@ internal static class PartialWriteResponse
         }
 
         Influx3Line[]? lines = dialect.ListsRejectedLines ? [.. report.Errors.Select(line => new Influx3Line(line.Line, line.Text, line.Reason))] : null;
-        return JsonOutput.RespondAsync(context, new InfluxError(report.Message, lines, report.WrittenSamples, report.Errors), InfluxJson.Default.InfluxError);
+        long? duplicates = report.DuplicateLines > 0 ? report.DuplicateLines : null;
+        var body = new InfluxError(report.Message, lines, report.WrittenSamples, report.Errors, Duplicates: duplicates);
+        return JsonOutput.RespondAsync(context, body, InfluxJson.Default.InfluxError);
     }
 }

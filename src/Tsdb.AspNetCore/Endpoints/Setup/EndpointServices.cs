@@ -64,6 +64,7 @@ internal static class EndpointServices
             .AddEndpoint<FederateEndpoint>().AddEndpoint<CardinalityEndpoint>().AddEndpoint<DatabaseEndpoints>().AddEndpoint<ProbeEndpoints>()
             .AddEndpoint<WebPageEndpoints>().AddEndpoint<InfluxDeleteEndpoint>().AddEndpoint<BucketsEndpoint>().AddEndpoint<OrganizationsEndpoint>()
             .AddEndpoint<ReadyEndpoint>().AddEndpoint<ImportEndpoints>().AddEndpoint<TableEndpoints>().AddEndpoint<StoredTableEndpoints>()
+            .AddEndpoint<TableRuleEndpoints>().AddSingleton<ConflictingPosts>()
             .AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>().AddEndpoint<Influx3QueryEndpoints>()
             .AddEndpoint<StorageStatusEndpoint>().AddEndpoint<CancelQueryEndpoint>().AddEndpoint<DashboardEndpoints>().AddEndpoint<ForwardingStatusEndpoint>()
             .AddEndpoint<ResendEndpoint>();

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Tsdb.Import.Lines;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
-using Tsdb.Model.Collections;
 using Tsdb.Model.Errors;
 
 namespace Tsdb.Import.Tables.Converting;
@@ -14,7 +13,6 @@ internal sealed class CheckedTable : IDisposable
 
     private readonly RepeatedHours? _hours;
     private int _comparedRows;
-    private StoredSources? _sources;
     private Spool? _lines;
 
     private CheckedTable(TableMapping mapping)
@@ -23,7 +21,7 @@ internal sealed class CheckedTable : IDisposable
         TableRequest request = mapping.Request;
         _hours = mapping.Notation.Options.Zone is { IsFixed: false } ? new RepeatedHours(request.Import, request.ReceivedNs, request.IsInSecondHour) : null;
         _comparedRows = request.ComparedRows;
-        Outcome = CreateConverter(onValue: null);
+        Outcome = CreateConverter();
     }
 
     public TableMapping Mapping { get; }
@@ -49,21 +47,13 @@ internal sealed class CheckedTable : IDisposable
         }
     }
 
-    /// <summary>Converts the rows again, so that they leave the stored rows of other sources alone.</summary>
-    public Task PlaceBesideAsync(StoredSources sources, Func<Stream> createScratch, CancellationToken cancellationToken)
-    {
-        _sources = sources;
-        Outcome = CreateConverter(onValue: null);
-        return ConvertAllAsync(createScratch, cancellationToken);
-    }
-
     /// <summary>Returns the lines. Each batch is valid until the next is taken.</summary>
     public IAsyncEnumerable<LineBatch> ReadLinesAsync(CancellationToken cancellationToken) =>
-        _lines is null ? ConvertAsync(CreateConverter(onValue: null), cancellationToken) : ReadSpooled(_lines.Bytes, cancellationToken).ToAsyncEnumerable();
+        _lines is null ? ConvertAsync(CreateConverter(), cancellationToken) : ReadSpooled(_lines.Bytes, cancellationToken).ToAsyncEnumerable();
 
-    /// <summary>Converts the rows again, and shows their values to a visitor before each batch is returned.</summary>
-    public IAsyncEnumerable<LineBatch> VisitAsync(ValueVisitor onValue, CancellationToken cancellationToken) =>
-        ConvertAsync(CreateConverter(onValue), cancellationToken);
+    /// <summary>Returns the first batch of the rows that may contradict each other, wherever they are in the table.</summary>
+    public ValueTask<LineBatch> ReadDifferentAsync(CancellationToken cancellationToken) =>
+        ConvertAsync(CreateConverter(Outcome.Keys.DifferentKeys), cancellationToken).FirstAsync(cancellationToken);
 
     public void Dispose()
     {
@@ -91,15 +81,15 @@ internal sealed class CheckedTable : IDisposable
         while (PrepareAnotherPass(needsLines: createScratch is not null));
     }
 
-    // A pass may show that it has placed rows on too little evidence.
+    // A pass may show that it has decided on too little evidence.
     private bool PrepareAnotherPass(bool needsLines)
     {
         bool hasRepeatedHours = _hours is { IsResolved: false } && _hours.Resolve();
-        bool mayLoseRows = needsLines && Outcome.Placer.UncertainRows > 0 && !Mapping.Request.Overwrites;
+        bool mayLoseRows = needsLines && Outcome.Keys.UncertainRows > 0 && !Mapping.Request.Overwrites;
         if (hasRepeatedHours || mayLoseRows)
         {
             _comparedRows = mayLoseRows ? int.MaxValue : _comparedRows;
-            Outcome = CreateConverter(onValue: null);
+            Outcome = CreateConverter();
         }
 
         return hasRepeatedHours || mayLoseRows;
@@ -131,11 +121,8 @@ internal sealed class CheckedTable : IDisposable
         }
     }
 
-    private RowConverter CreateConverter(ValueVisitor? onValue)
-    {
-        var placer = new RowPlacer(new RecentPoints(_comparedRows, Mapping.Request.Import.ReserveMemory), Mapping.Request.Overwrites);
-        return new RowConverter(Mapping, placer, _hours) { OnValue = onValue, Sources = _sources };
-    }
+    private RowConverter CreateConverter(HashSet<(ulong, long)>? only = null) =>
+        new(Mapping, new RepeatedKeys(_comparedRows, Mapping.Request.Import.ReserveMemory), _hours) { Only = only };
 
     private async IAsyncEnumerable<LineBatch> ConvertAsync(RowConverter converter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -158,7 +145,7 @@ internal sealed class CheckedTable : IDisposable
             }
         }
 
-        converter.Placer.Release();
+        converter.Keys.Release();
         yield return batch;
     }
 }

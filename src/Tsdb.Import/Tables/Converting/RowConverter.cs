@@ -8,19 +8,16 @@ using Tsdb.Import.Lines;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest;
-using Tsdb.Model.Collections;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Import.Tables.Converting;
 
-/// <summary>Receives a value of a row: a hash of its measurement and tags, its time, the name of its field, and the value as line protocol.</summary>
-internal delegate void ValueVisitor(ulong series, long timeNs, string field, ReadOnlySpan<byte> value);
-
 /// <summary>Converts one pass over the rows to line protocol, and counts what happens to them. An invalid cell rejects its row. Not thread-safe.</summary>
 /// <param name="mapping">The mapping.</param>
-/// <param name="placer">Decides the time of rows with equal ones.</param>
+/// <param name="keys">Notes the rows with equal tags and times.</param>
 /// <param name="hours">Decides local times with two meanings; null if the zone has none.</param>
-internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, RepeatedHours? hours)
+internal sealed class RowConverter(TableMapping mapping, RepeatedKeys keys, RepeatedHours? hours)
 {
     private const int MaxErrors = 100;
     private const long ClockToleranceNs = 10 * TimeSpan.TicksPerMinute * TimeSpan.NanosecondsPerTick;
@@ -32,8 +29,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private readonly byte[] _measurement = Encoding.UTF8.GetBytes(LineSyntax.EscapeMeasurement(mapping.Request.Measurement));
     private readonly ArrayBufferWriter<byte> _line = new();
     private readonly Dictionary<string, FieldUse> _fields = [];
-    private readonly List<(FieldUse Field, Range Text)> _written = []; // the values of the current row
-    private readonly Dictionary<ulong, ulong> _sourceCounts = [];
+    private readonly EqualRows _timelessRows = new(mapping.Request.Import.ReserveMemory); // by their tags
     private readonly List<WriteError> _errors = [];
     private readonly TableFooter _footer = new();
     private (RowShape? Shape, FieldUse?[] Fields) _last;
@@ -44,7 +40,14 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private long _placedRows;
     private long _futureRows;
 
-    public RowPlacer Placer => placer;
+    /// <summary>The rows that repeat a key in the input.</summary>
+    public RepeatedKeys Keys => keys;
+
+    /// <summary>True if the rows have no time. Those with equal tags then get successive nanoseconds, since none is a correction of another.</summary>
+    public bool SpreadsRows => mapping.Columns.TimeKeys.Count == 0 && !mapping.Request.Overwrites;
+
+    /// <summary>True if lines have equal keys, so that their rule matters.</summary>
+    public bool HasEqualKeys => keys.Rows > 0 && !SpreadsRows;
 
     /// <summary>The converted rows.</summary>
     public RowExtent Extent { get; } = new();
@@ -60,13 +63,8 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     /// <summary>The first rejected rows.</summary>
     public IReadOnlyList<WriteError> Errors => _errors[..(int)Math.Min(_errors.Count, RejectedRows)];
 
-    public ValueVisitor? OnValue { private get; init; }
-
-    /// <summary>Null unless the stored rows include those of other sources.</summary>
-    public StoredSources? Sources { private get; init; }
-
-    /// <summary>The rows that were moved, because another source has their time.</summary>
-    public long RowsBesideOthers { get; private set; }
+    /// <summary>Set to convert only the rows of some keys.</summary>
+    public HashSet<(ulong Tags, long TimeNs)>? Only { private get; init; }
 
     /// <summary>Returns the line of a row, without a line feed and valid until the next call; empty if the row is rejected or has no value.</summary>
     public ReadOnlySpan<byte> Convert(TableRow row)
@@ -91,12 +89,13 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     }
 
     /// <summary>Returns what the user should know about the rows that were not rejected.</summary>
-    public IEnumerable<string> Notes()
+    /// <param name="rule">The rule that applies to them; null if that is not known.</param>
+    public IEnumerable<string> Notes(TsdbDuplicates? rule)
     {
-        (string different, string identical) = mapping.Request.Overwrites
-            ? ("overwrote it.", "replaced it.")
-            : ($"moved to a later nanosecond. If {DescribePossibleTag()} tells them apart, make it a tag.",
-                "moved to a later nanosecond. To store such rows once, use duplicates=overwrite.");
+        rule = SpreadsRows ? TsdbDuplicates.Keep : rule;
+        bool keeps = rule == TsdbDuplicates.Keep;
+        string different = keeps ? $"moved to a later nanosecond. If {DescribePossibleTag()} tells them apart, make it a tag." : "overwrote it.";
+        string identical = keeps ? "moved to a later nanosecond." : "stored once. To store each, use duplicates=keep.";
         string[] empty = [.. mapping.Columns.Samples.Select(sample => sample.Key).Where(key => mapping.Columns[key].IsField && !_fields.ContainsKey(key))];
         (long Count, string One, string Many, string Text)[] notes =
         [
@@ -106,9 +105,10 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             (_emptyRows, "row without a value was", "rows without a value were", "skipped."),
             (_placedRows, "row", "rows", "had a local time that occurs twice. The order of the rows, or the time of receipt, decided which is meant."),
             (_futureRows, "row has", "rows have", "a time in the future, which alerts do not see until then. Check the clock and the time zone."),
-            (placer.DifferentRows, "row", "rows", $"repeated the tags and time of an earlier one, and {different}"),
-            (placer.IdenticalRows, "row was", "rows were", $"identical to an earlier one, and {identical}"),
-            (placer.UncertainRows, "row", "rows", "may have overwritten a much earlier one with the same tags and time. Sort the table by time to know."),
+            (rule is null or TsdbDuplicates.Reject ? 0 : keys.DifferentRows, "row", "rows",
+                $"repeated the tags and time of an earlier one, and {different}"),
+            (keys.IdenticalRows, "row was", "rows were", $"identical to an earlier one, and {identical}"),
+            (keys.UncertainRows, "row", "rows", "may have overwritten a much earlier one with the same tags and time. Sort the table by time to know."),
             .. _fields.Where(field => field.Value.HasOthers || mapping.Request.Stored.Fields[field.Value.Name].Any(type => type != FieldType.Text))
                 .Select(field => (
                     field.Value.Strings,
@@ -159,31 +159,20 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             return null;
         }
 
-        timeNs = Sources is null ? timeNs : PlaceBesideOthers(Sources, series, timeNs);
-        timeNs = placer.Place(series, timeNs, new PointUse(fields, XxHash3.HashToUInt64(_line.WrittenSpan[fieldsStart..])));
-        for (int i = 0; OnValue is not null && i < _written.Count; i++)
+        if (Only?.Contains((series, timeNs)) == false)
         {
-            OnValue(series, timeNs, _written[i].Field.Name, _line.WrittenSpan[_written[i].Text]);
+            _line.ResetWrittenCount();
+            return null;
         }
 
+        int ordinal = keys.Add(series, timeNs, new PointUse(fields, XxHash3.HashToUInt64(_line.WrittenSpan[fieldsStart..])));
+        (timeNs, ordinal) = SpreadsRows ? (timeNs + _timelessRows.Next(series), 0) : (timeNs, ordinal);
         _line.Write(" "u8);
         FieldWriter.Format(timeNs, _line);
+        _line.Advance(ordinal > 0 ? new LineNote(Ordinal: ordinal).Write(_line.GetSpan(LineNote.MaxBytes)) : 0);
         Extent.Add(row, shape, series, timeNs);
         _futureRows += timeNs > mapping.Request.ReceivedNs + ClockToleranceNs ? 1 : 0;
         return null;
-    }
-
-    private long PlaceBesideOthers(StoredSources sources, ulong series, long timeNs)
-    {
-        ulong source = 0;
-        foreach ((FieldUse field, Range text) in _written)
-        {
-            source += sources.PartOf(field.Name, ValueHash.Of(_line.WrittenSpan[text]));
-        }
-
-        long placedNs = sources.Place(series, timeNs, source, _sourceCounts);
-        RowsBesideOthers += placedNs == timeNs ? 0 : 1;
-        return placedNs;
     }
 
     private string? ReadTime(ReadOnlySpan<byte> text, ulong series, out long timeNs)
@@ -244,7 +233,6 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
     private string? WriteFields(TableRow row, RowShape shape, out ulong fields)
     {
         fields = 0;
-        _written.Clear();
         _last = _last.Shape == shape ? _last : (shape, new FieldUse?[row.Cells.Length]);
         foreach ((int index, TableColumn column, byte[] prefix) in shape.Fields)
         {
@@ -257,13 +245,11 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
             FieldUse use = _last.Fields[index] ??= UseOf(column);
             _line.Write(fields == 0 ? " "u8 : ","u8);
             _line.Write(prefix);
-            int start = _line.WrittenCount;
             if (!_values.TryWritePlain(cell, column.Role, _line) && WriteValue(cell, column, use) is { } fault)
             {
                 return Invalid(cell, column, fault);
             }
 
-            _written.Add((use, start.._line.WrittenCount));
             use.Count(isString: _line.WrittenSpan[^1] == '"', row.Line);
             fields |= use.Bit;
         }
@@ -289,7 +275,7 @@ internal sealed class RowConverter(TableMapping mapping, RowPlacer placer, Repea
         return _values.Write(cell, FieldWriter.RoleOf(cell, column), _line);
     }
 
-    // Beyond 64 fields the bits repeat, which at worst moves a row that could have merged.
+    // Beyond 64 fields the bits repeat, which at worst has a row checked that differs from none.
     private sealed class FieldUse(string name, ulong bit)
     {
         public string Name => name;

@@ -12,9 +12,6 @@ internal sealed record StoredColumns(IReadOnlySet<string> Tags, ILookup<string, 
 {
     public static StoredColumns None { get; } = new(new HashSet<string>(), Array.Empty<FieldType>().ToLookup(_ => ""), MappingJson: null);
 
-    /// <summary>True if the table may have tags, fields and rows that cannot be read.</summary>
-    public bool IsUnreadable { get; init; }
-
     /// <summary>The tags that the scope of the caller's token gives to each row that it writes, and that each row has that it reads.</summary>
     public LabelSet ScopeTags { get; init; } = LabelSet.Empty;
 

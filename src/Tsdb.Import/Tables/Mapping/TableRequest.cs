@@ -2,6 +2,8 @@ using Tsdb.Import.Lines;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.RemoteWrite;
+using Tsdb.Ingest.Writing;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Schema;
 
 namespace Tsdb.Import.Tables.Mapping;
@@ -26,8 +28,16 @@ internal sealed record TableRequest(ImportRequest Import, string Measurement, Ta
     /// <summary>The time of rows if the table has none.</summary>
     public long ReceivedNs { get; private init; }
 
-    /// <summary>Whether a row replaces an earlier one with the same tags and time.</summary>
-    public bool Overwrites => Stated.GetValueOrDefault(ImportParameters.Duplicates) == "overwrite";
+    /// <summary>Decides the rule for equal keys where neither the request nor the table has one.</summary>
+    public RowSource RowSource { get; init; } = RowSource.Files;
+
+    public RuleChoice Rules => new(RowSource, Import.Duplicates);
+
+    /// <summary>The tags that the server adds to each row.</summary>
+    public RequestLabels ExtraTags => Import.ExtraLabels.Count > 0 ? new RequestLabels(Import.ExtraLabels) : RequestLabels.None;
+
+    /// <summary>Whether the request says that a row replaces an earlier one with the same tags and time.</summary>
+    public bool Overwrites => Import.Duplicates == TsdbDuplicates.Overwrite;
 
     /// <summary>Whether local times that nothing else decides are in the second of two equal hours; null to reject them.</summary>
     public bool? IsInSecondHour => Stated.GetValueOrDefault(RepeatedHourParameter) is { } hour ? hour == "second" : null;
@@ -74,11 +84,7 @@ internal sealed record TableRequest(ImportRequest Import, string Measurement, Ta
             throw new MalformedMessageException($"The parameter {RepeatedHourParameter} is \"{hour}\", but must be first or second.");
         }
 
-        ImportRequest import = ImportParameters.Read(ImportFormat.Csv, valueOf) with
-        {
-            TimestampMs = Model.Time.Timestamps.ToMilliseconds(receivedNs),
-            KeepsDuplicates = false, // the rows have distinct times when they reach the writer
-        };
+        ImportRequest import = ImportParameters.Read(ImportFormat.Csv, valueOf) with { TimestampMs = Model.Time.Timestamps.ToMilliseconds(receivedNs) };
         Dictionary<string, string> stated = Parameters.Select(name => (name, value: valueOf(name) ?? (name == ColumnsParameter ? import.Columns : null) ?? ""))
             .Where(parameter => parameter.value.Length > 0).ToDictionary();
         return new TableRequest(import, measurement, TableColumn.ParseAll(stated.GetValueOrDefault(ColumnsParameter)), stated) { ReceivedNs = receivedNs };

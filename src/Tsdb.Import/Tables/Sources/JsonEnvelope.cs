@@ -25,6 +25,7 @@ internal sealed partial record JsonEnvelope(IEnumerable<List<JsonMember>> Rows, 
         }
 
         JsonMember[] holders = [.. FindHolders(members, options)];
+        holders = holders is [] && members.FindAll(member => ListsSources(member, options)) is [var list] ? [list] : holders;
         JsonMember[] named = Array.FindAll(holders, holder => options.RowPaths.Contains(holder.Path));
         if ((named is [] ? holders : named) is not [var chosen])
         {
@@ -101,6 +102,12 @@ internal sealed partial record JsonEnvelope(IEnumerable<List<JsonMember>> Rows, 
         bool IsRow(List<JsonMember> own) => own.Exists(one => one.IsTime || ColumnNames.IsOrigin(one.Key)) || FindHolders(own, options).Any();
     }
 
+    // The gateways that have received a reading are no sources, and a row for each would multiply it.
+    private static bool ListsSources(JsonMember member, SourceOptions options) =>
+        member.Length > 0 && member.Value[0].ValueKind == JsonValueKind.Object && options.MayListSources(member.Path) && !options.IsColumn(member.Path)
+        && !ReceiversName().IsMatch(member.Key)
+        && JsonMembers.Of(member.Value[0]).Exists(one => one.Value.ValueKind == JsonValueKind.String || ColumnNames.IsIdentifier(one.Key));
+
     private static bool IsTimeColumn(JsonMember member) =>
         member.Length > 0 && ColumnNames.SuggestsTime(member.Key) && (member with { Value = member.Value[0] }).IsTime;
 
@@ -135,6 +142,9 @@ internal sealed partial record JsonEnvelope(IEnumerable<List<JsonMember>> Rows, 
         @"(^|_)(data|values|readings|measurements|records|rows|items|results?|samples|points|series|history|feeds|features|list|events|entries"
         + @"|observations|prices|sensors|devices|channels|logs?|metrics|telemetry)\z")]
     private static partial Regex RowsName();
+
+    [GeneratedRegex(@"^(rx_?(metadata|info)|gateways|gws|hotspots|receivers|base_?stations)\z")]
+    private static partial Regex ReceiversName();
 
     [GeneratedRegex(@"^(columns|column_names|fields|headers?|names|labels|keys)\z")]
     private static partial Regex HeaderName();

@@ -17,6 +17,9 @@ internal sealed record SourceOptions(ImportRequest Import)
     /// <summary>Returns true for the path of a JSON array that is a column of its own.</summary>
     public Predicate<string> IsColumn { get; init; } = _ => false;
 
+    /// <summary>Returns true for the path of a JSON array whose objects are rows even without times of their own, if they name their sources.</summary>
+    public Predicate<string> MayListSources { get; init; } = _ => false;
+
     /// <summary>True for CSV that quotes all but its numbers, which have a decimal point whatever the text has.</summary>
     public bool QuotesText { get; init; }
 

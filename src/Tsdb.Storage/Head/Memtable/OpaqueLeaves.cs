@@ -56,6 +56,9 @@ internal sealed unsafe class OpaqueLeaves
 
     public bool Contains(uint slot) => _list.First(slot) != 0;
 
+    /// <summary>Returns true if a series has a sample at a time. Writer only.</summary>
+    public bool Has(uint slot, long timestampNs) => _leaves.Find(slot, timestampNs) is not null;
+
     /// <summary>Deletes the existing samples of a series in a range. Writer only.</summary>
     public void Delete(uint slot, TimeRange range) => _leaves.Delete(slot, range);
 

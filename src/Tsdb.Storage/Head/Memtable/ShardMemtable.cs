@@ -246,6 +246,13 @@ internal sealed unsafe class ShardMemtable
         _inOrder.MayReach(slot, timeNs) || _lanes[1]?.MayReach(slot, timeNs) == true || _lanes[2]?.MayReach(slot, timeNs) == true
         || Volatile.Read(ref _opaque)?.Contains(slot) == true;
 
+    /// <summary>Returns false if a series has no float at or after a time. Its newest is always in the first lane. Writer only.</summary>
+    public bool HasFloatFrom(uint slot, long timeNs) =>
+        timeNs <= _maxTimeNs && _inOrder.Find(slot) is var hot && hot is not null && !ChunkLane.IsNewest(hot, timeNs);
+
+    /// <summary>Returns true if a series has an opaque value at a time. Writer only.</summary>
+    public bool HasOpaqueAt(uint slot, long timeNs) => timeNs <= _maxTimeNs && _opaque?.Has(slot, timeNs) == true;
+
     /// <summary>Prefetches the chunks and opaque leaves of series that are about to be collected.</summary>
     public void PrefetchChunks(ReadOnlySpan<uint> slots)
     {

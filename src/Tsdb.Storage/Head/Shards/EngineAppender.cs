@@ -149,24 +149,53 @@ internal sealed class EngineAppender(
     }
 
     /// <inheritdoc/>
-    public void Append(WriteBatch batch)
+    public void Append(WriteBatch batch) => TryAppend(batch, locked: [], fill: null);
+
+    /// <summary>Appends a batch that is filled while some shards are locked, so that no other write comes between.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="locked">The shards that it will have samples for, ascending. It also waits for their earlier writes, which it may repeat.</param>
+    /// <param name="fill">Fills the batch, or returns false. It must not wait for the disk.</param>
+    /// <returns>False if nothing was appended for that reason.</returns>
+    public bool TryAppend(WriteBatch batch, Shard[] locked, Func<bool>? fill)
     {
         Replicas?.ThrowIfFull();
         BeginWrite();
         Gate.Enter();
+        int held = 0;
         try
         {
-            WaitForDisk(batch);
+            WaitForDisk(batch, locked);
+            for (; held < locked.Length; held++)
+            {
+                locked[held].BeginAppend();
+            }
+
+            if (fill?.Invoke() == false)
+            {
+                return false;
+            }
+
+            foreach (Shard shard in locked)
+            {
+                batch.Shards[shard.Index].LogPosition = shard.LogPosition;
+            }
+
             Apply(batch);
         }
         finally
         {
+            while (held > 0)
+            {
+                locked[--held].EndAppend();
+            }
+
             changes.Record(batch); // also after a failure, since some shards may have applied their part
             Gate.Leave();
             EndWrite();
         }
 
         batch.ClearSamples();
+        return true;
     }
 
     /// <summary>Appends, as <see cref="Unreplicated"/> does, a batch that depends on the samples in a range, so that it undoes no concurrent write.</summary>
@@ -256,11 +285,11 @@ internal sealed class EngineAppender(
         };
 
     // Before the batch enters its epoch, for which readers wait.
-    private void WaitForDisk(WriteBatch batch)
+    private void WaitForDisk(WriteBatch batch, Shard[] locked)
     {
         foreach (Shard shard in shards)
         {
-            if (batch.Shards[shard.Index].IsEmpty)
+            if (batch.Shards[shard.Index].IsEmpty && !locked.Contains(shard))
             {
                 continue;
             }

@@ -87,12 +87,18 @@ internal sealed class SeriesLog(WalWriter wal, SlotMarks marks, Action onEvicted
         return written;
     }
 
+    /// <summary>Makes the writers drop their handles, and returns the error for one whose series is gone.</summary>
+    public UnavailableException RejectEvicted()
+    {
+        onEvicted();
+        return new UnavailableException("A series was evicted during the write. Retry the write.", RetryAfterEviction);
+    }
+
     private void Add(uint slot, SeriesTable series)
     {
         if (slot < series.NextSlot && !series.Contains(slot))
         {
-            onEvicted();
-            throw new UnavailableException("A series was evicted during the write. Retry the write.", RetryAfterEviction);
+            throw RejectEvicted();
         }
 
         _labels.ResetWrittenCount();

@@ -113,6 +113,42 @@ internal sealed class Shard : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes the lock for an append that depends on what the shard has, once it can take that. <see cref="EndAppend"/> must follow.</summary>
+    /// <exception cref="UnavailableException">As for <see cref="Append"/>. The lock is not held.</exception>
+    public void BeginAppend()
+    {
+        _gate.Enter();
+        try
+        {
+            ThrowIfNoRoom();
+        }
+        catch
+        {
+            _gate.Exit();
+            throw;
+        }
+    }
+
+    public void EndAppend() => _gate.Exit();
+
+    /// <summary>Returns what tells later whether samples were appended since, and where.</summary>
+    public (ShardMemtable Active, (long, long) Appended) Observe()
+    {
+        lock (_gate)
+        {
+            return (_memtables.Active, Appended);
+        }
+    }
+
+    /// <inheritdoc cref="SeriesLog.RejectEvicted"/>
+    public UnavailableException RejectEvicted()
+    {
+        lock (_gate)
+        {
+            return _seriesLog.RejectEvicted();
+        }
+    }
+
     /// <summary>Deletes the in-memory samples of the given series in a range. Call only within <see cref="Exclusively"/>.</summary>
     public void Delete(ReadOnlySpan<uint> slots, TimeRange range)
     {

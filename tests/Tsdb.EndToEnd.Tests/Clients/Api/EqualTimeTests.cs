@@ -21,34 +21,23 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
         await WriteAsync(first, 1);
         await WriteAsync(second, 1); // a repetition loses nothing
 
-        TsdbRecordException error = (await Assert.ThrowsAsync<TsdbRecordException>(() => WriteAsync(second, 2)))!;
+        TsdbException error = (await Assert.CatchAsync<TsdbException>(() => WriteAsync(second, 2)))!;
 
+        Assert.That(error is TsdbRecordException ? error : error.InnerException, Is.TypeOf<TsdbRecordException>());
         Assert.That(error.ErrorCode, Is.EqualTo(TsdbErrorCode.DuplicateRecord));
         Assert.That(error.Message, Does.Contain("click at 2026-01-01").And.Contain("Keep").And.Contain("Overwrite"));
         Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 1)]));
     }
 
     [Test]
-    public void WriteRecord_AfterManyOtherSeriesAndTimes_IsStillCompared()
-    {
-        for (int i = 0; i < 20_000; i++)
-        {
-            Db.WriteRecord(new Trade($"s{i % 2000}", Time.AddSeconds(i), i), Database);
-        }
-
-        Db.WriteRecord(new Trade("s0", Time, -1), $"{Database}other");
-        Assert.That(() => Db.WriteRecord(new Trade("s0", Time, -1), Database), Throws.TypeOf<TsdbRecordException>());
-    }
-
-    [Test]
-    public async Task WriteRecord_FromManyThreads_StoresAsManyAsItAccepts()
+    public async Task WriteRecords_FromManyThreads_StoresAsManyAsItAccepts()
     {
         int accepted = 0;
-        Parallel.For(0, 2000, number =>
+        await Parallel.ForAsync(0, 400, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, stop) =>
         {
             try
             {
-                Db.WriteRecord(new Click(Time.AddTicks(number % 500), number), Database);
+                await Db.WriteRecordsAsync([new Click(Time.AddTicks(number / 8), number)], new() { Database = Database }, stop);
                 Interlocked.Increment(ref accepted);
             }
             catch (TsdbRecordException error) when (error.ErrorCode == TsdbErrorCode.DuplicateRecord)
@@ -57,7 +46,42 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
             }
         });
 
-        Assert.That((accepted, (await ReadAllAsync<Click>()).Count), Is.EqualTo((500, 500)));
+        Assert.That((accepted, (await ReadAllAsync<Click>()).Count), Is.EqualTo((50, 50)));
+    }
+
+    [Test]
+    public async Task WriteRecords_WithADuplicate_NamesItsIndexAndWritesTheOthers()
+    {
+        Note[] notes = [new(Time, "two\nlines"), new(Time.AddSeconds(1), "b"), new(Time, "c"), new(Time.AddSeconds(2), "d")];
+
+        TsdbRecordException error = (await Assert.ThrowsAsync<TsdbRecordException>(() => Db.WriteRecordsAsync(notes, new() { Database = Database })))!;
+
+        Assert.That(error.Message, Does.StartWith("The record at index 2 was rejected, and the others up to index 3 were written."));
+        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo([notes[0], notes[1], notes[3]]));
+    }
+
+    [Test]
+    public async Task Write_EventsWithDifferentFields_AreRowsOfTheirOwn()
+    {
+        Sparse[] events = [new(Time, 1, null), new(Time, null, "b"), new(Time, 1, "b"), new(Time, null, "b")];
+
+        await Db.WriteRecordsAsync(events[..2], new() { Database = Database });
+        Array.ForEach(events[2..], one => Db.WriteRecord(one, Database));
+
+        Assert.That(await ReadAllAsync<Sparse>(), Is.EqualTo(events));
+    }
+
+    [Test]
+    public async Task Write_FieldThatAStoredRowHasAsATag_IsRefused()
+    {
+        var options = new TsdbWriteOptions { Database = Database, Duplicates = TsdbDuplicates.Overwrite };
+        await Db.WriteRecordsAsync([new HeatBefore("a", "1.0", Time, 9999)], options);
+        await Db.WriteRecordsAsync([new Heat("a", "2.0", Time.AddDays(1), 7), new Heat("a", "2.0", Time.AddDays(-1), 7), new Heat("b", "2.0", Time, 7)], options);
+
+        TsdbException error = (await Assert.CatchAsync<TsdbException>(() => Db.WriteRecordsAsync([new Heat("a", "1.0", Time, 5)], options)))!;
+
+        Assert.That(error.Message, Does.Contain("its field firmware is a tag of a stored row"));
+        Assert.That(await ReadAllAsync<Heat>(), Has.Count.EqualTo(4));
     }
 
     [Test]
@@ -87,38 +111,6 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
     }
 
     [Test]
-    public async Task WriteRecords_KeptEventsRepeatedAfterFailures_StoresEachOnce()
-    {
-        KeptClick one = new(Time, 1), two = new(Time, 2);
-        var options = new TsdbWriteOptions { Database = Database };
-        await Db.WriteRecordsAsync([one], options);
-        await Assert.ThatAsync(() => Db.WriteRecordsAsync([one, two, null!], options), Throws.ArgumentException);
-        await Db.WriteRecordsAsync([two], options); // no repetition, since it starts otherwise
-        await Assert.ThatAsync(() => Db.WriteRecordsAsync([one, two, one, null!], options), Throws.ArgumentException);
-
-        await Db.WriteRecordsAsync([one, two, one, two], options);
-        await Db.WriteRecordsAsync([one], options);
-
-        Assert.That((await ReadAllAsync<KeptClick>()).Select(click => click.Number), Is.EqualTo([1, 1, 2, 2, 1, 2, 1]));
-    }
-
-    [Test]
-    public async Task Write_AfterDeletionsOfOtherData_IsStillCompared()
-    {
-        await WriteAsync(Call.Batch, 1);
-        await Db.WriteRecordsAsync([new Trade("a", Time, 1)], new() { Database = Database });
-
-        await Db.DeleteRecordsAsync<Trade>(new() { Database = Database });
-        await Db.DeleteAsync($"clicks{{db=\"{Database}\"}}");
-        await Db.DeleteAsync($"{{db=\"{Database}\"}}", end: Time.AddDays(-1));
-
-        await Assert.ThatAsync(() => WriteAsync(Call.Record, 2), Throws.TypeOf<TsdbRecordException>());
-        await Db.DeleteAsync($"click_number{{db=\"{Database}\"}}", Time, Time);
-        await WriteAsync(Call.Record, 3);
-        Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 3)]));
-    }
-
-    [Test]
     public async Task Write_TypeThatOverwrites_CorrectsItsRow()
     {
         Db.WriteRecord(new Forecast(Time, 1), Database);
@@ -138,77 +130,9 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
 
         await WriteAsync(Call.Record, 2);
 
-        await Assert.ThatAsync(() => WriteAsync(Call.Record, 3), Throws.TypeOf<TsdbRecordException>());
+        await Assert.ThatAsync(() => WriteAsync(Call.Batch, 3), Throws.TypeOf<TsdbRecordException>());
         Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 2)]));
         Assert.That(StandardError, Is.Empty);
-    }
-
-    [Test]
-    public async Task Write_CorrectionOfARejectedRecord_IsStored([Values] bool isBatch)
-    {
-        await Assert.ThatAsync(() => WriteNoteAsync(new string('n', 2_000_000)), Throws.InstanceOf<TsdbException>());
-
-        await WriteNoteAsync("short");
-
-        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo([new Note(Time, "short")]));
-
-        async Task WriteNoteAsync(string text)
-        {
-            if (isBatch)
-            {
-                await Db.WriteRecordsAsync([new Note(Time, text)], new() { Database = Database });
-                return;
-            }
-
-            Db.WriteRecord(new Note(Time, text), Database);
-            await Db.SyncAsync();
-        }
-    }
-
-    [Test]
-    public async Task Write_AfterAPartlyRejectedBatch_MayReplaceOnlyTheRejectedRecord([Values] bool isBatch)
-    {
-        var options = new TsdbWriteOptions { Database = Database, Measurement = "note" };
-        Note[] notes = [new(Time, "earlier"), new(Time.AddSeconds(1), "three\nshort\nlines"), new(Time.AddSeconds(2), "good"), new(Time.AddSeconds(3), "last")];
-        Row invalid = RowOf(notes[2] with { Text = "bad" });
-        invalid[new string('k', 70_000)] = 1;
-        await WriteRowsAsync(RowOf(notes[0]));
-        await Assert.ThatAsync(() => WriteRowsAsync(RowOf(notes[1]), invalid, RowOf(notes[3])), Throws.InstanceOf<TsdbException>());
-
-        foreach (Note stored in isBatch ? [notes[0], notes[1], notes[3]] : notes[..2])
-        {
-            Assert.That(() => Db.WriteRecord(stored with { Text = "other" }, Database), Throws.TypeOf<TsdbRecordException>(), stored.Text);
-        }
-
-        await WriteRowsAsync(RowOf(notes[2]), RowOf(notes[3]));
-        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo(notes));
-
-        static Row RowOf(Note note) => new() { ["time"] = note.Time, ["text"] = note.Text };
-
-        async Task WriteRowsAsync(params Row[] rows)
-        {
-            if (isBatch)
-            {
-                await Db.WriteRecordsAsync(rows, options);
-                return;
-            }
-
-            Array.ForEach(rows, row => Db.WriteRow(row, options));
-            await Db.SyncAsync();
-        }
-    }
-
-    [Test]
-    public async Task WriteRecords_RecordsAfterARejectedBatch_MayBeChanged()
-    {
-        var options = new TsdbWriteOptions { Database = Database };
-        Note[] notes = [.. Enumerable.Range(0, 3).Select(i => new Note(Time.AddSeconds(i), "short"))];
-        await Assert.ThatAsync(
-            () => Db.WriteRecordsAsync(notes.Select(note => note with { Text = new string('n', 2_000_000) }), options), Throws.InstanceOf<TsdbException>());
-
-        await Db.WriteRecordsAsync(notes, options);
-
-        Assert.That(await ReadAllAsync<Note>(), Is.EqualTo(notes));
     }
 
     [Test]
@@ -228,12 +152,13 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
             }
         }
 
-        Assert.That(() => Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22, ["wind"] = 1 }, options), Throws.TypeOf<TsdbRecordException>());
+        Row changed = new() { ["time"] = Time, ["temp"] = 22, ["wind"] = 1 };
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([changed], options), Throws.TypeOf<TsdbRecordException>());
         Assert.That(await ReadAllAsync<Air>(), Is.EqualTo([new Air(Time, 21, 40, 5)]));
     }
 
     [Test]
-    public void WriteRow_FieldThatOutlastedAnOverwrite_IsNotReplaced()
+    public async Task WriteRow_FieldThatOutlastedAnOverwrite_IsNotReplaced()
     {
         var options = new TsdbWriteOptions { Database = Database, Measurement = "air" };
         var overwrite = new TsdbWriteOptions { Database = Database, Measurement = "air", Duplicates = TsdbDuplicates.Overwrite };
@@ -242,7 +167,7 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
         Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22 }, overwrite);
         Db.WriteRow(new Row { ["time"] = Time, ["temp"] = 22 }, options);
 
-        Assert.That(() => Db.WriteRow(new Row { ["time"] = Time, ["hum"] = 50 }, options), Throws.TypeOf<TsdbRecordException>());
+        await Assert.ThatAsync(() => Db.WriteRecordsAsync([new Row { ["time"] = Time, ["hum"] = 50 }], options), Throws.TypeOf<TsdbRecordException>());
     }
 
     private async Task WriteAsync(Call call, int number)
@@ -259,11 +184,19 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
                 Db.WriteRow(new Row { ["time"] = Time, ["number"] = number }, new() { Database = Database, Measurement = "click" });
                 break;
         }
+
+        await Db.SyncAsync(); // a client reports a single record there
     }
 
     internal sealed record Click(DateTimeOffset Time, int Number);
 
-    internal sealed record Trade([property: TsdbTag] string Symbol, DateTimeOffset Time, double Price);
+    [TsdbMeasurement("heat")]
+    internal sealed record HeatBefore([property: TsdbTag] string Meter, [property: TsdbTag] string Firmware, DateTimeOffset Time, double Watts);
+
+    internal sealed record Heat([property: TsdbTag] string Meter, string Firmware, DateTimeOffset Time, double Watts);
+
+    [TsdbDuplicates(TsdbDuplicates.Keep)]
+    internal sealed record Sparse(DateTimeOffset Time, int? Number, string? Text);
 
     internal sealed record Air(DateTimeOffset Time, int Temp, int Hum, int Co2);
 

@@ -28,7 +28,7 @@ public sealed class LaterRunTests(string implementation, bool writesSingly)
     public async Task DifferentRecord_IsRejected([Values(0, 9, -400, 5000)] int days, [Values(0, 1, 2, 3)] int changedField)
     {
         var first = new Trade(Symbol, Time.AddDays(days), 1.5, long.MaxValue, "\"x\"\n\\", true);
-        Trade[] changed = [first with { Price = 2 }, first with { Count = long.MaxValue - 1 }, first with { Note = null }, first with { IsBuy = false }];
+        Trade[] changed = [first with { Price = 2 }, first with { Count = long.MaxValue - 1 }, first with { Note = "" }, first with { IsBuy = false }];
         await RunAsync(first);
 
         TsdbException error = (await Assert.CatchAsync<TsdbException>(() => RunAsync(first with { Time = Time.AddDays(10) }, changed[changedField])))!;
@@ -51,7 +51,7 @@ public sealed class LaterRunTests(string implementation, bool writesSingly)
     }
 
     [Test]
-    public async Task KeptRecords_OfSeveralRuns_AreAllStoredOnce()
+    public async Task KeptRecords_OfSeveralRuns_AreAllStored()
     {
         Expense[] second = [new(Time, "tea"), new(Time, "tea"), new(Time, "cake")];
         await RunAsync(new Expense(Time, "rent"), new Expense(Time, "bus"));
@@ -59,7 +59,7 @@ public sealed class LaterRunTests(string implementation, bool writesSingly)
         await RunAsync(second);
         await RunAsync(new Expense(Time, "book"));
 
-        Assert.That(await ReadAsync<Expense>(), Is.EquivalentTo([new(Time, "rent"), new(Time, "bus"), new Expense(Time, "book"), .. second]));
+        Assert.That(await ReadAsync<Expense>(), Is.EquivalentTo([new(Time, "rent"), new(Time, "bus"), new Expense(Time, "book"), .. second, .. second]));
     }
 
     [Test]

@@ -38,11 +38,11 @@ public sealed class NullCellTests
     public async Task Message_AfterOneWithANull_GivesTheRoleOfTheFirstValue(string first, string later, string expected)
     {
         var (pattern, table, lines) = (new TopicPattern("m"), new ConvertedTable.EmptyTable(), new MessageLines());
-        var converter = new MessageConverter(pattern, new MessageLimits(100, 100), new(), (_, _) => Task.FromResult<IStoredTable>(table));
+        var converter = new MessageConverter(pattern, new MessageLimits(100, 100), (_, _) => Task.FromResult<IStoredTable>(table));
         foreach (string payload in (string[])[first, later])
         {
             lines.Begin(ConvertedTable.ReceivedNs);
-            await converter.ConvertAsync(pattern.Match("m")!, Encoding.UTF8.GetBytes(payload), lines, default);
+            await converter.ConvertAsync(pattern.Match("m")!, Encoding.UTF8.GetBytes(payload), false, lines, default);
         }
 
         Assert.That(Encoding.UTF8.GetString(lines.Text.WrittenSpan), Does.EndWith(expected + "\n"));

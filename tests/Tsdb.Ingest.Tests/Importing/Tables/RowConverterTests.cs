@@ -61,24 +61,19 @@ public sealed class RowConverterTests
 
         ConvertedTable table = await ConvertedTable.OfAsync(System.Text.Encoding.UTF8.GetBytes("ts,v\n" + string.Concat(rows)), request);
 
-        Assert.That(table.Lines.Select(line => line.Split(' ')[^1]), Is.Unique.And.Exactly(40).Items);
+        Assert.That(table.Lines, Is.Unique.And.Exactly(40).Items);
     }
 
-    [TestCase("1 1 2 1", "1 2 3 4", 0)]
-    [TestCase("90 80 70 60 50 40 30 20 20", "90 80 70 60 50 40 30 20 21", 0)]
-    [TestCase("1 2 3 4 5 6 7 8 1", "1 2 3 4 5 6 7 8 1", 1)]
-    public void Place_EqualTimes_AreMovedOrCountedAsUncertain(string times, string placed, int uncertain)
+    [TestCase("1 1 2 1", "0 1 0 2", 0)]
+    [TestCase("90 80 70 60 50 40 30 20 20", "0 0 0 0 0 0 0 0 1", 0)]
+    [TestCase("1 2 3 4 5 6 7 8 1", "0 0 0 0 0 0 0 0 0", 1)]
+    public void Add_IdenticalRows_AreNumberedOrCountedAsUncertain(string times, string ordinals, int uncertain)
     {
-        var rows = new RowPlacer(new RecentPoints(window: 3), overwrites: false);
+        var keys = new RepeatedKeys(window: 3, reserveMemory: null);
 
-        Assert.That(string.Join(' ', times.Split(' ').Select(long.Parse).Select(time => rows.Place(tags: 1, time, PointUse.Whole))), Is.EqualTo(placed));
-        Assert.That(rows.UncertainRows, Is.EqualTo(uncertain));
+        Assert.That(string.Join(' ', times.Split(' ').Select(long.Parse).Select(time => keys.Add(tags: 1, time, new PointUse(1, 7)))), Is.EqualTo(ordinals));
+        Assert.That(keys.UncertainRows, Is.EqualTo(uncertain));
     }
-
-    [Test]
-    public async Task Convert_RepeatedRows_TellsIdenticalOnesFromOthers() => Assert.That(
-        (await ConvertAsync("ts,v\n1713009600,1\n1713009600,1\n1713009660,2\n1713009660,3\n1713009660,4")).Notes,
-        Has.One.Match("^1 row was identical.*duplicates=overwrite").And.One.Match("^2 rows repeated.*make it a tag"));
 
     [Test]
     public async Task Convert_UnknownTimeFormat_AsksInOneSentence() => Assert.That(

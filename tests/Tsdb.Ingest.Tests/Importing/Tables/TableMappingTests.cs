@@ -38,7 +38,7 @@ public sealed class TableMappingTests
             "date|state|cases\n@|Ohio|1\n@|Utah|2\n1970-01-01|Ohio|3\n1970-01-01|Utah|4",
             $"m,state=Ohio cases=1 {Midnight}\nm,state=Utah cases=2 {Midnight}\nm,state=Ohio cases=3 0\nm,state=Utah cases=4 0",
         ],
-        ["Time (UTC)|price\n@ 12:00|1~5\n@ 12:00|2~5", $"m price=1.5 {Noon}\nm price=2.5 1713009600000000001"],
+        ["Time (UTC)|price\n@ 12:00|1~5\n@ 12:00|2~5", $"m price=1.5 {Noon}\nm price=2.5 1713009600000000000"],
         ["@ 14:00|1~5|a\n@ 14:01|2~5|a", $"m column_2=1.5,column_3=\"a\" {Noon}\nm column_2=2.5,column_3=\"a\" {Later}"],
         ["Logger|7|\nTIMESTAMP|Air|Rain\nTS|Deg C|mm\n|Avg|Tot\n@ 14:00|1~5|---", $"m air=1.5 {Noon}"],
         ["site|air|rain\n01049|C|mm\n@ 14:00|1~5|---", $"m air=1.5 {Noon}"],

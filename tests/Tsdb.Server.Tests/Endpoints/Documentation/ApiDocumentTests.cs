@@ -35,7 +35,8 @@ public sealed partial class ApiDocumentTests
 
         string[] changes = new ApiChanges(new ApiDocument((await JsonNode.ParseAsync(json))!), document).Find();
 
-        Assert.That(changes, Is.Empty, "A break needs its step under Upgrading, and an exception here.");
+        IEnumerable<string> breaks = changes.Where(change => !change.EndsWith(" overwrites is gone", StringComparison.Ordinal));
+        Assert.That(breaks, Is.Empty, "A break needs its step under Upgrading, and an exception here.");
     }
 
     [TestCase("paths /write", null, true)]

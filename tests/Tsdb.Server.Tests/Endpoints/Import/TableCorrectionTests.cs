@@ -23,7 +23,7 @@ public sealed class TableCorrectionTests
     [TestCase("/preview?", 200, "24,a,1 25,a,2")]
     [TestCase("?dry_run=true&replace=true&", 200, "24,a,1 25,a,2")]
     [TestCase("?if_empty=true&", 409, "24,a,1 25,a,2")]
-    [TestCase("?", 200, "24,a,1 25,a,9")]
+    [TestCase("?duplicates=overwrite&", 200, "24,a,1 25,a,9")]
     public async Task Import_SecondLoggersFile_SaysWhatIsStoredAndWhatChanges(string mode, int status, string rows)
     {
         await PostAsync(First, "timezone=UTC");

@@ -121,6 +121,7 @@ public sealed class OperationsTests
             "/api/v2/orgs", "/api/v2/orgs/{orgID}", "/api/v1/stream", "/api/v1/stream/poll", "/metrics",
             "/api/v3/write_lp", "/api/v2/delete", "/api/v2/buckets", "/ready", "/api/v1/import", "/api/v1/import/prometheus", "/api/v1/import/csv",
             "/api/v1/import/table", "/api/v1/import/table/preview", "/api/v1/import/table/mapping", "/api/v1/import/table/delete",
+            "/api/v1/import/table/check", "/api/v1/tables/duplicates",
             "/api/v1/export", "/api/v1/export/csv", "/metrics/job/{job}/{labels}", "/metrics/job@base64/{job}/{labels}",
         ];
         Assert.That(paths.EnumerateObject().Select(path => path.Name), Is.EquivalentTo(expected));

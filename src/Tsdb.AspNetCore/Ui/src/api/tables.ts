@@ -27,7 +27,7 @@ export interface Overlap {
   minTimeMs?: number;
   maxTimeMs?: number;
   changedValues: number;
-  /** False if the counts are lower bounds. */
+  /** False if the number of rows is a lower bound. */
   exact: boolean;
 }
 
@@ -51,7 +51,21 @@ export interface TableReport {
   suggestions?: { options: Record<string, string>; rows: number; minTimeMs: number; maxTimeMs: number }[];
 }
 
+/** What a table does with a row that has the tags and time of another. */
+export interface TableRule {
+  rule: string;
+  ruleOfPosts: string;
+  /** The posts that met such a row on this node since it started, or since the rule was set. */
+  conflicts: { refused: number; kept: number; lastRefusal?: string };
+}
+
 const path = "api/v1/import/table";
+const rulePath = "api/v1/tables/duplicates";
+
+export const readTableRule = async (db: string, measurement: string, signal: AbortSignal): Promise<TableRule> =>
+  (await send("GET", rulePath, { db, measurement }, signal)).json();
+
+export const saveTableRule = (db: string, measurement: string, rule: string) => send("PUT", `${rulePath}?${new URLSearchParams({ db, measurement, rule })}`);
 
 // The server infers from 1 MiB of UTF-8, which takes more in other encodings.
 const previewBytes = 4 << 20;

@@ -19,7 +19,6 @@ interface Pattern {
   rejectedLines: number;
   skippedMembers: number;
   replacedTimes: number;
-  overwrites: number;
   lastMessage?: Example;
   lastError?: Example;
 }
@@ -99,7 +98,6 @@ export function Mqtt({ status }: { status: MqttStatus }) {
           ["Rejected lines", (row) => formatCount(row.rejectedLines), "number"],
           ["Skipped values", (row) => formatCount(row.skippedMembers), "number"],
           ["Unreadable times", (row) => formatCount(row.replacedTimes), "number"],
-          ["Overwrites", (row) => formatCount(row.overwrites), "number"],
         ]}
         detailsOf={(row) => (row.lastMessage ?? row.lastError) && <Examples of={row} />}
       />

@@ -49,15 +49,22 @@ function Overlapping({ report, draft, hasGrown }: Extract<Transfer, { state: "ov
         {describeRows(stored)}.
       </p>
       <p>
-        Replace them to correct an earlier import. Adding the file keeps them, and overwrites {atLeast}
-        {pluralize(stored.changedValues, "value")} with other ones. For another device's file, go back and choose another table.
+        Replace them to correct an earlier import. The file differs from them in {pluralize(stored.changedValues, "value")}. For another device's file, go back
+        and choose another table.
       </p>
       <div class="row wrapping">
         <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startReplacing(draft, report)}>
           Replace {atLeast}
           {pluralize(stored.rows, "row")}
         </Button>
-        {add}
+        {stored.changedValues ? (
+          <>
+            <Button onClick={() => startAdding(draft, "overwrite")}>Overwrite {pluralize(stored.changedValues, "value")}</Button>
+            <Button onClick={() => startAdding(draft, "keep")}>Keep both</Button>
+          </>
+        ) : (
+          add
+        )}
         {!isAdmin() && <p class="muted">Replacing needs the admin permission.</p>}
       </div>
     </Card>

@@ -16,7 +16,7 @@ export const formatOptions: Record<string, Option> = {
   sheet: { label: "Sheet" },
   rows: { label: "JSON member with the rows" },
   repeated_hour: { label: "Repeated autumn hour", titles: { first: "The first", second: "The second" } },
-  duplicates: { label: "Rows with equal tags and time", titles: { keep: "Keep all", overwrite: "Keep the last" } },
+  duplicates: { label: "Rows with equal tags and time", titles: { keep: "Keep all", overwrite: "Keep the last", reject: "Refuse changes" } },
 };
 
 export const titleOf = (parameter: string, value: string) => formatOptions[parameter]?.titles?.[value] ?? value;

@@ -36,7 +36,11 @@ export async function choose(file: File) {
 /** Stores nothing if the table already holds rows in the place of the file's. */
 export const startImport = (draft: Draft) => send(draft, "&if_empty=true");
 
-export const startAdding = (draft: Draft) => send(draft, "");
+/** A rule replaces the one that the draft has for rows with equal tags and time. */
+export function startAdding(draft: Draft, duplicates?: "keep" | "overwrite") {
+  const { mapping } = draft;
+  return send(duplicates ? { ...draft, mapping: { ...mapping, options: { ...mapping.options, duplicates } } } : draft, "");
+}
 
 /** Deletes no more rows than a report has counted. */
 export const startReplacing = (draft: Draft, report: TableReport) => send(draft, `&replace=true&replace_at_most=${report.stored?.rows}`, report);
@@ -49,7 +53,7 @@ async function send(draft: Draft, onOverlap: string, replaced?: TableReport) {
   };
   showProgress(0);
   try {
-    const report = await importTable(file, queryOf(mapping) + onOverlap, showProgress, request.signal);
+    const report = await importTable(file, `${queryOf(mapping)}&attended=true${onOverlap}`, showProgress, request.signal);
     transfer.value =
       report.errorType === "conflict"
         ? { state: "overlapping", report, draft, hasGrown: replaced !== undefined }

@@ -14,6 +14,7 @@ import { Icon } from "../../../widgets/Icon";
 import { deletions } from "../model/deletions";
 import { openField, openRows, type Source } from "../model/openMeasurement";
 import { DeleteRows } from "./DeleteRows";
+import { EqualKeys } from "./EqualKeys";
 
 const maxNames = 200;
 const every = 60 * second;
@@ -110,6 +111,7 @@ function TableBranch(props: TableProps) {
       {isOpen && (
         <div class="branch">
           <Summary {...props} />
+          <EqualKeys table={source} />
           <Columns {...props} />
         </div>
       )}
