@@ -58,8 +58,9 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
     public TsdbDuplicates? ReadRule() => FindRule(ReadSchemas())?.Rule;
 
     /// <summary>Returns the source of the table's posts. Devices that posted before 0.8.0 were never refused, and cannot answer now.</summary>
-    public RowSource ReadSourceOfPosts() =>
-        ReadSchemas() is var all && FindMapping(all).Entry is not null && FindRule(all) is null ? RowSource.EarlierPosts : RowSource.Files;
+    /// <remarks>A token with a scope saves no mapping, so nothing shows since when its device has posted.</remarks>
+    public RowSource ReadSourceOfPosts() => ReadSchemas() is var all && FindRule(all) is null
+        && (FindMapping(all).Entry is not null || open.Data.Scope is not null) ? RowSource.EarlierPosts : RowSource.Files;
 
     /// <summary>Sets the table's own rule durably, or removes it. The table need not have rows yet.</summary>
     public async Task SaveRuleAsync(TsdbDuplicates? rule, CancellationToken cancellationToken)

@@ -43,7 +43,8 @@ public sealed class ConcurrentRuleTests
                 int[] accepted = [.. key.Where(outcome => outcome.IsAccepted).Select(outcome => outcome.Writer)];
                 string what = $"{table}, key {key.Key}";
                 Assert.That(accepted, Has.Length.EqualTo(rule == TsdbDuplicates.Reject ? 1 : key.Count()), what);
-                Assert.That(stored[key.Key], rule == TsdbDuplicates.Overwrite ? Has.One.Items.And.SubsetOf(accepted) : Is.EquivalentTo(accepted), what);
+                Assert.That(stored[key.Key].Count(), Is.EqualTo(rule == TsdbDuplicates.Keep ? accepted.Length : 1), what);
+                Assert.That(stored[key.Key], Is.SubsetOf(accepted), what);
             }
         }
 

@@ -74,7 +74,8 @@ internal static class RowMessages
 
         ShardWrite Take()
         {
-            (message.Opaque, message.IdTimeNs, message.IdValue) = (ByteString.CopyFrom(opaque.WrittenSpan), part.Rows.Id!.Value.TimeNs, part.Rows.Id.Value.Value);
+            message.Opaque = ByteString.CopyFrom(opaque.WrittenSpan);
+            (message.IdTimeNs, message.IdValue) = part.Rows.Id!.Value;
             var write = new ShardWrite { Samples = new Samples { Series = labels.Take() }, Rows = message };
             (message, lastNs) = (new RuledRows(), 0);
             series.Clear();
@@ -97,7 +98,8 @@ internal static class RowMessages
                 int length = (int)message.Lengths[cell];
                 if (series[message.Series[cell]] is not { } handle)
                 {
-                    (reply.RejectedFloats, reply.RejectedHistograms) = (reply.RejectedFloats + (length == 0 ? 1 : 0), reply.RejectedHistograms + Math.Sign(length));
+                    reply.RejectedFloats += length == 0 ? 1 : 0;
+                    reply.RejectedHistograms += length == 0 ? 0 : 1;
                 }
                 else if (length == 0)
                 {

@@ -65,7 +65,8 @@ internal sealed class RecordBatch
         int index = _lastLines.BinarySearch((int)line);
         string others = count > 1 ? $" and {count - 1} more were" : " was";
         return DuplicateRejected(
-            $"The record at index {FirstIndex + (index < 0 ? ~index : index)}{others} rejected, and the others up to index {FirstIndex + Count - 1} were written",
+            $"The record at index {FirstIndex + (index < 0 ? ~index : index)}{others} rejected, "
+            + $"and the others up to index {FirstIndex + Count - 1} were written",
             cause);
     }
 

@@ -38,7 +38,9 @@ internal static class NewRows
             foreach (ref readonly RowCell cell in cells)
             {
                 (long single, bool isKnown) = (0, false);
-                ref long lastNs = ref lastBySeries is null ? ref single : ref CollectionsMarshal.GetValueRefOrAddDefault(lastBySeries, cell.SeriesKey, out isKnown);
+                ref long lastNs = ref lastBySeries is null
+                    ? ref single
+                    : ref CollectionsMarshal.GetValueRefOrAddDefault(lastBySeries, cell.SeriesKey, out isKnown);
                 if (!isNewest && ((isKnown && lastNs >= row.TimeNs) || MayBeStored(cell, row.TimeNs, isKnown, shards[cell.Series.Shard].Memtables)))
                 {
                     return false;

@@ -74,7 +74,7 @@ public sealed class TableImportTests
     }
 
     [Test]
-    public async Task Import_SourceWithAWriteToken_IsWrittenOnlyWithAStatedRole()
+    public async Task Import_SecondSourceWithAWriteToken_IsRefusedWhole()
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(directory["data"]);
@@ -84,11 +84,12 @@ public sealed class TableImportTests
         await File.WriteAllTextAsync(directory["m.csv"], "time,tank,level\n2024-01-01,north,1\n2024-01-02,north,2\n");
         string[] command = [Tool, "import", "m.csv", "--db", "d", "--server", $"{server.Client.BaseAddress}", "--token", token];
 
-        (int unstated, _) = await ClientProgram.RunAsync(directory.Path, "dotnet", command);
-        (int stated, string output) = await ClientProgram.RunAsync(directory.Path, "dotnet", [.. command, "--columns", "tank:tag"]);
+        (int first, string output) = await ClientProgram.RunAsync(directory.Path, "dotnet", command);
+        await File.WriteAllTextAsync(directory["m.csv"], "time,tank,level\n2024-01-02,south,5\n2024-01-03,south,6\n");
+        (int second, string refusal) = await ClientProgram.RunAsync(directory.Path, "dotnet", command);
 
-        Assert.That((unstated, stated), Is.EqualTo((1, 0)), output);
-        Assert.That(await server.Client.GetStringAsync("/api/v1/export?format=lp&db=d"), Does.Contain("m,tank=north level=2").And.Not.Contain("tank=\""));
+        Assert.That((first, second), Is.EqualTo((0, 1)), output + refusal);
+        Assert.That(await server.Client.GetStringAsync("/api/v1/export?format=lp&db=d"), Does.Contain("north").And.Not.Contain("south"));
 
         async Task<string> CreateTokenAsync(string parameters)
         {

@@ -68,7 +68,8 @@ internal static class Writes
         }
 
         Place place = draw.Pick(earlier).Place;
-        Row[] rows = draw.Some(10, () => draw.Pick(earlier) is var row && draw.OneIn(3) ? row : row with { Fields = draw.Pick([.. Fields(draw), Whole(draw)]) });
+        Row[] rows = draw.Some(
+            10, () => draw.Pick(earlier) is var row && draw.OneIn(3) ? row : row with { Fields = draw.Pick([.. Fields(draw), Whole(draw)]) });
         return Lines(draw, [.. rows.Select(row => row with { Place = place })], draw.Pick("keep", "reject"));
     }
 
@@ -125,7 +126,7 @@ internal static class Writes
         (Place place, bool isJson) = (draw.Place(), draw.OneIn(2));
         draw.Tables.Add((place, "meter"));
         const string Columns = "time:time,site:tag,id:tag,kw:float,n:integer,state:string";
-        string? rule = draw.Pick("overwrite", "keep", null);
+        string rule = draw.Pick("overwrite", "keep", "reject");
         var request = Request.Post("/api/v1/import/table", [.. place.Parameters, ("measurement", "meter"), ("duplicates", rule), ("columns", Columns)]);
         string[] rows = draw.Some(8, () =>
         {

@@ -124,6 +124,22 @@ public sealed class ScopedWriteTests
     }
 
     [Test]
+    public async Task Posts_OfASiteToATableWithoutAMapping_AreKept_UnlessTheTableRejects()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync();
+        string a = await harness.TokenAsync("a", "ingest", "label=site=a");
+
+        int[] statuses = [await PostAsync(1), await PostAsync(2)];
+        await harness.AdministerAsync("PUT /api/v1/tables/duplicates?db=plant&measurement=meter&rule=reject");
+
+        Assert.That((int[])[.. statuses, await PostAsync(3)], Is.EqualTo([200, 200, 400]));
+        Assert.That(await SqlAsync(harness, "SELECT v FROM meter ORDER BY time"), Is.EqualTo("v\n1.0\n2.0"));
+
+        async Task<int> PostAsync(int value) =>
+            (await harness.SendAsync(a, $"POST {Table}", new StringContent($$"""{"ts":1713009600,"v":{{value}}}"""))).Status;
+    }
+
+    [Test]
     public async Task HaPairs_OfTwoSitesWithOneClusterName_AreElectedSeparately()
     {
         await using TenantHarness harness = await TenantHarness.StartAsync(("Write:HaReplicaLabel", "__replica__"));

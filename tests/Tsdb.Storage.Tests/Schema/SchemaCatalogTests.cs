@@ -71,6 +71,20 @@ public sealed class SchemaCatalogTests
     }
 
     [Test]
+    public void Codec_RuleOfATable_IsAsDocumented()
+    {
+        byte[] example = FormatDocument.Bytes("hex schema rule");
+        var edit = new SchemaEdit(TenantId.Default, new SchemaChange("", new DuplicatesEntry("m", TsdbDuplicates.Keep)));
+
+        Assert.That(SchemaCodec.Encode([edit], int.MaxValue).Single(), Is.EqualTo(example));
+        Assert.That(SchemaCodec.Decode(example), Is.EqualTo(new[] { edit }));
+    }
+
+    [Test]
+    public void BatchMarks_Series_AreAsDocumented() =>
+        Assert.That(Duplicates.BatchMarks.LabelsOf(new VirtualShard(0)).ToArray(), Is.EqualTo(FormatDocument.Bytes("hex batch mark")));
+
+    [Test]
     public void Codec_Dashboard_IsAsDocumented()
     {
         byte[] example = FormatDocument.Bytes("hex dashboard edit");

@@ -93,7 +93,11 @@ internal sealed class LineFile(string name, LineProtocolPrecision? specifiedUnit
 
         _linesBefore -= addedLines;
         LineProtocolPrecision unit = specifiedUnit ?? DetectedUnit ?? LineProtocolPrecision.Nanoseconds;
-        chunk.Origin = new ChunkOrigin(name, _linesBefore, unit, StatedDatabase ?? _database) { Policy = StatedPolicy, Rules = new(RowSource.Lines, Duplicates) };
+        chunk.Origin = new ChunkOrigin(name, _linesBefore, unit, StatedDatabase ?? _database)
+        {
+            Policy = StatedPolicy,
+            Rules = new(RowSource.Lines, Duplicates),
+        };
         _linesBefore += text.Count((byte)'\n');
         return chunk;
     }

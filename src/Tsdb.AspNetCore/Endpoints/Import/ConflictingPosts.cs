@@ -12,7 +12,7 @@ namespace Tsdb.AspNetCore.Endpoints.Import;
 [Description("The posts to a table that met another row with their tags and time, while nobody had chosen a rule. Counted by this node since its start.")]
 internal sealed record PostConflicts(
     [property: Description("Posts of which rows were refused.")] long Refused = 0,
-    [property: Description("Posts of which rows were kept beside others, because the table's mapping is older than release 0.8.0.")] long Kept = 0,
+    [property: Description("Posts of which rows were kept beside others, because their device may be older than release 0.8.0.")] long Kept = 0,
     [property: Description("Why the last one was refused.")] string? LastRefusal = null);
 
 /// <summary>Counts and logs the <see cref="PostConflicts"/> of each table, since a device shows its responses to nobody. Thread-safe.</summary>

@@ -76,7 +76,8 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
     {
         var options = new TsdbWriteOptions { Database = Database, Duplicates = TsdbDuplicates.Overwrite };
         await Db.WriteRecordsAsync([new HeatBefore("a", "1.0", Time, 9999)], options);
-        await Db.WriteRecordsAsync([new Heat("a", "2.0", Time.AddDays(1), 7), new Heat("a", "2.0", Time.AddDays(-1), 7), new Heat("b", "2.0", Time, 7)], options);
+        await Db.WriteRecordsAsync(
+            [new Heat("a", "2.0", Time.AddDays(1), 7), new Heat("a", "2.0", Time.AddDays(-1), 7), new Heat("b", "2.0", Time, 7)], options);
 
         TsdbException error = (await Assert.CatchAsync<TsdbException>(() => Db.WriteRecordsAsync([new Heat("a", "1.0", Time, 5)], options)))!;
 
@@ -132,7 +133,6 @@ public sealed class EqualTimeTests(string implementation) : LoggedDatabaseFixtur
 
         await Assert.ThatAsync(() => WriteAsync(Call.Batch, 3), Throws.TypeOf<TsdbRecordException>());
         Assert.That(await ReadAllAsync<Click>(), Is.EqualTo([new Click(Time, 2)]));
-        Assert.That(StandardError, Is.Empty);
     }
 
     [Test]

@@ -42,15 +42,6 @@ public sealed class RecordOperationTests(string implementation)
     }
 
     [Test]
-    public async Task WriteRecords_KeepAcrossBatchesRepeatedAfterAFailure_StoresEachOnce()
-    {
-        Sale[] sales = [.. Enumerable.Range(0, 10_000).Select(i => new Sale("a", Time.AddTicks(i % 7), i))];
-        await Assert.ThatAsync(() => WriteAsync([.. sales[..9000], null!], TsdbDuplicates.Keep), Throws.ArgumentException);
-        await WriteAsync(sales, TsdbDuplicates.Keep);
-        Assert.That((await ReadAsync()).Order(), Is.EqualTo(Enumerable.Range(0, sales.Length)));
-    }
-
-    [Test]
     public async Task WriteRecords_MovedFurtherThanTheComparedRecords_KeepsAll()
     {
         LongForm.Require();

@@ -149,7 +149,8 @@ public sealed class TableRuleTests
 
     // Rows are separated by slashes, and @0 to @9 are times.
     private Task<Response> SendAsync(string rows, string options, string header) => _server.WriteAsync(
-        $"/api/v1/import/table?db=d&measurement={_table}&{options}", $"{header}/{rows}/".Replace('/', '\n').Replace("@", "171300960", StringComparison.Ordinal));
+        $"/api/v1/import/table?db=d&measurement={_table}&{options}",
+        $"{header}/{rows}/".Replace('/', '\n').Replace("@", "171300960", StringComparison.Ordinal));
 
     private async Task<JsonElement> PostAsync(string rows, string options = "", int status = 200, string header = "ts,v")
     {
