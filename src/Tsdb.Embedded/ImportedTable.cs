@@ -77,9 +77,10 @@ internal sealed class ImportedTable(OpenDatabase open, string? database, string?
         await open.Data.Schema.BeginWriteAsync(cancellationToken).ConfigureAwait(false);
         LineProtocolRequest write = PointBuffer.RequestFor(request.Import, request.Rules, _resolved) with { ExtraTags = request.ExtraTags };
         RowOutcome outcome = (_checker ??= new LineChecker(open)).Check(lines.Span, write).Outcome;
-        TsdbDuplicates rule = request.Rules.In(open.Data.Schema.ReadCached(_resolved.Label).Duplicates.GetValueOrDefault(measurement)?.Rule);
+        DatabaseSchema schema = open.Data.Schema.ReadCached(_resolved.Label);
+        TsdbDuplicates rule = request.Rules.In(schema.Duplicates.GetValueOrDefault(measurement)?.Rule);
         WriteError[] errors = [.. outcome.Refusals.Select(row => new WriteError(row.Line, row.Key, row.Cause))];
-        return new RowCheck(RuleChoice.NameOf(rule), outcome.RefusedRows, MayRead ? outcome.DifferentValues : 0, errors);
+        return new RowCheck(RuleChoice.NameOf(rule), outcome.RefusedRows, MayRead ? outcome.DifferentValues : 0, errors) { DatabaseHasRules = schema.HasRules };
     }
 
     /// <inheritdoc/>

@@ -14,7 +14,6 @@ using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Duplicates;
 using Tsdb.Model.Errors;
-using Tsdb.Model.Labels;
 using Tsdb.Model.Matching;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Records;

@@ -2,10 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Tsdb.InfluxQL;
 using Tsdb.InfluxQL.Latest;
-using Tsdb.Ingest;
 using Tsdb.Model.Operations;
 using Tsdb.Model.Records;
-using Tsdb.Tables.Values;
 
 namespace Tsdb.Embedded;
 

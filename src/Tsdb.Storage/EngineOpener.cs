@@ -9,7 +9,6 @@ using Tsdb.Storage.Changes;
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
 using Tsdb.Storage.Deletion;
-using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Files;
 using Tsdb.Storage.Flushing;

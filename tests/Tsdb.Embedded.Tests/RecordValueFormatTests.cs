@@ -38,7 +38,7 @@ public sealed class RecordValueFormatTests
     private static string LineOf(object value)
     {
         ValueMapping mapping = ValueMapping.Of(value.GetType(), "value")!;
-        using var line = RecordLine.Rent(TsdbDuplicates.Reject, namingType: null);
+        using var line = RecordLine.Rent(duplicates: null, namingType: null);
         Assert.That(line.Measurement(value.GetType().Name));
         Assert.That(line.Tag([.. ",tag="u8], mapping.ToTag(value)));
         line.StartFields();

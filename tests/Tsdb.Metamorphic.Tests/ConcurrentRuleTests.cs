@@ -71,7 +71,8 @@ public sealed class ConcurrentRuleTests
         async Task WriteAsync(int writer)
         {
             Uri[] addresses = [.. deployment.Nodes.Select(node => node.Caller.Address)];
-            await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = addresses });
+            using var handler = new WithoutRetryAfter();
+            await using var client = new TsdbClient(new TsdbClientOptions { Endpoints = addresses, Handler = handler });
             for (int key = 0; !trouble.IsCompleted; key++)
             {
                 var row = new Entry($"k{key % 16}", DateTimeOffset.FromUnixTimeSeconds(FirstSecond + key), writer, $"w{writer}");
@@ -132,6 +133,17 @@ public sealed class ConcurrentRuleTests
         JsonElement[] rows = [.. JsonElement.Parse(reply.Text).GetProperty("results")[0].GetProperty("series")[0].GetProperty("values").EnumerateArray()];
         Assert.That(rows.Where(row => $"w{row[1]}" != $"{row[2]}").Select(row => $"{row}"), Is.Empty, $"{table} has rows of two writers");
         return rows.ToLookup(row => (int)(row[0].GetInt64() - FirstSecond), row => row[1].GetInt32());
+    }
+
+    // A crash here is a failed disk, for which the dying node asks its clients to wait a minute.
+    private sealed class WithoutRetryAfter() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+            response.Headers.RetryAfter = null;
+            return response;
+        }
     }
 
     private sealed record Entry([property: TsdbTag] string Id, DateTimeOffset Time, double Writer, string Name);

@@ -16,7 +16,7 @@ public sealed class DirectoryLayeringTests
         [
             "Collections", "Hashing", "Errors", "Text", "Formatting", "Time",
             "Samples", "Placement", "Files", "Objects", "Metadata", "Labels", "Histograms", "Rollups", "Matching/Expressions",
-            "Matching", "Exemplars", "Schema", "Reading", "Writing", "Elections", "Api", "Records", "Operations", "Ado",
+            "Matching", "Exemplars", "Schema", "Duplicates", "Reading", "Writing", "Elections", "Api", "Records", "Operations", "Ado",
         ],
         ["Tsdb.Codecs"] =
         [
@@ -32,7 +32,7 @@ public sealed class DirectoryLayeringTests
             "Blocks/Writing", "Blocks/Rewriting", "Blocks/Repair", "Blocks", "Wal/Format", "Wal/Replay", "Wal/Writing", "Head/Series",
             "Head/Memtable", "Head/Shards", "Head/Checkpoints", "Masking", "Rollups", "Manifests", "Retention", "Selecting", "Deletion", "Flushing",
             "Compaction", "Repair", "StateFiles/Formats", "StateFiles", "Groups", "Elections",
-            "Snapshots", "Tiering", "Replication", "Sending", "Recovery", "Images", "Statistics", "Tenants", TypeUse.Root,
+            "Snapshots", "Tiering", "Replication", "Sending", "Recovery", "Images", "Statistics", "Duplicates", "Tenants", TypeUse.Root,
         ],
         ["Tsdb.Query"] =
         [

@@ -1,10 +1,8 @@
 using System.Net;
-using System.Text.RegularExpressions;
 using Tsdb.Client.Transport;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Records;
 using Tsdb.Model.Schema;
-using Tsdb.Model.Time;
 using Map = System.Collections.Generic.Dictionary<string, object?>;
 
 namespace Tsdb.Client.Reading;

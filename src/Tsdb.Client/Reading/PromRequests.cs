@@ -1,9 +1,6 @@
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using Tsdb.Client.Transport;
-using Tsdb.Model.Records;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Client.Reading;
 

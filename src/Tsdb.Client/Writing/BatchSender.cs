@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Compression;
 using System.Net;
-using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tsdb.Client.Errors;
@@ -94,7 +93,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         samples.Encode(_body);
         return WriteAsync(
             Request(_importPath, "application/stream+json", _body.WrittenMemory), samples.Count, response => Rejections.Of(samples, response),
-            () => samples.Halves().Select(half => WriteSamplesAsync(half, stop)), stop);
+            () => samples.Halves().Select(half => WriteSamplesAsync(half, stop)), isOfCall: false, stop);
     }
 
     // The ID lets the server store the events of a batch once, however often it is sent.
@@ -104,13 +103,13 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
             + $"&{RuleChoice.Parameter}={new RuleChoice(RowSource.Records)}&{BatchId.Parameter}={BatchId.Draw():x}";
         return WriteAsync(
             Request(path, "text/plain", lines.Body) with { IsInflux = true }, lines.Count, response => Rejections.OfLines(lines, response, isOfCall),
-            () => lines.Halves().Select(half => WriteLinesAsync(database, half, isOfCall, stop)), stop);
+            () => lines.Halves().Select(half => WriteLinesAsync(database, half, isOfCall, stop)), isOfCall, stop);
     }
 
     // Each write of the halves starts only when it is enumerated, so they keep their order.
     private async Task<PartialWriteException?> WriteAsync(
         ApiRequest request, int count, Func<ApiResponse, PartialWriteException> rejectionOf, Func<IEnumerable<Task<PartialWriteException?>>> writeHalves,
-        CancellationToken stop)
+        bool isOfCall, CancellationToken stop)
     {
         PartialWriteException? rejected = null;
         bool isTooLarge = false;
@@ -136,7 +135,7 @@ internal sealed class BatchSender(TsdbClientOptions options, SampleBuffer buffer
         }
 
         telemetry.Written(count, rejected?.RejectedSamples ?? 0);
-        if (rejected is not null)
+        if (rejected is not null && !(isOfCall && rejected.InnerException is TsdbRecordException)) // the caller expects that exception
         {
             ReportLoss(rejected.Message);
         }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using Tsdb.Ingest.LineProtocol;
+using Tsdb.Model.Duplicates;
 using Tsdb.Model.Labels;
 using Tsdb.Model.Schema;
 
@@ -22,8 +23,9 @@ internal static class LinePayload
     /// <param name="payload">The lines.</param>
     /// <param name="tags">The tags of the topic. Those of a line take precedence.</param>
     /// <param name="precision">The unit of the timestamps; null to detect it for each.</param>
+    /// <param name="note">The note of each line.</param>
     /// <param name="output">Receives the lines.</param>
-    public static void Write(ReadOnlySpan<byte> payload, List<Label> tags, LineProtocolPrecision? precision, MessageLines output)
+    public static void Write(ReadOnlySpan<byte> payload, List<Label> tags, LineProtocolPrecision? precision, LineNote note, MessageLines output)
     {
         long? assignedNs = null; // as in a request, the lines of one series without a time make one row
         while (TakeLine(ref payload) is [_, ..] line)
@@ -53,7 +55,7 @@ internal static class LinePayload
             }
             else
             {
-                output.EndLine((long)timeNs);
+                output.EndLine((long)timeNs, note);
             }
         }
     }

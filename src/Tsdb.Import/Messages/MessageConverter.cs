@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Text.Unicode;
 using Tsdb.Import.Tables;
-using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.LineProtocol;
@@ -40,7 +39,7 @@ internal sealed class MessageConverter(TopicPattern pattern, MessageLimits limit
         else if (topic.Field is null && !pattern.HasBareValues && LinePayload.IsLineProtocol(payload.Span))
         {
             output.IsLineProtocol = true;
-            LinePayload.Write(payload.Span, topic.Tags, pattern.Request.Import.Precision, output);
+            LinePayload.Write(payload.Span, topic.Tags, pattern.Request.Import.Precision, new LineNote(IsRedelivery: isRedelivery), output);
         }
         else
         {

@@ -1,5 +1,4 @@
 using Tsdb.Import.Tables;
-using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.RemoteWrite;

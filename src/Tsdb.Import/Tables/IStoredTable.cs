@@ -1,7 +1,6 @@
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Model.Errors;
 using Tsdb.Model.Labels;
-using Tsdb.Model.Schema;
 
 namespace Tsdb.Import.Tables;
 

@@ -13,6 +13,9 @@ internal sealed record RowCheck(
     [property: Description("The stored values that the rows have another value for.")] long DifferentValues,
     [property: Description("The first refused rows.")] IReadOnlyList<WriteError> Errors)
 {
+    [Description("True if any table of the database has the rule reject or keep.")]
+    public bool DatabaseHasRules { get; init; }
+
     /// <summary>Compares the rows of a table with each other and, unless they are known to meet none, with the stored ones.</summary>
     /// <returns>Null if the table cannot tell. Its owner still compares each row when it is written.</returns>
     public static async Task<RowCheck?> OfAsync(IStoredTable table, CheckedTable rows, bool mayMeetStored, CancellationToken cancellationToken)
@@ -56,7 +59,8 @@ internal sealed record RowCheck(
 
         string count = RefusedRows > 1 ? $"At least {Counted.Rows(RefusedRows)} would change others. " : "";
         string replacing = stored?.Rows > 1 ? $" To delete the {Counted.Rows(stored.Rows)} of an earlier import first, use replace=true." : "";
-        string remedies = $"If they are of different sources, add a tag that tells them apart.{replacing} Otherwise keep both rows, or overwrite the earlier.";
+        string remedies = $"If they are of different sources, add a tag that tells them apart.{replacing} "
+            + "Otherwise keep both rows, or overwrite the earlier; tsdb duplicates makes either the rule of the table.";
         return new TableQuestion(RuleChoice.Parameter, $"{count}Line {first.Line}, {first.Text}: {first.Reason}. {remedies}", ["keep", "overwrite"]);
     }
 }

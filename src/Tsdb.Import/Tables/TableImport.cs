@@ -5,7 +5,6 @@ using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.RemoteWrite;
-using Tsdb.Model.Schema;
 using Tsdb.Model.Time;
 
 namespace Tsdb.Import.Tables;

@@ -61,7 +61,7 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
         yield return mode.Replaces
             ? $"{bound}{Counted.Of(stored.Rows, "stored row is", "stored rows are")} replaced, {range}."
             : $"{bound}{Counted.Of(stored.Rows, "row was", "rows were")} already there, {range}. To delete them first, use replace=true.";
-        if (Check is { DifferentValues: > 0 and long values } && Rule != TsdbDuplicates.Reject)
+        if (Check is { DifferentValues: > 0 and long values } && Rule != TsdbDuplicates.Reject && !mode.Replaces)
         {
             yield return Rule == TsdbDuplicates.Overwrite
                 ? $"{Counted.Of(values, "stored value is", "stored values are")} overwritten with other data."

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Tsdb.Ingest.Writing;
 using Tsdb.Model.Duplicates;
-using Tsdb.Model.Placement;
 using Tsdb.Model.Records;
 using Tsdb.Model.Time;
 using Tsdb.Model.Writing;
@@ -14,15 +13,13 @@ namespace Tsdb.Ingest.LineProtocol;
 /// </summary>
 internal sealed class LineSession
 {
-    private const int MaxOpaqueBytesPerAppend = 2 << 20;
-
     private readonly LineProtocolOptions _options;
     private readonly SeriesKeyCache _cache;
     private readonly LineReader _reader;
     private readonly FieldResolver _resolver;
     private readonly ErrorList _errors;
     private readonly LineCarry _carry;
-    private readonly OpaqueWriter _opaque = new();
+    private readonly LineValues _values;
     private readonly RuledLines _ruled = new();
 
     private LineProtocolTarget _target;
@@ -48,17 +45,17 @@ internal sealed class LineSession
         _resolver = new FieldResolver(_reader, prefixTokens, new SeriesMapper(options, prefixTokens), cache, relabeler);
         _errors = new ErrorList(options);
         _carry = new LineCarry(options.MaxLineBytes);
-        Batch = new WriteBatch(appender.ShardCount);
+        _values = new LineValues(_reader, _ruled, new WriteBatch(appender.ShardCount));
     }
 
     /// <summary>The samples not yet appended, and the durability state of those already appended.</summary>
-    public WriteBatch Batch { get; }
+    public WriteBatch Batch => _values.Batch;
 
     /// <summary>The database and retention policy of the lines.</summary>
     public LineContext Context { get; } = new();
 
     /// <summary>Collects skipped string fields; null if no callback is configured.</summary>
-    public StringFieldCollector? StringFields { get; init; }
+    public StringFieldCollector? StringFields { get => _values.StringFields; init => _values.StringFields = value; }
 
     /// <summary>The request's counts so far.</summary>
     public ref readonly IngestTally Tally => ref _tally;
@@ -73,10 +70,10 @@ internal sealed class LineSession
         _cache.CheckEvictions();
         Context.Begin(request, target);
         _ruled.Begin(request);
-        (_source, _isOneStep, _reader.ReadsNotes) = (request.Rules.Source, false, request.Rules != default && request.Rules != RuleChoice.Overwrite);
+        (_source, _isOneStep, _values.IsRelabeled) = (request.Rules.Source, false, target.Relabeling is not null);
         UpdateScope();
         _reader.StoresOpaque = _options.StoreStrings && target.TypedAppender is not null;
-        _opaque.Reset();
+        _values.Opaque.Reset();
         _line = 1;
         _isDiscarding = false;
         _bodyFault = LineFault.None;
@@ -150,7 +147,7 @@ internal sealed class LineSession
     public void End()
     {
         _reader.ReleaseCursor();
-        _opaque.Encoder.Trim();
+        _values.Opaque.Encoder.Trim();
         _carry.Clear();
         _ruled.End();
     }
@@ -276,6 +273,7 @@ internal sealed class LineSession
         CacheScope scope = _reader.Scope = Context.CurrentScope();
         long byPolicyNs = _target.Schema?.OldestKeptNs(scope.Database, scope.Policy) ?? long.MinValue;
         _ruled.Update(_target.Schema, scope.Database);
+        _reader.ReadsNotes = _ruled.IsOn;
         _oldestNs = Context.LacksPolicy ? long.MaxValue : Math.Max(Math.Max(_target.Appender.OldestAcceptedTimestampNs, byPolicyNs), Timestamps.EarliestNs);
     }
 
@@ -301,7 +299,7 @@ internal sealed class LineSession
         }
 
         LineFields fields = _reader.Fields;
-        if (fields.HasOpaque && _reader.StoresOpaque && _opaque.Encoder.HasLongString(text, fields, _options.MaxStringBytes, ref faultAt))
+        if (fields.HasOpaque && _reader.StoresOpaque && _values.Opaque.Encoder.HasLongString(text, fields, _options.MaxStringBytes, ref faultAt))
         {
             return LineFault.StringTooLong;
         }
@@ -338,20 +336,20 @@ internal sealed class LineSession
                 return LineFault.RejectedByEngine;
             }
 
-            AddRow(text, timestampNs, rule);
+            _values.AddRow(text, timestampNs, rule, _line, ref _tally);
         }
         else if (fields.HasOpaque)
         {
-            AddMixed(text, timestampNs);
+            _values.AddMixed(text, timestampNs, ref _tally);
         }
         else
         {
-            Add(fields.Series, timestampNs, fields.Values);
+            _values.AddFloats(fields.Series, timestampNs, fields.Values, ref _tally);
         }
 
         _tally.IntegersRounded += fields.RoundedCount;
         _tally.LinesAccepted++;
-        if ((Batch.Count + _ruled.Rows.Cells.Length >= _options.SamplesPerAppend || _opaque.LengthBytes >= MaxOpaqueBytesPerAppend) && !_isOneStep)
+        if (_values.IsFull(_options.SamplesPerAppend) && !_isOneStep)
         {
             Append();
         }
@@ -359,77 +357,10 @@ internal sealed class LineSession
         return LineFault.None;
     }
 
-    // Adds the runs of floats between the opaque values, and then those.
-    private void AddMixed(ReadOnlySpan<byte> text, long timestampNs)
-    {
-        LineFields fields = _reader.Fields;
-        int start = 0;
-        foreach (int index in fields.Opaque)
-        {
-            Add(fields.Series[start..index], timestampNs, fields.Values[start..index]);
-            start = index + 1;
-        }
-
-        Add(fields.Series[start..], timestampNs, fields.Values[start..]);
-        AddOpaque(text, timestampNs, openRow: null);
-    }
-
-    private void AddRow(ReadOnlySpan<byte> text, long timestampNs, RowRule rule)
-    {
-        _tally.SamplesDropped += _ruled.AddFloats(_reader.Fields);
-        if (_reader.Fields.HasOpaque)
-        {
-            AddOpaque(text, timestampNs, _ruled.Rows);
-        }
-
-        _ruled.EndRow(timestampNs, rule, _reader.Note, _line);
-    }
-
-    private void AddOpaque(ReadOnlySpan<byte> text, long timestampNs, RowBatch? openRow)
-    {
-        LineFields fields = _reader.Fields;
-        if (_reader.StoresOpaque)
-        {
-            _tally.SamplesDropped += _opaque.Add(Batch, openRow, text, fields, timestampNs);
-        }
-        else
-        {
-            _tally.StringsSkipped += fields.Opaque.Length;
-            StringFields?.Collect(text, _reader.Prefix, fields.Tokens);
-        }
-    }
-
-    private void Add(ReadOnlySpan<SeriesHandle> series, long timestampNs, ReadOnlySpan<double> values)
-    {
-        if (_target.Relabeling is null)
-        {
-            Batch.Add(series, timestampNs, values);
-        }
-        else
-        {
-            _tally.SamplesDropped += Relabeling.AddKept(Batch, series, timestampNs, values);
-        }
-    }
-
     private void Append()
     {
-        int count = Batch.Count + _ruled.Rows.Cells.Length;
-        if (count > 0)
+        if (_values.TryAppend(_target.Appender, ref _tally))
         {
-            if (Batch.Count > 0)
-            {
-                _target.Appender.Append(Batch);
-            }
-
-            if (!_ruled.Rows.Rows.IsEmpty)
-            {
-                _target.Appender.AppendRows(_ruled.Rows, Batch);
-                _ruled.Rows.Clear();
-            }
-
-            _tally.SamplesWritten += count - _opaque.Count;
-            _tally.StringsWritten += _opaque.StringCount;
-            _opaque.Reset();
             _cache.CheckEvictions();
             UpdateScope(); // a long request must register a dropped field again
         }

@@ -73,11 +73,11 @@ internal sealed class RuledLines
 
         return (note.Rule ?? _choice.In(_ruleOfTable), _choice.Source) switch
         {
-            (TsdbDuplicates.Overwrite, RowSource.Lines) => null,
+            (TsdbDuplicates.Overwrite, RowSource.Lines or RowSource.MqttLines) => null,
             (TsdbDuplicates.Overwrite, _) => RowRule.Overwrite,
             (TsdbDuplicates.Reject, _) => RowRule.Reject,
             (_, RowSource.Records) => RowRule.Event,
-            (_, RowSource.Mqtt) when note.Ordinal is null => note.IsRedelivery ? RowRule.Redelivery : RowRule.Message,
+            (_, RowSource.Mqtt or RowSource.MqttLines) when note.Ordinal is null => note.IsRedelivery ? RowRule.Redelivery : RowRule.Message,
             _ => RowRule.Keep,
         };
     }

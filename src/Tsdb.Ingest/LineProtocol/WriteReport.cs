@@ -79,7 +79,7 @@ public sealed record WriteReport
                 (0, _) => $"{RefusedSeries} series rejected",
                 _ => $"{lines} and {RefusedSeries} series rejected",
             };
-            return WrittenSamples + WrittenStrings > 0
+            return WrittenSamples + WrittenStrings + DuplicateLines > 0
                 ? $"partial write: {summary}, {WrittenSamples} samples{(WrittenStrings > 0 ? $" and {WrittenStrings} strings" : "")} written{first}"
                 : $"unable to parse: {summary}{first}";
         }

@@ -1,11 +1,10 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Tsdb.Model.Placement;
-using Tsdb.Model.Writing;
 
 namespace Tsdb.Model.Duplicates;
 
-/// <summary>Rows, each with its rule, in the order in which they apply. Unlike a <see cref="WriteBatch"/>, it knows which values belong together.</summary>
+/// <summary>Rows, each with its rule, in the order in which they apply. Unlike a batch of samples, it knows which values belong together.</summary>
 /// <remarks>Reusable; not thread-safe.</remarks>
 internal sealed class RowBatch
 {
@@ -75,55 +74,6 @@ internal sealed class RowBatch
         }
     }
 
-    /// <summary>Moves the samples of a batch here, each as a row of its own.</summary>
-    public void TakeSamples(WriteBatch samples, RowRule rule, EqualRows equal)
-    {
-        for (ushort shard = 0; shard < samples.Shards.Length; shard++)
-        {
-            ShardColumns columns = samples.Shards[shard];
-            for (int i = 0; i < columns.Count; i++)
-            {
-                Add(new SeriesHandle(shard, new SeriesRef(columns.Series[i])), columns.Values[i]);
-                End(columns.TimestampsNs[i]);
-            }
-
-            for (int i = 0; columns.Histograms is { } opaque && i < opaque.Count; i++)
-            {
-                Add(new SeriesHandle(shard, new SeriesRef(opaque.Series[i])), opaque.EncodedAt(i));
-                End(opaque.TimestampsNs[i]);
-            }
-        }
-
-        samples.ClearSamples();
-
-        void End(long timeNs) => EndRow(new RuledRow(timeNs, rule, Table: null, Line: 0, rule == RowRule.Keep ? equal.Next(HashOpenRow(timeNs)) : 0));
-    }
-
-    /// <summary>Adds the values of a row to a batch, at a time.</summary>
-    public void CopyRow(int row, long timeNs, WriteBatch into)
-    {
-        foreach (ref readonly RowCell cell in CellsOf(row))
-        {
-            if (cell.IsFloat)
-            {
-                into.Add(cell.Series, timeNs, cell.Value);
-            }
-            else
-            {
-                into.AddOpaque(cell.Series, timeNs, OpaqueOf(cell));
-            }
-        }
-    }
-
-    /// <summary>Adds the values of all rows to a batch, at their own times.</summary>
-    public void CopyTo(WriteBatch into)
-    {
-        for (int row = 0; row < _rows.Count; row++)
-        {
-            CopyRow(row, _rows[row].TimeNs, into);
-        }
-    }
-
     public void Clear()
     {
         _rows.Clear();
@@ -170,8 +120,10 @@ internal readonly record struct BatchId(long TimeNs, double Value)
     /// <summary>The parameter that has the ID of a request, as hexadecimal digits.</summary>
     public const string Parameter = "batch";
 
-    /// <summary>Returns an ID for a request. A seeded generator would give two writers the same.</summary>
+    /// <summary>Returns an ID for a request.</summary>
+#pragma warning disable RS0030 // a seeded generator would give two writers the same, and the cryptographic one needs OpenSSL
     public static ulong Draw() => EqualRows.HashOf(Guid.NewGuid().ToByteArray());
+#pragma warning restore RS0030
 
     /// <summary>Returns the ID of a part of a request.</summary>
     /// <param name="request">The random ID that its sender gave it.</param>

@@ -14,4 +14,7 @@ internal enum RowSource : byte
     EarlierPosts,
 
     Mqtt,
+
+    /// <summary>MQTT messages in line protocol, which has its own default.</summary>
+    MqttLines,
 }

@@ -48,7 +48,7 @@ internal readonly record struct RuleChoice(RowSource Source, TsdbDuplicates? Sta
     /// <summary>Returns the rule that applies in a table.</summary>
     public TsdbDuplicates In(TsdbDuplicates? ofTable) => Stated ?? ofTable ?? Source switch
     {
-        RowSource.Lines => TsdbDuplicates.Overwrite,
+        RowSource.Lines or RowSource.MqttLines => TsdbDuplicates.Overwrite,
         RowSource.Records or RowSource.Files => TsdbDuplicates.Reject,
         _ => TsdbDuplicates.Keep,
     };
@@ -61,6 +61,7 @@ internal readonly record struct RuleChoice(RowSource Source, TsdbDuplicates? Sta
             RowSource.Lines => "",
             RowSource.Records => "records",
             RowSource.Mqtt => "mqtt",
+            RowSource.MqttLines => "mqtt_lines",
             _ => "files",
         };
         return Stated is not { } rule ? source : $"{source}:{NameOf(rule)}".TrimStart(':');
@@ -71,6 +72,7 @@ internal readonly record struct RuleChoice(RowSource Source, TsdbDuplicates? Sta
         "records" => RowSource.Records,
         "files" => RowSource.Files,
         "mqtt" => RowSource.Mqtt,
+        "mqtt_lines" => RowSource.MqttLines,
         _ => null,
     };
 }

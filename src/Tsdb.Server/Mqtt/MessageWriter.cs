@@ -99,7 +99,7 @@ internal sealed class MessageWriter
         if (MemoryMarshal.TryGetArray(_pending[list].WrittenMemory, out ArraySegment<byte> lines) && lines.Count > 0)
         {
             (int pattern, int isLineProtocol) = Math.DivRem(list, 2);
-            var rules = new RuleChoice(isLineProtocol == 1 ? RowSource.Lines : RowSource.Mqtt, _options.Patterns[pattern].Request.Import.Duplicates);
+            var rules = new RuleChoice(isLineProtocol == 1 ? RowSource.MqttLines : RowSource.Mqtt, _options.Patterns[pattern].Request.Import.Duplicates);
             await WriteAsync(pattern, rules, lines, cancellationToken);
             _pending[list] = lines.Count > 2 * MaxRequestBytes ? new ArrayBufferWriter<byte>() : _pending[list];
             _pending[list].ResetWrittenCount();

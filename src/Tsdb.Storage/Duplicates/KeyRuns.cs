@@ -10,7 +10,8 @@ namespace Tsdb.Storage.Duplicates;
 internal sealed class KeyRuns(StoredCells stored)
 {
     private readonly Dictionary<(TagSet Set, long TimeNs), long> _skips = []; // from a taken time to a later one, with none free in between
-    private readonly Dictionary<(TagSet Set, ulong Hash), List<long>> _movedTimesNs = []; // ascending, by a hash of the row
+    private readonly Dictionary<(TagSet Set, ulong Hash), List<long>> _movedTimesNs = []; // of the stored rows, ascending, by a hash of the row
+    private readonly Dictionary<(TagSet Set, long TimeNs, ulong Hash), int> _added = []; // the rows that the batch has moved, by their own time
 
     /// <summary>True if a run goes on beyond what was read.</summary>
     public bool NeedsMore { get; private set; }
@@ -41,7 +42,15 @@ internal sealed class KeyRuns(StoredCells stored)
     public int CountMoved(TagSet set, long timeNs, ulong hash)
     {
         long endNs = EndOf(set, timeNs);
-        return _movedTimesNs.TryGetValue((set, hash), out List<long>? times) ? ~times.BinarySearch(endNs) - ~times.BinarySearch(timeNs) : 0;
+        int earlier = _movedTimesNs.TryGetValue((set, hash), out List<long>? times) ? ~times.BinarySearch(endNs) - ~times.BinarySearch(timeNs) : 0;
+        return earlier + _added.GetValueOrDefault((set, timeNs, hash));
+    }
+
+    /// <summary>Notes that a row has moved to the end of its run. It belongs to its own key only, even if the runs of others now reach it.</summary>
+    public void Add(TagSet set, long timeNs, long movedNs, ulong hash)
+    {
+        _skips[(set, movedNs)] = movedNs + 1;
+        CollectionsMarshal.GetValueRefOrAddDefault(_added, (set, timeNs, hash), out _)++;
     }
 
     // Returns null for a free time.

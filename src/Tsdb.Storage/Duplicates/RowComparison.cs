@@ -53,9 +53,14 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
             RuledRow row = rows.Rows[index];
             Load(index);
             long timeNs = _timesNs[index] = row.Rule >= RowRule.Event && isApplied(index) ? Nowhere : Decide(index, row);
+            if (timeNs > row.TimeNs)
+            {
+                _outcome.MovedRows++;
+                _runs.Add(keys.TagSetOf(_row[0].Column), row.TimeNs, timeNs, _rowHash);
+            }
+
             if (timeNs != Nowhere)
             {
-                _outcome.MovedRows += timeNs == row.TimeNs ? 0 : 1;
                 Put(timeNs);
             }
         }
@@ -78,6 +83,12 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
         }
     }
 
+    // A field that the catalog does not list yet is known by its metric name.
+    private static string NameOf(string field, RowTable? table) =>
+        table is not null && !table.Fields.Any(listed => listed.Name == field) && field.StartsWith($"{table.Measurement}_", StringComparison.Ordinal)
+            ? field[(table.Measurement.Length + 1)..]
+            : field;
+
     private long Decide(int index, RuledRow row)
     {
         long timeNs = row.TimeNs;
@@ -88,7 +99,14 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
         }
 
         Match match = Compare(timeNs);
-        _outcome.DifferentValues += match.StoredDifferences;
+        long decidedNs = Decide(index, row, set, match);
+        _outcome.DifferentValues += decidedNs != Nowhere || row.Rule == RowRule.Reject ? match.StoredDifferences : 0;
+        return decidedNs;
+    }
+
+    private long Decide(int index, RuledRow row, TagSet set, Match match)
+    {
+        long timeNs = row.TimeNs;
         switch (row.Rule)
         {
             case RowRule.Overwrite:
@@ -203,7 +221,7 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
             IEnumerable<string> tags = set.Tags.Where(tag => tag.Name is not (SchemaNames.DatabaseLabel or SchemaNames.PolicyLabel))
                 .Select(tag => $",{LineSyntax.EscapeName(tag.Name)}={LineSyntax.EscapeName(tag.Value)}");
             string series = row.Table is { } table ? LineSyntax.EscapeMeasurement(table.Measurement) + string.Concat(tags) : $"{set.Tags}";
-            _outcome.Refusals.Add(new RowRefusal(row.Line, $"{series} at {Timestamps.ToText(row.TimeNs)}", keys.FieldOf(column)));
+            _outcome.Refusals.Add(new RowRefusal(row.Line, $"{series} at {Timestamps.ToText(row.TimeNs)}", NameOf(keys.FieldOf(column), row.Table)));
         }
     }
 

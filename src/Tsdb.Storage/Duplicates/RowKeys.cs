@@ -56,6 +56,8 @@ internal sealed class RowKeys
 
     public int ColumnCount => _columns.Count;
 
+    public int CellCount => _columnOfCell.Length;
+
     /// <summary>Returns the column of a value, by its index in <see cref="RowBatch.Cells"/>.</summary>
     public int ColumnOf(int cell) => _columnOfCell[cell];
 

@@ -32,7 +32,7 @@ internal struct ColumnValue
 /// <param name="reachNs">How far after each time they are read.</param>
 internal sealed class StoredCells(RowKeys keys, long reachNs)
 {
-    private readonly Dictionary<Place, ColumnValue> _values = [];
+    private readonly Dictionary<Place, ColumnValue> _values = new(keys.CellCount);
     private long[] _timesNs = [];
     private double[] _floats = [];
 
@@ -138,8 +138,8 @@ internal sealed class StoredCells(RowKeys keys, long reachNs)
 
     private readonly record struct Place(int Column, long TimeNs)
     {
-        // The default combines the halves of a time by XOR, so a sender could choose times that collide.
-        public override int GetHashCode() => (int)EqualRows.Mix((ulong)Column, (ulong)TimeNs);
+        // The default combines the halves of a time by XOR, so regular times could collide. The values of a row get adjacent buckets.
+        public override int GetHashCode() => (int)EqualRows.Mix(0, (ulong)TimeNs) + Column;
     }
 
     // The ranges that begin at some ascending times, for questions with ascending starts.

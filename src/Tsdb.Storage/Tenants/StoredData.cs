@@ -1,6 +1,5 @@
 using Tsdb.Storage.Compaction;
 using Tsdb.Storage.Databases;
-using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Elections;
 using Tsdb.Storage.Exemplars;
 using Tsdb.Storage.Head.Shards;

@@ -5,7 +5,6 @@ using Tsdb.Model.Errors;
 using Tsdb.Model.Placement;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Deletion;
-using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;

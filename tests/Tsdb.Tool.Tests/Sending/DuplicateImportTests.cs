@@ -2,7 +2,6 @@ using System.IO.Compression;
 using Parquet.Serialization;
 using Tsdb.Embedded;
 using Tsdb.Import;
-using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Model.Duplicates;
 using Tsdb.Model.Matching;

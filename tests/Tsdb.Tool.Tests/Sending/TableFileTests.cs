@@ -1,6 +1,5 @@
 using Tsdb.Embedded;
 using Tsdb.Ingest.Importing;
-using Tsdb.Testing.Files;
 using Tsdb.Tool.Sending;
 
 namespace Tsdb.Tool.Tests.Sending;

@@ -174,6 +174,17 @@ public sealed class TableImportTests
     }
 
     [Test]
+    public async Task Import_IdenticalLinesInTwoRequests_AreKeptByTheRuleOfTheirTable()
+    {
+        await File.WriteAllTextAsync(_directory["twice.txt"], "k v=1 1713009600\nk v=1 1713009600\n");
+        Assert.That(await RunAsync(DuplicatesVerb.Create(), ["k", "keep", "--db", "twice.txt", "--server", $"{_server.Client.BaseAddress}"]), Is.Zero);
+
+        Assert.That(await ImportAsync("twice.txt", "--lines-per-request", "1"), Is.Zero);
+
+        Assert.That(await StoredAsync("twice.txt"), Does.Contain("k v=1 1713009600000000000\nk v=1 1713009600000000001\n"));
+    }
+
+    [Test]
     public async Task Import_LineProtocolWithDatabase_IsNoTable()
     {
         await File.WriteAllTextAsync(_directory["points.txt"], "# host, value\ncpu,host=a v=1,w=2 1713009600\ncpu,host=b v=1,w=2 1713009600\n");

@@ -1,11 +1,8 @@
 using System.Buffers;
 using System.Globalization;
-using System.IO.Hashing;
-using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Tsdb.Import.Columnar;
-using Tsdb.Ingest.Writing;
 using Tsdb.Model.Labels;
 using Entries = System.ArraySegment<string?>;
 

@@ -10,7 +10,6 @@ using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.RemoteWrite;
 using Tsdb.Model.Duplicates;
-using Tsdb.Model.Time;
 
 namespace Tsdb.Tool.Sending;
 
@@ -167,10 +166,12 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             Duplicates = Duplicates,
         };
         FormattedFile? formatted = OpenFormatted(name, plain.Sample, message => Note(name, message));
-        NumberedLines? numbered = formatted is null && Duplicates == TsdbDuplicates.Keep ? new NumberedLines() : null;
+        var numbered = new NumberedLines();
         await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
         {
-            yield return numbered?.Number(chunk) ?? chunk;
+            bool mayKeep = formatted is null
+                && (Duplicates is { } stated ? stated == TsdbDuplicates.Keep : await Tables.HasRulesAsync(chunk.Origin!.Database, stop));
+            yield return mayKeep ? numbered.Number(chunk) : chunk;
         }
 
         if (lines.DetectedUnit is { } unit and not LineProtocolPrecision.Nanoseconds)

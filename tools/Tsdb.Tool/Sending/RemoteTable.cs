@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Tsdb.Import.Tables;
@@ -25,6 +24,9 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
     private UnstoredTable? _unstored;
     private bool _hasScope; // the token may list columns, but not read the mapping. The tool does not know the tags that its rows get
     private bool _isImport; // not tsdb mapping, whose only purpose is to save
+
+    /// <inheritdoc/>
+    public bool MayRead { get; private set; } = true;
 
     /// <summary>Returns the stored mapping; null if there is none.</summary>
     /// <exception cref="HttpRequestException">The server does not return it.</exception>
@@ -57,6 +59,7 @@ internal sealed class RemoteTable(HttpClient client, WriteAddress address, Table
         }
         catch (UnreadableTableException)
         {
+            MayRead = false;
             note($"The stored columns cannot be read. To add further files to {request.Measurement}, use the same --columns.");
             return new StoredColumns(StoredColumns.None.Tags, StoredColumns.None.Fields, mapping);
         }

@@ -1,3 +1,4 @@
+using Tsdb.Import;
 using Tsdb.Import.Tables;
 using Tsdb.Import.Tables.Mapping;
 
@@ -7,11 +8,25 @@ namespace Tsdb.Tool.Sending;
 internal sealed class TargetTables(ILineTarget target)
 {
     private readonly Dictionary<string, (IStoredTable Table, List<RowSelection> Replaced)> _tables = [];
+    private readonly Dictionary<string, bool> _hasRules = []; // by database
 
     public TableMode Mode { get; set; } = new();
 
     /// <summary>The rows that a dry run would reject.</summary>
     public long RejectedRows { get; set; }
+
+    /// <summary>Returns true if some table of a database has a rule that compares rows. It asks once for each database.</summary>
+    public async Task<bool> HasRulesAsync(string? database, CancellationToken cancellationToken)
+    {
+        if (!_hasRules.TryGetValue(database ?? "", out bool hasRules))
+        {
+            var any = TableRequest.Read(key => key == ImportParameters.Database ? database : null, measurement: "any", receivedNs: 0);
+            RowCheck? check = await target.OpenTable(any, _ => { }).CheckAsync(ReadOnlyMemory<byte>.Empty, any, cancellationToken);
+            _hasRules[database ?? ""] = hasRules = check?.DatabaseHasRules == true;
+        }
+
+        return hasRules;
+    }
 
     /// <summary>Prepares the import of a file, once its measurement has the rows of the earlier ones.</summary>
     public async Task<TablePlan> PrepareAsync(TableRequest request, ITableInput input, Action<string> note, CancellationToken cancellationToken)

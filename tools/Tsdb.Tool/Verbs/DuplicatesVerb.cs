@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Tsdb.Import;
 using Tsdb.Import.Tables.Mapping;
@@ -19,7 +18,7 @@ internal static class DuplicatesVerb
         var measurement = new Argument<string>("measurement") { Description = "The name of the table" };
         var rule = new Argument<string?>("rule") { Description = "The new rule; default for that of each interface", Arity = ArgumentArity.ZeroOrOne };
         rule.AcceptOnlyFromAmong("overwrite", "reject", "keep", "default");
-        var database = new Option<string?>("--db") { Description = "Its database [default: none]" };
+        var database = new Option<string?>("--db") { Description = "Its database [default: tsdb]" };
         Option<Uri?> server = ServerOption.CreateForAdmin();
         var command = new Command("duplicates", "Show or set what a table does with a row that has the tags and time of another.")
         {
@@ -35,13 +34,14 @@ internal static class DuplicatesVerb
             {
                 using HttpResponseMessage set = await client.PutAsync(address.Beside(Path, place, table, ("rule", wanted)), content: null, cancellationToken);
                 await ServerError.ThrowUnlessAcknowledgedAsync(set, cancellationToken);
-                await Console.Out.WriteLineAsync($"Rule: {wanted}");
+                await Console.Out.WriteLineAsync($"The rule of {table.Item2} in {place.Database ?? "tsdb"} is {wanted}.".AsMemory(), cancellationToken);
                 return;
             }
 
             using HttpResponseMessage response = await client.GetAsync(address.Beside(Path, place, table), cancellationToken);
             await ServerError.ThrowIfFailedAsync(response, cancellationToken);
-            await Console.Out.WriteLineAsync(string.Join('\n', Describe(await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken))));
+            JsonElement shown = await response.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
+            await Console.Out.WriteLineAsync(string.Join('\n', Describe(shown)).AsMemory(), cancellationToken);
         });
         return command.ForTenant();
     }
@@ -49,7 +49,7 @@ internal static class DuplicatesVerb
     private static IEnumerable<string> Describe(JsonElement table)
     {
         (string rule, JsonElement conflicts) = ($"{table.GetProperty("rule")}", table.GetProperty("conflicts"));
-        yield return rule == "default" ? $"Rule: default, which for posts is {table.GetProperty("ruleOfPosts")}" : $"Rule: {rule}";
+        yield return rule == "default" ? $"Rule: that of each interface. For posts, it is {table.GetProperty("ruleOfPosts")}." : $"Rule: {rule}";
         if (conflicts.GetProperty("refused").GetInt64() is > 0 and long refused)
         {
             yield return $"{Counted.Of(refused, "post was", "posts were")} refused. The last: {conflicts.GetProperty("lastRefusal")}.";

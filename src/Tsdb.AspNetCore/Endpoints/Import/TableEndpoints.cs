@@ -21,7 +21,6 @@ using Tsdb.Import.Tables.Inputs;
 using Tsdb.Import.Tables.Mapping;
 using Tsdb.Import.Tables.Sources;
 using Tsdb.Ingest;
-using Tsdb.Ingest.Importing;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;
 using Tsdb.Storage.StateFiles.Formats;

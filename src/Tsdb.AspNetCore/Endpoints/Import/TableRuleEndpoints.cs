@@ -28,7 +28,7 @@ internal sealed class TableRuleEndpoints(IDatabaseHost host, ConflictingPosts co
 
     private static readonly AcceptedParameters Accepted = new("db");
     private static readonly DocumentedParameter[] Parameters =
-        [new("db", "The database. Default: none."), new(TableRequest.MeasurementParameter, "The table.") { IsRequired = true }];
+        [new("db", "The database. Default: tsdb."), new(TableRequest.MeasurementParameter, "The table.") { IsRequired = true }];
 
     /// <inheritdoc/>
     public void Map(IEndpointRouteBuilder routes)

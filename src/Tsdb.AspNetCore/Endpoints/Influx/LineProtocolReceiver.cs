@@ -7,7 +7,6 @@ using Tsdb.AspNetCore.Tenants;
 using Tsdb.AspNetCore.Transport.Requests;
 using Tsdb.Embedded.Configuration;
 using Tsdb.Embedded.Forwarding;
-using Tsdb.Import;
 using Tsdb.Ingest;
 using Tsdb.Ingest.LineProtocol;
 using Tsdb.Ingest.Writing;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Tsdb.Import.Tables.Converting;
 using Tsdb.Import.Tables.Mapping;
-using Tsdb.Model.Collections;
 
 namespace Tsdb.Ingest.Tests.Importing.Tables;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Tsdb.Testing.Samples;
 
 namespace Tsdb.Server.Tests.Endpoints.Import;
 

@@ -57,12 +57,30 @@ public sealed class DuplicatesTests
     }
 
     [Test]
+    public async Task Write_EqualRequestsWithoutTimestampsInOneHour_AreAllKept()
+    {
+        await _server.WriteAsync("/write?duplicates=keep&precision=h&db=hourly", "m p=1");
+        await _server.WriteAsync("/write?duplicates=keep&precision=h&db=hourly", "m p=1");
+
+        Assert.That(await ExportAsync("hourly"), Has.Exactly(2).Items);
+    }
+
+    [Test]
+    public async Task Write_LinesOfMqttMessages_MayReturnToAnEarlierState()
+    {
+        await _server.WriteAsync("/write?duplicates=mqtt_lines:keep&db=door", "m p=1 5\nm p=2 5");
+        await _server.WriteAsync("/write?duplicates=mqtt_lines:keep&db=door", "m p=1 5\nm p=2 5 #d");
+
+        Assert.That(await ExportAsync("door"), Is.EqualTo(["m p=1 5", "m p=2 6", "m p=1 7"]));
+    }
+
+    [Test]
     public async Task Write_BodyOfConsecutiveTimes_KeepsEveryRow()
     {
-        string text = string.Concat(Enumerable.Range(0, 400).Select(i => $"m a=1 {i % 200}\n"));
+        string text = string.Concat(Enumerable.Range(0, 40_000).Select(i => $"m a=1 {i % 20_000}\n"));
 
         Assert.That((await _server.WriteAsync("/write?duplicates=keep&db=large", text)).Status, Is.EqualTo(204));
-        Assert.That(await _server.RowsAsync("SELECT count(a) FROM m", "large"), Is.EqualTo("[[0,400]]"));
+        Assert.That(await _server.RowsAsync("SELECT count(a) FROM m", "large"), Is.EqualTo("[[0,40000]]"));
     }
 
     [TestCase("/write?duplicates=all&db=", "m p=1 5\n", 1, 400, "overwrite, reject or keep")]

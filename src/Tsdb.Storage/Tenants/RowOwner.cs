@@ -5,15 +5,15 @@ using Tsdb.Model.Placement;
 using Tsdb.Model.Reading;
 using Tsdb.Model.Writing;
 using Tsdb.Storage.Blocks;
+using Tsdb.Storage.Duplicates;
 using Tsdb.Storage.Head.Memtable;
 using Tsdb.Storage.Head.Series;
 using Tsdb.Storage.Head.Shards;
 using Tsdb.Storage.Postings;
 using Tsdb.Storage.Retention;
 using Tsdb.Storage.Selecting;
-using Tsdb.Storage.Tenants;
 
-namespace Tsdb.Storage.Duplicates;
+namespace Tsdb.Storage.Tenants;
 
 /// <summary>Compares rows and appends them, as one step for all other writers (docs/decisions/0163). Thread-safe.</summary>
 /// <remarks>It reads the stored rows without a lock. If others have written meanwhile, it reads the memtables again while it holds the shards.</remarks>
