@@ -118,6 +118,7 @@ public sealed class UploadTests : WebPageTest
 
         await ChooseAsync("tank.csv", file);
         await Expect(Page.Locator("summary")).ToHaveTextAsync("File format Asia/Tokyo");
+        await Button("Keep all").ClickAsync();
         await Button("Import").ClickAsync();
         await Expect(Button("Replace 2 rows")).ToBeVisibleAsync();
         (await _server.Client.PostAsync("/tsdb/write?db=home&precision=s", new StringContent("tank v=9 1712109600"))).EnsureSuccessStatusCode();
@@ -144,6 +145,37 @@ public sealed class UploadTests : WebPageTest
             await _server.Client.PostAsync("/tsdb/query?db=home", deletion);
             await route.AbortAsync();
         }
+    }
+
+    [Test]
+    public async Task EqualKeys_OfAFileAndAPost_AreDecidedOnThePage()
+    {
+        ExpectConsoleErrors("status of 409");
+        await PostAsync(1);
+        await PostAsync(2);
+        await OpenAsync($"{_address}?page=upload");
+        await ChooseAsync("well.csv", "time,v\n2024-04-03T10:00:00Z,3\n");
+        await Button("Import").ClickAsync();
+        await Expect(Button("Overwrite 1 value")).ToBeVisibleAsync();
+        await CheckAppearanceAsync("upload-equal-keys");
+        await Button("Keep both").ClickAsync();
+        await ExpectTextAsync("Stored 1 row");
+
+        await OpenAsync($"{_address}?db=home");
+        await Button("Databases").ClickAsync();
+        await Button("well").ClickAsync();
+        await ExpectTextAsync("Refused 1 post");
+        await Button("Choose the rule of well").ClickAsync();
+        await Dialog.GetByRole(AriaRole.Combobox).SelectOptionAsync("keep");
+        await CheckAppearanceAsync("table-rule");
+        await Button("Save").ClickAsync();
+        await ExpectTextAsync("Equal tags and time: keep");
+
+        await PostAsync(2);
+        Assert.That(await QueryAsync("SELECT sum(v) FROM well"), Does.Contain(",6]"));
+
+        Task PostAsync(int value) =>
+            _server.Client.PostAsync("/tsdb/api/v1/import/table?db=home&measurement=well", new StringContent($"time,v\n2024-04-03T10:00:00Z,{value}\n"));
     }
 
     [Test]

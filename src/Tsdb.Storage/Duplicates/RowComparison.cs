@@ -122,7 +122,12 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
                 return Nowhere;
             case RowRule.Message or RowRule.Redelivery:
                 long lastNs = _runs.EndOf(set, timeNs) - 1;
-                Match last = Compare(lastNs);
+                Match last = default; // with the last row that has one of its fields
+                for (long at = lastNs; last.Shared == 0; at--)
+                {
+                    last = Compare(at);
+                }
+
                 return last.IsSame ? Nowhere : last.DifferentColumn is null && lastNs == timeNs ? timeNs : lastNs + 1;
             default:
                 return Keep(set, timeNs, row.Ordinal, match);

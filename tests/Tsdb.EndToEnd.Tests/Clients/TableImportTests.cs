@@ -25,7 +25,7 @@ public sealed class TableImportTests
         string page = (await File.ReadAllTextAsync(Path.Combine(RepositoryPaths.Root, "docs", "using", "tables.md"))).ReplaceLineEndings("\n");
         string address = server.Client.BaseAddress!.AbsoluteUri.TrimEnd('/');
         MatchCollection examples = Regex.Matches(page, @"^\$ (.*)\n((?:(?!\$ |```).*\n)*)", RegexOptions.Multiline);
-        Assert.That(examples, Has.Count.EqualTo(6));
+        Assert.That(examples, Has.Count.EqualTo(5));
         foreach (Match example in examples)
         {
             string command = example.Groups[1].Value.Replace("http://127.0.0.1:9201", address, StringComparison.Ordinal);
