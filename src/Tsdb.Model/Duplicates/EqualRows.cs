@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace Tsdb.Model.Duplicates;
@@ -11,6 +12,7 @@ internal sealed class EqualRows(Action<long>? reserveMemory = null)
     private readonly Dictionary<ulong, int> _counts = [];
 
     /// <summary>Adds a value to a hash of 64 bits. The 32 bits of <see cref="HashCode"/> would collide among 100,000 rows.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Mix(ulong hash, ulong value)
     {
         ulong mixed = (hash ^ (hash >> 32)) * 0x9E3779B97F4A7C15;

@@ -10,6 +10,8 @@ namespace Tsdb.Storage.Duplicates;
 /// <summary>Recognizes the usual batch without a read: one in which no row can have the key of another, since each is the newest of its series.</summary>
 internal static class NewRows
 {
+    private const int UsualSeries = 2048; // stays below the heap of large objects
+
     /// <summary>Returns false if that is not certain. The caller holds the locks of the shards.</summary>
     /// <param name="rows">The rows.</param>
     /// <param name="shards">All shards.</param>
@@ -24,7 +26,7 @@ internal static class NewRows
         }
 
         TimeRange range = TimeRange.None;
-        Dictionary<ulong, long>? lastBySeries = rows.Rows.Length > 1 ? [] : null;
+        Dictionary<ulong, long>? lastBySeries = rows.Rows.Length > 1 ? new(Math.Min(rows.Cells.Length, UsualSeries)) : null;
         for (int index = 0; index < rows.Rows.Length; index++)
         {
             ref readonly RuledRow row = ref rows.Rows[index];

@@ -55,7 +55,7 @@ function ChooseRule({ table, present, onClose }: { table: Source; present: Table
             The last refused post: <bdi>{present.conflicts.lastRefusal}</bdi>.
           </p>
         )}
-        <p class="muted">It applies to lines, records, files, posts and MQTT messages that state no rule. Stored rows do not change.</p>
+        <p class="muted">The rule applies to lines, records, files, posts and MQTT messages that state no rule. Stored rows do not change.</p>
       </Form>
     </Dialog>
   );
