@@ -140,6 +140,19 @@ public sealed class ScopedWriteTests
     }
 
     [Test]
+    public async Task CheckOfRows_ComparesOnlyThoseOfTheOwnSite()
+    {
+        await using TenantHarness harness = await TenantHarness.StartAsync();
+        string a = await harness.TokenAsync("a", "read,ingest", "label=site=a");
+        await harness.SendAsync(harness.Admin, "POST /write?db=plant&precision=ns", new StringContent("m,site=a v=1 5\nm,site=b v=1 5\nm,site=b v=1 6"));
+
+        Response check = await harness.SendAsync(
+            a, "POST /api/v1/import/table/check?db=plant&measurement=m", new StringContent("m v=2 5\nm,site=b v=2 5\nm v=2 6"));
+
+        Assert.That(check.Text, Does.Contain("\"refusedRows\":1,\"differentValues\":1,").And.Not.Contain("site=b"));
+    }
+
+    [Test]
     public async Task HaPairs_OfTwoSitesWithOneClusterName_AreElectedSeparately()
     {
         await using TenantHarness harness = await TenantHarness.StartAsync(("Write:HaReplicaLabel", "__replica__"));
