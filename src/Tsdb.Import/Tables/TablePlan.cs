@@ -48,6 +48,14 @@ internal sealed record TablePlan(TableMapping? Mapping, TableQuestion[] Question
     public IEnumerable<string> Notes(TableMode mode) =>
         [.. Rows?.Outcome.Notes(Rule) ?? [], .. Rows?.Mapping.Notes() ?? [], .. DescribeStored(mode), .. Remarks];
 
+    /// <summary>The rows of the input that become part of an earlier one.</summary>
+    public long MergedRows => Rows?.Outcome switch
+    {
+        { HasEqualKeys: true, Keys: var keys } when Rule == TsdbDuplicates.Keep => keys.Rows - keys.SharingRows,
+        { HasEqualKeys: true, Keys: var keys } => keys.Rows,
+        _ => 0,
+    };
+
     public void Dispose() => Rows?.Dispose();
 
     private IEnumerable<string> DescribeStored(TableMode mode)

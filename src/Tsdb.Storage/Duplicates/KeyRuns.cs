@@ -13,7 +13,7 @@ internal sealed class KeyRuns(StoredCells stored)
     private readonly Dictionary<(TagSet Set, ulong Hash), List<long>> _movedTimesNs = []; // of the stored rows, ascending, by a hash of the row
     private readonly Dictionary<(TagSet Set, long TimeNs, ulong Hash), int> _added = []; // the rows that the batch has moved, by their own time
 
-    /// <summary>True if a run goes on beyond what was read.</summary>
+    /// <summary>True if a run continues beyond what was read.</summary>
     public bool NeedsMore { get; private set; }
 
     /// <summary>Returns the first free time after that of a row of the batch.</summary>

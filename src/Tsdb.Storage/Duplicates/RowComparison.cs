@@ -43,7 +43,7 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
     /// <summary>What was decided.</summary>
     public RowOutcome Outcome => _outcome;
 
-    /// <summary>Decides all rows. Returns false if a run goes on beyond what was read.</summary>
+    /// <summary>Decides all rows. Returns false if a run continues beyond what was read.</summary>
     /// <param name="isApplied">Tells, by its index, whether an earlier attempt has stored an event or a message. Other rows can be repeated.</param>
     /// <exception cref="Model.Errors.LimitExceededException">A row would move beyond the latest time.</exception>
     public bool TryDecide(Predicate<int> isApplied)
@@ -128,7 +128,12 @@ internal sealed class RowComparison(RowBatch rows, RowKeys keys, StoredCells sto
                     last = Compare(at);
                 }
 
-                return last.IsSame ? Nowhere : last.DifferentColumn is null && lastNs == timeNs ? timeNs : lastNs + 1;
+                if (last.IsSame)
+                {
+                    return Nowhere;
+                }
+
+                return last.DifferentColumn is null && lastNs == timeNs ? timeNs : lastNs + 1;
             default:
                 return Keep(set, timeNs, row.Ordinal, match);
         }

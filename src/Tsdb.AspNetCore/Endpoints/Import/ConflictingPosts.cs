@@ -9,13 +9,13 @@ using Tsdb.Storage.Telemetry;
 
 namespace Tsdb.AspNetCore.Endpoints.Import;
 
-[Description("The posts to a table that met another row with their tags and time, while nobody had chosen a rule. Counted by this node since its start.")]
+[Description("The posts to a table that met another row with their tags and time, while no rule was stated. Counted by this node since its start.")]
 internal sealed record PostConflicts(
     [property: Description("Posts of which rows were refused.")] long Refused = 0,
     [property: Description("Posts of which rows were kept beside others, because their device may be older than release 0.8.0.")] long Kept = 0,
     [property: Description("Why the last one was refused.")] string? LastRefusal = null);
 
-/// <summary>Counts and logs the <see cref="PostConflicts"/> of each table, since a device shows its responses to nobody. Thread-safe.</summary>
+/// <summary>Counts and logs the <see cref="PostConflicts"/> of each table, since a device does not show its responses. Thread-safe.</summary>
 internal sealed partial class ConflictingPosts(TimeProvider time, ILogger<ConflictingPosts> logger)
 {
     private const int MaxTables = 10_000; // further ones are only logged
@@ -46,7 +46,12 @@ internal sealed partial class ConflictingPosts(TimeProvider time, ILogger<Confli
     /// <summary>Counts a post if it has had a conflict.</summary>
     public void Note(TenantId tenant, ImportedTable table, TableRequest request, TablePlan plan, WriteReport? written)
     {
-        WriteError? refusal = plan is { Check.Errors: [var first, ..], IsReady: false } ? first : written is { DuplicateLines: > 0 } ? written.Errors[0] : null;
+        WriteError? refusal = (plan, written) switch
+        {
+            ({ Check.Errors: [var first, ..], IsReady: false }, _) => first,
+            (_, { DuplicateLines: > 0, Errors: [var first, ..] }) => first,
+            _ => null,
+        };
         bool isKept = written?.MovedRows > 0 && request.Rules == new RuleChoice(RowSource.EarlierPosts) && table.ReadRule() is null;
         if (refusal is null && !isKept)
         {

@@ -56,7 +56,7 @@ internal sealed class TableEndpoints(
         new(ImportParameters.TimeZone, "The time zone, such as UTC, America/Chicago or +01:00. Required for times of day without an offset."),
         new(ImportParameters.Precision, "The unit of numeric timestamps: s, ms, us or ns. Default: detected."),
         new(ImportParameters.Duplicates, "overwrite, reject or keep, for a row with the tags and time of another. Default: the table's rule, or else reject."),
-        new(Attended, "true if a person reads the response. A refusal is then not counted among those of the table's posts."),
+        new(Attended, "true if a person reads the response. The default rule is then always reject, and the table does not count a refusal."),
         new(TableRequest.RepeatedHourParameter, "first or second: the meaning of local times in the repeated autumn hour, where the rows do not show it."),
         new(SourceOptions.SheetParameter, "The sheet of a workbook that has several."),
         new(SourceOptions.RowsParameter, "The path of the JSON member with the rows, where several could have them."),

@@ -88,8 +88,7 @@ internal sealed record TableReport(
             plan.Mapping?.ToParameters() ?? [],
             plan.Mapping is null ? [] : [.. ColumnsOf(plan.Mapping)])
         {
-            MergedRows = written?.RefusedLines is null or 0 && outcome is { HasEqualKeys: true, Keys: var keys }
-                && keys.Rows - (plan.Rule == TsdbDuplicates.Keep ? keys.SharingRows : 0) is > 0 and long merged ? merged : null,
+            MergedRows = written?.RefusedLines is null or 0 && plan.MergedRows > 0 ? plan.MergedRows : null,
             Stored = plan.Stored is { } stored && InMilliseconds(stored.Range) is var (firstMs, lastMs)
                 ? new TableReportOverlap(stored.Rows, firstMs, lastMs, plan.Check?.DifferentValues ?? 0, stored.IsExact)
                 : null,

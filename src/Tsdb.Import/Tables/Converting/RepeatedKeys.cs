@@ -53,7 +53,9 @@ internal sealed class RepeatedKeys(int window, Action<long>? reserveMemory)
         bool shares = (row.Fields & earlier.Fields) != 0;
         bool differs = shares && row.Content != earlier.Content;
         SharingRows += shares ? 1 : 0;
-        (Rows, IdenticalRows, DifferentRows) = (Rows + 1, IdenticalRows + (ordinal > 0 ? 1 : 0), DifferentRows + (differs ? 1 : 0));
+        IdenticalRows += ordinal > 0 ? 1 : 0;
+        DifferentRows += differs ? 1 : 0;
+        Rows++;
         if (differs && DifferentKeys.Count < MaxListedKeys)
         {
             DifferentKeys.Add((tags, timeNs));
